@@ -101,7 +101,7 @@ explore: ## run property tests with random seeds
 
 .PHONY: world
 world: ## test hub and agents in one process with simulated time
-	go test -count=1 -v ./e2e/world
+	go test -count=1 -v ./e2e/sim
 
 .PHONY: ground
 ground: ## test recovery on real Flink, for each supported version

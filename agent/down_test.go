@@ -25,7 +25,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/kube/lease"
 	"github.com/waterwheel-io/waterwheel/agent/kube/store"
 	"github.com/waterwheel-io/waterwheel/agent/render"
-	"github.com/waterwheel-io/waterwheel/e2e/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 )

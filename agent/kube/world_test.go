@@ -21,7 +21,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/kube"
 	"github.com/waterwheel-io/waterwheel/agent/render"
-	"github.com/waterwheel-io/waterwheel/e2e/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 

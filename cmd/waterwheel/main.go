@@ -7,10 +7,10 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/waterwheel-io/waterwheel/e2e/jobs/ledger"
 	"github.com/waterwheel-io/waterwheel/internal/build"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
 	"github.com/waterwheel-io/waterwheel/internal/dev"
+	"github.com/waterwheel-io/waterwheel/internal/example"
 )
 
 // version may be set by the linker; build.Version knows it else.
@@ -27,6 +27,6 @@ func main() {
 // exampleJob is what the manifests in docs/examples run.
 func exampleJob() dev.Example {
 	return dev.Example{Jar: "ledger.jar", Main: "dev.waterwheel.e2e.Ledger", Args: []string{"--rate", "20", "--keys", "10", "--print"}, Build: func(ctx context.Context, lib, javac string) (string, error) {
-		return ledger.Build(ctx, ledger.Options{FlinkLib: lib, Javac: javac})
+		return example.Build(ctx, example.Options{FlinkLib: lib, Javac: javac})
 	}}
 }

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
-	"github.com/waterwheel-io/waterwheel/e2e/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
 )
 
 // release is a chart in a cluster that has an API server and nothing behind it.

@@ -128,14 +128,14 @@ func TestTheTimeOfProgramsIsCounted(t *testing.T) {
 func TestEveryPackageIsTestedOnce(t *testing.T) {
 	for path, want := range map[string]string{
 		"flink": "pure", "flink/plan": "pure", "agent/render": "pure", "e2e/loads": "pure", "agent/flinkrest": "unit", "internal/flinkdist": "unit",
-		"e2e/charts": "whole", "e2e/chartstest": "unit", "e2e/world": "whole", "e2e/stream": "unit",
+		"e2e/charts": "whole", "e2e/chartstest": "unit", "e2e/sim": "whole", "e2e/protocol": "unit",
 	} {
 		full := "github.com/waterwheel-io/waterwheel/" + path
 		got := map[string]bool{"pure": isPure(full), "unit": isUnit(full), "whole": isWhole(full)}
 		if !maps.Equal(got, map[string]bool{"pure": want == "pure", "unit": want == "unit", "whole": want == "whole"}) {
 			t.Errorf("%s: got %v, want it to be %s alone", path, got, want)
 		}
-		if raced := isRaced(full); raced != (want == "unit" || path == "e2e/world") {
+		if raced := isRaced(full); raced != (want == "unit" || path == "e2e/sim") {
 			t.Errorf("%s: with the race detector: %t", path, raced)
 		}
 	}

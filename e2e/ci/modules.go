@@ -15,7 +15,7 @@ import (
 func modules(ctx context.Context, out io.Writer) error {
 	list := []string{"go", "list", "-deps", "-f", "{{with .Error}}{{.}}{{end}}"}
 	var gets []func(context.Context, io.Writer) error
-	for _, dir := range []string{".", "e2e/kind", "e2e/node", "e2e/bench"} {
+	for _, dir := range []string{".", "e2e/kind", "e2e/offline/node", "e2e/bench"} {
 		gets = append(gets, in(dir, slices.Concat(list, []string{"-test", "./..."})...))
 	}
 	for _, file := range []string{"helm", "gen", "buf", "dev", "lint"} {

@@ -25,7 +25,7 @@ func fetchSteps() []step {
 		{name: "cc", deadline: 10 * time.Minute, do: compiler},
 		{name: "modules", deadline: 15 * time.Minute, do: modules},
 		{name: "fetch", deadline: 15 * time.Minute, do: command("go", "run", "./e2e/fetch", "-install")},
-		{name: "apiserver", deadline: 30 * time.Minute, do: in("e2e/node", "go", "run", ".", "bin", "-out", "-", "etcd", "kube-apiserver", "kube-controller-manager")},
+		{name: "apiserver", deadline: 30 * time.Minute, do: in("e2e/offline/node", "go", "run", ".", "bin", "-out", "-", "etcd", "kube-apiserver", "kube-controller-manager")},
 		{name: "helm", deadline: 30 * time.Minute, do: command(tool("helm", "helm", "version")...)},
 	}
 }
@@ -44,7 +44,7 @@ func checkSteps() []step {
 		{name: "format", deadline: 20 * time.Minute, do: formatted}, // compiles buf
 		{name: "tidy", deadline: 10 * time.Minute, do: tidy(".")},
 		{name: "tidy-kind", deadline: 15 * time.Minute, do: tidy("e2e/kind")},
-		{name: "tidy-node", deadline: 15 * time.Minute, do: tidy("e2e/node")},
+		{name: "tidy-node", deadline: 15 * time.Minute, do: tidy("e2e/offline/node")},
 		{name: "tidy-bench", deadline: 10 * time.Minute, do: tidy("e2e/bench")},
 		{name: "generated", deadline: 15 * time.Minute, do: generated},
 		{name: "buf-lint", deadline: 10 * time.Minute, do: command(tool("buf", "buf", "lint")...)},
@@ -137,9 +137,9 @@ func isCharts(path string) bool { return strings.HasSuffix(path, "/waterwheel/e2
 func isRaced(path string) bool { return !isPure(path) && !isCharts(path) }
 
 // isWhole tells the packages whose tests are of the whole product. That of a hub with its agents takes several times as
-// long with the race detector, which each part of it has in its own tests and in e2e/stream.
+// long with the race detector, which each part of it has in its own tests and in e2e/protocol.
 func isWhole(path string) bool {
-	return isCharts(path) || strings.HasSuffix(path, "/waterwheel/e2e/world")
+	return isCharts(path) || strings.HasSuffix(path, "/waterwheel/e2e/sim")
 }
 
 // isUnit tells all other packages.

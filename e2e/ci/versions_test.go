@@ -12,7 +12,7 @@ import (
 var modfiles = []struct{ dir, file string }{
 	{"e2e/kind", "go.mod"},
 	{"e2e/kind", "storage/gateway.mod"},
-	{"e2e/node", "go.mod"},
+	{"e2e/offline/node", "go.mod"},
 	{"e2e/bench", "go.mod"},
 	{".", ".ci/tools/buf.mod"},
 	{".", ".ci/tools/dev.mod"},

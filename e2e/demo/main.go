@@ -16,9 +16,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/jobs/ledger"
 	"github.com/waterwheel-io/waterwheel/e2e/stage"
 	"github.com/waterwheel-io/waterwheel/internal/dev"
+	"github.com/waterwheel-io/waterwheel/internal/example"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
 )
@@ -114,7 +114,7 @@ func (g *guide) prepare(ctx context.Context) (fetch, build time.Duration, err er
 	}
 	fetch = time.Since(began)
 	began = time.Now()
-	jar, err := ledger.Build(ctx, ledger.Options{FlinkLib: lib, Javac: jdk.Javac})
+	jar, err := example.Build(ctx, example.Options{FlinkLib: lib, Javac: jdk.Javac})
 	if err != nil {
 		return 0, 0, err
 	}

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/jobs/ledger"
+	"github.com/waterwheel-io/waterwheel/internal/example"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 )
 
@@ -46,11 +46,11 @@ func run(ctx context.Context, versions []string, install bool) error {
 		fmt.Printf("flink version=%s home=%s fetch_s=%.1f cached=%t\n", d.Version, d.Home, time.Since(began).Seconds(), d.Cached)
 	}
 	began := time.Now()
-	jar, err := ledger.Build(ctx, ledger.Options{FlinkLib: oldest, Javac: jdk.Javac})
+	jar, err := example.Build(ctx, example.Options{FlinkLib: oldest, Javac: jdk.Javac})
 	if err != nil {
 		return err
 	}
-	fmt.Printf("ledger jar=%s class=%s build_s=%.1f\n", jar, ledger.MainClass, time.Since(began).Seconds())
+	fmt.Printf("ledger jar=%s class=%s build_s=%.1f\n", jar, example.MainClass, time.Since(began).Seconds())
 	return nil
 }
 

@@ -6,12 +6,12 @@ import (
 )
 
 // children finds programs that start the go command in a way that leaves its compilers running when the program is
-// stopped. internal/run has the right way; the module e2e/node, which sees no other module, has its own.
+// stopped. internal/run has the right way; the module e2e/offline/node, which sees no other module, has its own.
 func children(t *Tree) []string {
 	var out []string
 	for f := range t.eachGo {
 		execPkg := f.nameOf("os/exec")
-		if f.IsTest() || execPkg == "" || under(f.Dir(), "e2e/node/programs") {
+		if f.IsTest() || execPkg == "" || under(f.Dir(), "e2e/offline/node/programs") {
 			continue
 		}
 		ast.Inspect(f.AST, func(n ast.Node) bool {

@@ -10,7 +10,7 @@ import (
 var shared = []string{"hub/store", "agent/launcher", "agent/records", "agent/render"}
 
 // harnesses bring what tests of a part need and no fake can stand for: a real API server.
-var harnesses = []string{"e2e/apiserver"}
+var harnesses = []string{"e2e/framework/apiserver"}
 
 // messages is the code generated from proto/. A test may hold a message in its hand anywhere; the product may not.
 const messages = module + "/proto/gen"
@@ -61,7 +61,7 @@ func forbids(from, to string) string {
 	case "e2e":
 		return ""
 	case "cmd":
-		if under(to, "e2e") && !under(to, "e2e/jobs") || under(to, "cmd") { // jobs are content: examples
+		if under(to, "e2e") || under(to, "cmd") {
 			return "the product does not lean on its tests, nor a command on another"
 		}
 	case "flink":

@@ -43,9 +43,9 @@ var examples = map[string][]example{
 		{"agent/x.go", imports("agent/reconcile"), ""},
 		{"agent/x.go", imports("hub/store"), "never each other"},
 		{"agent/x.go", imports("cmd/waterwheel"), "know only what is below"},
-		{"cmd/waterwheel/x.go", imports("e2e/world"), "does not lean on its tests"},
+		{"cmd/waterwheel/x.go", imports("e2e/sim"), "does not lean on its tests"},
 		{"cmd/waterwheel/x.go", imports("internal/cli"), ""},
-		{"e2e/world/x.go", imports("hub"), ""},
+		{"e2e/sim/x.go", imports("hub"), ""},
 		{"charts/x.go", imports("hub"), "no rule knows"},
 	},
 	"importers": {
@@ -62,7 +62,7 @@ var examples = map[string][]example{
 	"test helpers": {
 		{"hub/x.go", imports("internal/identity/identitytest"), "internal/identity/identitytest is for tests only"},
 		{"hub/x_test.go", imports("internal/identity/identitytest"), ""},
-		{"e2e/world/x.go", imports("internal/identity/identitytest"), ""},
+		{"e2e/sim/x.go", imports("internal/identity/identitytest"), ""},
 	},
 	"purity": {
 		{"flink/x.go", "package x\nimport _ \"os/exec\"", "may not import os/exec"},

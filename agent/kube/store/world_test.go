@@ -27,7 +27,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/records"
 	"github.com/waterwheel-io/waterwheel/agent/records/recordstest"
-	"github.com/waterwheel-io/waterwheel/e2e/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"embed"
 
-	"github.com/waterwheel-io/waterwheel/e2e/jobs/compile"
+	"github.com/waterwheel-io/waterwheel/internal/example/compile"
 )
 
 // MainClass is the job's entry class.

@@ -44,5 +44,5 @@
 // job with two TaskManagers in X-of-two, another exception of the same job in X-2.
 //
 // The package starts nothing. It may import the standard library and
-// e2e/jobs/compile.
+// internal/example/compile.
 package trouble

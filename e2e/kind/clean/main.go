@@ -12,11 +12,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/kind/cache"
-	"github.com/waterwheel-io/waterwheel/e2e/kind/cluster"
-	"github.com/waterwheel-io/waterwheel/e2e/kind/engine"
-	"github.com/waterwheel-io/waterwheel/e2e/kind/storage"
-	"github.com/waterwheel-io/waterwheel/e2e/kind/world"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/storage"
+	"github.com/waterwheel-io/waterwheel/e2e/offline/engine"
+	"github.com/waterwheel-io/waterwheel/internal/filecache"
 )
 
 func main() {
@@ -34,7 +34,7 @@ func main() {
 }
 
 func run(ctx context.Context, all bool) error {
-	if err := world.ClaimAll(); err != nil {
+	if err := fleet.ClaimAll(); err != nil {
 		return err
 	}
 	cuts, err := cluster.HealAll(ctx)
@@ -126,7 +126,7 @@ func forget(all bool) error {
 	}
 	errs := []error{os.RemoveAll(root)}
 	for _, name := range []string{"node", "images", "storage", "helm"} {
-		dir, err := cache.Dir(name)
+		dir, err := filecache.Dir(name)
 		if err == nil {
 			err = os.RemoveAll(dir)
 		}

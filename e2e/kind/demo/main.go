@@ -17,9 +17,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/jobs/ledger"
-	"github.com/waterwheel-io/waterwheel/e2e/kind/world"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
 	"github.com/waterwheel-io/waterwheel/e2e/stage"
+	"github.com/waterwheel-io/waterwheel/internal/example"
 )
 
 // customers is how many clusters there are besides the vendor's.
@@ -61,8 +61,8 @@ spec:
 `
 
 func up(ctx context.Context, version, artifacts string) error {
-	began, warm := time.Now(), len(world.Missing([]string{version})) == 0
-	base, err := world.Open(ctx, world.Options{Name: "demo", Versions: []string{version}, Product: true, Artifacts: artifacts, Progress: os.Stderr})
+	began, warm := time.Now(), len(fleet.Missing([]string{version})) == 0
+	base, err := fleet.Open(ctx, fleet.Options{Name: "demo", Versions: []string{version}, Product: true, Artifacts: artifacts, Progress: os.Stderr})
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func up(ctx context.Context, version, artifacts string) error {
 	if !warm {
 		found = time.Now()
 	}
-	f, err := base.Fleet(ctx, world.FleetOptions{Customers: customers})
+	f, err := base.Fleet(ctx, fleet.FleetOptions{Customers: customers})
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func up(ctx context.Context, version, artifacts string) error {
 	}
 	defer log.Close()
 	w := &stage.World{Dir: filepath.Dir(f.Config()), Bin: f.Bin(), Log: log}
-	if err := w.Apply(ctx, fmt.Sprintf(job, version, ledger.MainClass, base.Root()+"/clicks")); err != nil {
+	if err := w.Apply(ctx, fmt.Sprintf(job, version, example.MainClass, base.Root()+"/clicks")); err != nil {
 		return err
 	}
 	base.Say("next: create job clicks at the hub; cluster c1 starts Flink for it within a minute or two")
@@ -122,13 +122,13 @@ Break it:
                                      the agent restores them
 
 Remove it all: make demo-kind-down
-`, f.Config(), f.Bin(), c.Kubeconfig, world.JobNamespace, world.AgentNamespace)
+`, f.Config(), f.Bin(), c.Kubeconfig, fleet.JobNamespace, fleet.AgentNamespace)
 	return nil
 }
 
 // remove removes what up made, whether it was finished or not.
 func remove(ctx context.Context, _, _ string) error {
-	left, err := world.Remove(ctx, "demo", os.Stderr)
+	left, err := fleet.Remove(ctx, "demo", os.Stderr)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/kube"
 	"github.com/waterwheel-io/waterwheel/agent/kube/store"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
-	"github.com/waterwheel-io/waterwheel/e2e/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
 )
 
 // The place of every scene: the agent's namespace, and that of its one tenant.

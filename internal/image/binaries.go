@@ -1,0 +1,125 @@
+package image
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+
+	"github.com/waterwheel-io/waterwheel/internal/filecache"
+	"github.com/waterwheel-io/waterwheel/internal/image/files"
+	"github.com/waterwheel-io/waterwheel/internal/run"
+)
+
+// module is the one whose commands the images hold.
+const module = "github.com/waterwheel-io/waterwheel"
+
+// Programs are the commands in the image of hub or agent; the first is what the
+// image runs. The hub's has the command line by which its first start tells how
+// to reach it.
+type Programs []string
+
+// The two images of the product.
+var (
+	HubPrograms   = Programs{"waterwheel-hub", "waterwheel"}
+	AgentPrograms = Programs{"waterwheel-agent"}
+)
+
+// Hub returns the image waterwheel-hub.
+func Hub(ctx context.Context, log *slog.Logger) (Archive, error) { return HubPrograms.image(ctx, log) }
+
+// Agent returns the image waterwheel-agent.
+func Agent(ctx context.Context, log *slog.Logger) (Archive, error) {
+	return AgentPrograms.image(ctx, log)
+}
+
+// image builds the programs for this machine and makes an image of nothing else.
+func (p Programs) image(ctx context.Context, log *slog.Logger) (Archive, error) {
+	repository := p[0]
+	bin, err := filecache.Dir(filepath.Join("images", "bin-"+runtime.GOARCH))
+	if err != nil {
+		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
+	}
+	// Until the archive is written no other process builds into the directory.
+	unlock, err := filecache.Lock(ctx, bin+".lock")
+	if err != nil {
+		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
+	}
+	defer unlock()
+	began := time.Now()
+	if err := Compile(ctx, bin, runtime.GOARCH, "", p...); err != nil {
+		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
+	}
+	log.InfoContext(ctx, "commands built", "names", strings.Join(p, " "), "seconds", time.Since(began).Seconds())
+	layer, err := p.part(bin)
+	if err != nil {
+		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
+	}
+	return Write(ctx, log, repository, p.config(), layer)
+}
+
+// part is the only layer: the programs in bin, and what a system has at least.
+func (p Programs) part(bin string) (Part, error) {
+	t := files.Tree{
+		"etc/passwd": {Mode: 0o644, Content: "root:x:0:0::/:/sbin/nologin\nwaterwheel:x:65532:65532::/:/sbin/nologin\n"},
+		"etc/group":  {Mode: 0o644, Content: "root:x:0:\nwaterwheel:x:65532:\n"},
+		"tmp":        {Mode: 0o777 | os.ModeSticky},
+	}
+	for _, name := range p {
+		t["usr/local/bin/"+name] = files.Node{Source: filepath.Join(bin, name)}
+	}
+	return TreePart(strings.Join(p, ", "), t)
+}
+
+func (p Programs) config() v1.Config {
+	return v1.Config{
+		User:       "65532:65532",
+		Env:        []string{"PATH=/usr/local/bin"},
+		WorkingDir: "/",
+		Entrypoint: []string{"/usr/local/bin/" + p[0]},
+	}
+}
+
+// Compile builds the module's commands of those names for Linux into the
+// directory bin, where an unchanged one is not linked again. With a version it is
+// a release: its bytes depend on the source, the version and the Go toolchain,
+// and not on the directory it was built in. Without one it is for tests, and has
+// what other programs here were compiled with.
+func Compile(ctx context.Context, bin, arch, version string, names ...string) error {
+	root, err := ModuleRoot(ctx)
+	if err != nil {
+		return err
+	}
+	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w"}
+	if version != "" {
+		args = []string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w -X main.version=" + version}
+	}
+	for _, name := range names {
+		cmd := run.Command(ctx, "go", append(slices.Clone(args), "-o", filepath.Join(bin, name), "./cmd/"+name)...)
+		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch, "GOWORK=off", "GOFLAGS=")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("build %s for %s: %w: %s", name, arch, err, strings.TrimSpace(string(out)))
+		}
+	}
+	return nil
+}
+
+// ModuleRoot is the directory of the product's module, for a program that runs
+// in that or in this one.
+func ModuleRoot(ctx context.Context) (string, error) {
+	cmd := run.Command(ctx, "go", "list", "-m", "-f", "{{.Dir}}", module)
+	var said strings.Builder
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("find the module %s: %w: %s", module, err, strings.TrimSpace(said.String()))
+	}
+	return strings.TrimSpace(string(out)), nil
+}
