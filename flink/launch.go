@@ -19,6 +19,8 @@ type Launch struct {
 	Restart    int32
 	// Annotations are the job's, for its pods. Runs that differ in them alone are the same.
 	Annotations map[string]string `json:",omitempty"`
+	// Schemes are those of addresses that Flink must open and the spec does not name, such as the snapshot to start from.
+	Schemes []string `json:",omitempty"`
 }
 
 // Program is what a JobManager is asked to check or to start.

@@ -149,7 +149,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 		o.Memory = o.Launch.Spec.MemoryBytes()
 	}
 	for _, p := range x.pods {
-		if words := jarMissing(p, jarContainer); words != "" && p.DeletionTimestamp == nil {
+		if words := cmp.Or(jarMissing(p, jarContainer), jarMissing(p, render.PluginLoader)); words != "" && p.DeletionTimestamp == nil {
 			o.JarMissing = words
 		}
 	}

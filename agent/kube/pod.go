@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 // Limits of what is told of a pod.
@@ -181,8 +182,8 @@ func lastWords(message string) string {
 // on the node's disk for example, may pass.
 var noJar = regexp.MustCompile(`(?m)^cp: (?:cannot|can't) stat .*: No such file or directory$`)
 
-// jarMissing is what the init container that brings the program's jar says where there is none, "" if there is, or it has
-// not tried.
+// jarMissing is what an init container says where the jar of the program or of a plugin does not exist; "" if it does, or
+// the container has not tried.
 func jarMissing(p *corev1.Pod, container string) string {
 	for i := range p.Status.InitContainerStatuses {
 		s := &p.Status.InitContainerStatuses[i]
@@ -190,7 +191,7 @@ func jarMissing(p *corev1.Pod, container string) string {
 			continue
 		}
 		if t := terminated(*s); t != nil && t.ExitCode != 0 && s.State.Running == nil {
-			return limited(noJar.FindString(t.Message))
+			return limited(cmp.Or(noJar.FindString(t.Message), plugins.Missing(t.Message)))
 		}
 	}
 	return ""

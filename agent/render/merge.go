@@ -227,7 +227,7 @@ func (m *merging) own(more corev1.Container) error {
 // covers names the place of Flink's container that a mount would hide or change; empty: none.
 func covers(mount string) string {
 	p := path.Clean(mount)
-	for _, taken := range []string{confDir, keysDir, uploadDir, filesDir} {
+	for _, taken := range []string{confDir, keysDir, uploadDir, filesDir, pluginsDir} {
 		if p == "/" || p == taken || strings.HasPrefix(taken, p+"/") || strings.HasPrefix(p, taken+"/") {
 			return taken
 		}
@@ -238,7 +238,7 @@ func covers(mount string) string {
 // foreign confines a container that the template adds.
 func (m *merging) foreign(c *corev1.Container, list string) error {
 	field := fmt.Sprintf("%s[%s]", list, c.Name)
-	if c.Name == jarLoader || c.Name == m.component {
+	if c.Name == jarLoader || c.Name == PluginLoader || c.Name == m.component {
 		return fmt.Errorf("%s: this name is reserved for Flink's container", field)
 	}
 	if c.Image == "" {

@@ -109,7 +109,7 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 		// starts would live on for the whole grace, take work, and lose it.
 		ShareProcessNamespace: new(true),
 		Volumes: []corev1.Volume{
-			r.anchorVolume(volumeConf, keyConfig, keyLog4j),
+			r.anchorVolume(volumeConf, keyConfig, keyLog4j, keyPlugins),
 			{Name: volumeTmp, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}}},
 		},
 	}

@@ -432,8 +432,10 @@ func TestWhatBringsTheProgramKnowsTheVariablesOfItsMounts(t *testing.T) {
 	}
 	inits := o.JobManager.Spec.Template.Spec.InitContainers
 	for _, name := range []string{"REGION", "POD_NAME"} {
-		if loader := inits[len(inits)-1]; !slices.ContainsFunc(loader.Env, func(e corev1.EnvVar) bool { return e.Name == name }) {
-			t.Errorf("container %s has the mount and no variable %s", loader.Name, name)
+		for _, loader := range inits[1:] {
+			if !slices.ContainsFunc(loader.Env, func(e corev1.EnvVar) bool { return e.Name == name }) {
+				t.Errorf("container %s has the mount and no variable %s", loader.Name, name)
+			}
 		}
 	}
 }

@@ -197,6 +197,7 @@ func documents(t *testing.T, l flink.Launch, p render.Place) string {
 	for _, obj := range everything(t, l, p) {
 		if cm, ok := obj.(*corev1.ConfigMap); ok {
 			delete(cm.Data, "objects.json") // the documents below, once more
+			cm.Data["enable-plugins.sh"] = "script"
 			for key := range cm.BinaryData {
 				cm.BinaryData[key] = []byte("jar")
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/flink/share"
 )
 
@@ -82,7 +83,7 @@ func (r *rendering) objects() (Objects, error) {
 	o := Objects{
 		ConfigMap: &corev1.ConfigMap{
 			TypeMeta: typeMeta("v1", "ConfigMap"), ObjectMeta: r.meta(string(r.names), ""),
-			Data:       map[string]string{keyConfig: c.YAML, keyLog4j: c.Log4j},
+			Data:       map[string]string{keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script},
 			BinaryData: map[string][]byte{launcher.FileName: launcher.Jar},
 		},
 		REST:     r.restService(),
@@ -182,6 +183,7 @@ func (r *rendering) deployment(name, component string, replicas int32, pod corev
 	if err := merge(&template, more, component); err != nil {
 		return nil, err
 	}
+	r.enablePlugins(&template.Spec)
 	return &appsv1.Deployment{
 		TypeMeta: typeMeta("apps/v1", "Deployment"), ObjectMeta: r.meta(name, component),
 		Spec: appsv1.DeploymentSpec{

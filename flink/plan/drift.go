@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 const (
@@ -87,8 +88,23 @@ func (p *pass) putBack(r *RunRecord, s flink.RunObserved) *Plan {
 func (p *facts) launchOf(r *RunRecord) flink.Launch {
 	return flink.Launch{
 		Run: r.Run, Tenant: p.order.Tenant, Name: p.order.Name, Spec: r.Spec, Generation: r.Generation, Restart: r.Restart,
-		Annotations: p.order.Annotations,
+		Annotations: p.order.Annotations, Schemes: p.snapshotSchemes(r),
 	}
+}
+
+// snapshotSchemes are those of the snapshots that a run may start from. A run is warmed before its snapshot is chosen.
+func (p *facts) snapshotSchemes(r *RunRecord) []string {
+	paths := []string{r.Intended, p.m.Snapshot.Path}
+	if p.namesStart() {
+		paths = append(paths, p.order.RestartFrom)
+	}
+	if c := p.m.Current; c != nil {
+		paths = append(paths, c.Spec.StateStorage.Root)
+	}
+	if move := p.toStandBy(); move != nil {
+		paths = append(paths, move.Target, move.Below)
+	}
+	return plugins.In(paths...)
 }
 
 // driftWords names some of what drifted.

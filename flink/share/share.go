@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/option"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 // shortInterval is the interval of checkpoints below which a job keeps more of them than others. Flink has one number of
@@ -56,11 +58,14 @@ func UID(tenant string, s flink.Spec) string {
 // has the job in one of them. There is at least one launch.
 func Launch(run flink.Run, jobs []flink.Launch) flink.Launch {
 	slots := map[string]int32{}
+	var schemes []string
 	for _, l := range jobs {
 		slots[l.Run.UID] = max(slots[l.Run.UID], l.Spec.Parallelism, l.Spec.Slots, 1)
+		schemes = slices.Concat(schemes, l.Schemes, plugins.InSpec(l.Spec))
 	}
+	slices.Sort(schemes)
 	first := jobs[0]
-	l := flink.Launch{Run: run, Tenant: first.Tenant, Name: first.Spec.ShareWith, Spec: Common(first.Spec)}
+	l := flink.Launch{Run: run, Tenant: first.Tenant, Name: first.Spec.ShareWith, Spec: Common(first.Spec), Schemes: slices.Compact(schemes)}
 	l.Spec.UpgradeMode = flink.UpgradeStateless // it keeps nothing itself
 	for _, n := range slots {
 		l.Spec.Parallelism += n

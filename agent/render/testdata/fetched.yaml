@@ -74,6 +74,7 @@ data:
     execution.checkpointing.create-subdir: true
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
+  enable-plugins.sh: script
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"https://ci:$(REPO_TOKEN)@repo.example.org/clicks.jar?a=1&b=2","SHA256":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"],"Libraries":[{"URI":"s3://jars/common.jar","SHA256":"bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"},{"URI":"local:///opt/flink/opt/flink-table-planner.jar"}]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -387,7 +388,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -506,6 +507,48 @@ spec:
         - mountPath: /etc/waterwheel/launcher
           name: launcher
           readOnly: true
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 500m
+            memory: 512Mi
+          requests:
+            cpu: 500m
+            memory: 512Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: launcher
+          readOnly: true
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -524,6 +567,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
@@ -683,7 +728,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -751,6 +796,46 @@ spec:
           name: tmp
         workingDir: /opt/flink
       enableServiceLinks: false
+      initContainers:
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 1500m
+            memory: 1Gi
+          requests:
+            cpu: 1500m
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -769,6 +854,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:

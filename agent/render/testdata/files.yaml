@@ -74,6 +74,7 @@ data:
     execution.checkpointing.create-subdir: true
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
+  enable-plugins.sh: script
   file-0: |
     {"max": 3}
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rules","$(WATERWHEEL_FILES)/rules/eu.json"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"s3.config.file":"$(WATERWHEEL_FILES)/site.conf"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false,"Files":[{"Path":"rules/eu.json","Content":"{\"max\":
@@ -393,7 +394,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: WATERWHEEL_FILES
           value: /etc/waterwheel/files
         - name: AWS_ACCESS_KEY_ID
@@ -512,6 +513,51 @@ spec:
         - mountPath: /tmp/web/flink-web-upload
           name: tmp
           subPath: web/flink-web-upload
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 500m
+            memory: 512Mi
+          requests:
+            cpu: 500m
+            memory: 512Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/files
+          name: waterwheel-files
+          readOnly: true
+        - mountPath: /etc/waterwheel/launcher
+          name: launcher
+          readOnly: true
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -530,6 +576,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
@@ -709,7 +757,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: WATERWHEEL_FILES
           value: /etc/waterwheel/files
         - name: AWS_ACCESS_KEY_ID
@@ -782,6 +830,49 @@ spec:
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
+      initContainers:
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 1500m
+            memory: 1Gi
+          requests:
+            cpu: 1500m
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/files
+          name: waterwheel-files
+          readOnly: true
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -800,6 +891,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:

@@ -73,6 +73,7 @@ data:
     execution.checkpointing.create-subdir: true
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
+  enable-plugins.sh: script
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"]},"Parallelism":13,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -386,7 +387,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AZURE_KEY
           valueFrom:
             secretKeyRef:
@@ -495,6 +496,48 @@ spec:
         - mountPath: /tmp/web/flink-web-upload
           name: tmp
           subPath: web/flink-web-upload
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 1250m
+            memory: 512Mi
+          requests:
+            cpu: 500m
+            memory: 512Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: launcher
+          readOnly: true
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -513,6 +556,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
@@ -670,7 +715,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AZURE_KEY
           valueFrom:
             secretKeyRef:
@@ -733,6 +778,46 @@ spec:
           name: tmp
         workingDir: /opt/flink
       enableServiceLinks: false
+      initContainers:
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 3750m
+            memory: 1Gi
+          requests:
+            cpu: 1500m
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -751,6 +836,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:

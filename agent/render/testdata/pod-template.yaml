@@ -73,6 +73,7 @@ data:
     execution.checkpointing.create-subdir: true
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
+  enable-plugins.sh: script
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"registry.example.org/team/clicks@sha256:0000000000000000000000000000000000000000000000000000000000000000","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -393,7 +394,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -553,6 +554,51 @@ spec:
         - mountPath: /etc/kafka
           name: certs
           readOnly: true
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/team/clicks@sha256:0000000000000000000000000000000000000000000000000000000000000000
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 500m
+            memory: 512Mi
+          requests:
+            cpu: 500m
+            memory: 512Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: launcher
+          readOnly: true
+        - mountPath: /etc/kafka
+          name: certs
+          readOnly: true
+        workingDir: /opt/flink
       nodeSelector:
         pool: streams
       priorityClassName: streams
@@ -587,6 +633,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
@@ -752,7 +800,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -864,6 +912,48 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsNonRoot: true
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/team/clicks@sha256:0000000000000000000000000000000000000000000000000000000000000000
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 1500m
+            memory: 1Gi
+          requests:
+            cpu: 1500m
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/kafka
+          name: certs
+          readOnly: true
+        workingDir: /opt/flink
       nodeSelector:
         pool: streams
       priorityClassName: streams
@@ -898,6 +988,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:

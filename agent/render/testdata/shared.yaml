@@ -66,6 +66,7 @@ data:
     execution.checkpointing.create-subdir: true
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/shared-0123456789abcdef01234567/t1/r1/ended
+  enable-plugins.sh: script
   launch.json: '{"Run":{"UID":"shared-0123456789abcdef01234567","Term":1,"Run":1},"Tenant":"team-a","Name":"small","Spec":{"Cluster":"","State":"","FlinkVersion":"2.3","Image":"","Jar":{"URI":"","EntryClass":"","Args":null},"Parallelism":4,"UpgradeMode":"stateless","Switch":"","StateStorage":{"Root":""},"Checkpointing":{"Interval":""},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"heartbeat.timeout":"60
     s"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":0,"Restart":0}'
   log4j.properties: |
@@ -423,7 +424,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -536,6 +537,48 @@ spec:
         - mountPath: /etc/waterwheel/launcher
           name: launcher
           readOnly: true
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 500m
+            memory: 512Mi
+          requests:
+            cpu: 500m
+            memory: 512Mi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: launcher
+          readOnly: true
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -554,6 +597,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: jshared-0123456789abcdef01234567-t1-r1
         name: conf
       - emptyDir:
@@ -713,7 +758,7 @@ spec:
         - name: FLINK_OPT_DIR
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
-          value: /opt/flink/plugins
+          value: /tmp/waterwheel-plugins
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -781,6 +826,46 @@ spec:
           name: tmp
         workingDir: /opt/flink
       enableServiceLinks: false
+      initContainers:
+      - command:
+        - sh
+        - /opt/flink/conf/enable-plugins.sh
+        - /tmp/waterwheel-plugins
+        - s3
+        env:
+        - name: FLINK_CONF_DIR
+          value: /opt/flink/conf
+        - name: FLINK_LIB_DIR
+          value: /opt/flink/lib
+        - name: FLINK_OPT_DIR
+          value: /opt/flink/opt
+        - name: FLINK_PLUGINS_DIR
+          value: /opt/flink/plugins
+        image: registry.example.org/flink:2.3
+        imagePullPolicy: IfNotPresent
+        name: waterwheel-plugins
+        resources:
+          limits:
+            cpu: 1500m
+            memory: 1Gi
+          requests:
+            cpu: 1500m
+            memory: 1Gi
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+          runAsNonRoot: true
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - mountPath: /opt/flink/conf
+          name: conf
+          readOnly: true
+        - mountPath: /tmp
+          name: tmp
+        workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
         runAsGroup: 9999
@@ -799,6 +884,8 @@ spec:
             path: config.yaml
           - key: log4j.properties
             path: log4j.properties
+          - key: enable-plugins.sh
+            path: enable-plugins.sh
           name: jshared-0123456789abcdef01234567-t1-r1
         name: conf
       - emptyDir:
