@@ -139,6 +139,9 @@ func (e *ensuring) startJobManager(ctx context.Context, ro role, all []found) er
 	if err != nil {
 		return err
 	}
+	if err := e.enablePlugins(ctx); err != nil {
+		return err
+	}
 	if dir, ok := localPath(cfg.Dirs.Checkpoints); ok {
 		// Its absence is later read as storage that is gone.
 		if err := os.MkdirAll(dir, 0o750); err != nil {
@@ -256,10 +259,7 @@ func (e *ensuring) start(p config.Process, ro role) error {
 // variables are the environment of Flink's processes. A program in Python is a jar of the directory that holds the rest
 // of its parts, which the distribution here may lack.
 func (e *ensuring) variables() []string {
-	h := config.Home{Lib: filepath.Join(e.home, "lib"), Conf: e.dir.path("conf"), Opt: filepath.Join(e.home, "opt")}
-	if plugins := filepath.Join(e.home, "plugins"); isDir(plugins) {
-		h.Plugins = plugins
-	}
+	h := config.Home{Lib: filepath.Join(e.home, "lib"), Conf: e.dir.path("conf"), Opt: filepath.Join(e.home, "opt"), Plugins: e.pluginsDir()}
 	if jar, err := e.resolveJar(e.launch.Spec.Jar.URI); err == nil && strings.HasPrefix(filepath.Base(jar), "flink-python") {
 		h.Opt = filepath.Dir(jar)
 	}

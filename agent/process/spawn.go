@@ -16,6 +16,8 @@ const wrapper = `trap : TERM INT HUP
 code=$?
 echo $code >"$0.tmp" && mv "$0.tmp" "$0"`
 
+const searchPath = "PATH=/usr/local/bin:/usr/bin:/bin"
+
 // process is one start to be made.
 type process struct {
 	run     string // name of the run
@@ -44,7 +46,7 @@ func spawn(site string, p process, exited func()) error {
 	cmd.Stdout, cmd.Stderr = out, out
 	// Nothing of the agent's own environment: a program sees its environment, and REST shows it.
 	cmd.Env = append([]string{
-		"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + tmp, "LANG=C.UTF-8",
+		searchPath, "HOME=" + tmp, "LANG=C.UTF-8",
 		markerKey + "=" + site + "/" + p.run + "/" + ro.String(),
 	}, p.env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}

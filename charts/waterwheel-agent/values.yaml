@@ -62,7 +62,7 @@ stateStorage:
 largestPod: ""
 
 flink:
-  # Image for each Flink version. Empty: {"2.3": flink:2.3-java17, "1.20": flink:1.20-java17}. For S3 it needs the S3 plugin.
+  # Image for each Flink version. Empty: {"2.3": flink:2.3-java17, "1.20": flink:1.20-java17}.
   images: {}
   imagePullPolicy: IfNotPresent
   # CPU limit of a process, as a multiple of its request.

@@ -262,7 +262,7 @@ var rows = withConnectors([]Row{
 		ID:       "storage-plugin",
 		Classes:  []string{"UnsupportedFileSystemSchemeException"},
 		Kind:     Permanent,
-		Sentence: "Flink has no file system for an address that is used, of the state storage or of the program; add its plugin, or use another",
+		Sentence: "Flink has no file system for an address; set ENABLE_BUILT_IN_PLUGINS in spec.env to the name of its plugin's jar, which must be in Flink's opt directory",
 	},
 	{
 		ID:       "storage-no-bucket",
