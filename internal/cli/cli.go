@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 // app is what the verbs share.
 type app struct {
 	version string // of this build
+	os      string // as Go names it
 	now     func() time.Time
 	dial    func(contextName string) (*hub, error)
 	colour  func(io.Writer) bool
@@ -27,7 +29,7 @@ type app struct {
 
 // New is the waterwheel command, with the verbs of other rooms added.
 func New(version string, extra ...*cobra.Command) *cobra.Command {
-	a := &app{version: version, now: time.Now, colour: terminal}
+	a := &app{version: version, os: runtime.GOOS, now: time.Now, colour: terminal}
 	a.dial = func(name string) (*hub, error) {
 		cfg, err := loadConfig()
 		if err != nil {
@@ -170,7 +172,7 @@ func say(cmd *cobra.Command, format string, args ...any) {
 // terminal reports whether colour may be written.
 func terminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
-	if !ok || os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" {
+	if !ok || !showsColour(runtime.GOOS, os.Getenv) {
 		return false
 	}
 	info, err := f.Stat()

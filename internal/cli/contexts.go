@@ -13,6 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/manifest"
 )
 
 // configVariable names the file of contexts, in the place of ~/.config/waterwheel/config.yaml.
@@ -71,6 +72,7 @@ func LoadConfig(path string) (*Config, error) {
 
 // read takes the contents of the file.
 func (c *Config) read(data []byte) error {
+	data = manifest.Unmarked(data) // Windows PowerShell redirects output as UTF-16
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil
 	}
