@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -34,8 +35,22 @@ type Config struct {
 	// CheckHomes is how often other clusters check whether they can take over a job that has spec.placement. Each check starts
 	// Flink there for a few seconds. 0: never.
 	CheckHomes time.Duration `yaml:"checkHomes"`
-	Log        Log           `yaml:"log,omitempty"`
+	// AgentImage is the image that invitations name for the agent's chart.
+	AgentImage Image `yaml:"agentImage,omitempty"`
+	Log        Log   `yaml:"log,omitempty"`
 }
+
+// Image names a container image. An empty part is left to the chart.
+type Image struct {
+	Repository string `yaml:"repository,omitempty"`
+	Tag        string `yaml:"tag,omitempty"`
+}
+
+// The parts of an Image. The hub's chart has the same patterns.
+var (
+	imageRepository = regexp.MustCompile(`^(([^/@\s]+/)?[a-z0-9._-]+(/[a-z0-9._-]+)*)?$`)
+	imageTag        = regexp.MustCompile(`^(\w[\w.-]{0,127})?$`)
+)
 
 // Endpoint is a port that others dial.
 type Endpoint struct {
@@ -135,6 +150,12 @@ func (c Config) Validate() error {
 	}
 	if c.CheckHomes != 0 && c.CheckHomes < MinCheckHomes {
 		errs = append(errs, fmt.Errorf("checkHomes: %s: must be at least %s, or 0 for never", c.CheckHomes, MinCheckHomes))
+	}
+	if r := c.AgentImage.Repository; !imageRepository.MatchString(r) {
+		errs = append(errs, fmt.Errorf("agentImage.repository: %q: must be a name without a tag, such as registry.example.org/waterwheel-agent", r))
+	}
+	if tag := c.AgentImage.Tag; !imageTag.MatchString(tag) {
+		errs = append(errs, fmt.Errorf("agentImage.tag: %q: must be a tag such as 0.2.0", tag))
 	}
 	for _, n := range c.Names {
 		if n == "" || strings.ContainsAny(n, " /:") && net.ParseIP(n) == nil {

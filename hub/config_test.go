@@ -37,17 +37,18 @@ func TestEveryFaultOfAConfigIsToldAtOnce(t *testing.T) {
 	c := hub.DefaultConfig()
 	c.Agents.Listen, c.Admin.Advertise, c.CertificateLife = "7443", "hub", time.Second
 	c.Names = []string{"a b", "hub.example.org", "::1"}
+	c.AgentImage = hub.Image{Repository: "r.example/agent:1", Tag: "a b"}
 	err := c.Validate()
 	if err == nil {
 		t.Fatal("want an error")
 	}
-	for _, field := range []string{"dir:", "agents.listen:", "admin.advertise:", "certificateLife:", `names: "a b"`} {
+	for _, field := range []string{"dir:", "agents.listen:", "admin.advertise:", "certificateLife:", `names: "a b"`, "agentImage.repository:", "agentImage.tag:"} {
 		if !strings.Contains(err.Error(), field) {
 			t.Errorf("%v does not name %s", err, field)
 		}
 	}
-	if n := strings.Count(err.Error(), "\n") + 1; n != 5 {
-		t.Errorf("%d faults, want 5: %v", n, err)
+	if n := strings.Count(err.Error(), "\n") + 1; n != 7 {
+		t.Errorf("%d faults, want 7: %v", n, err)
 	}
 }
 

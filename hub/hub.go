@@ -261,6 +261,7 @@ func (h *Hub) invite(ctx context.Context, who, name string, replace bool) (admin
 		Cluster: inv.Cluster, Token: inv.Token, ExpiresAt: inv.ExpiresAt,
 		CAPin: h.authority.Pin(), CABundle: string(identity.EncodeCertificates(h.authority.Roots()...)),
 		HubAddress: h.AgentsAddr(), TrustDomain: h.authority.TrustDomain(),
+		AgentImageRepository: h.cfg.AgentImage.Repository, AgentImageTag: h.cfg.AgentImage.Tag,
 	}, nil
 }
 

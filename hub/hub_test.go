@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -425,5 +426,22 @@ func TestSilentConnectionsKeepNoAgentOutAndDoNotHoldUpTheEnd(t *testing.T) {
 	}
 	if took := time.Since(began); took > 15*time.Second { // of 20 for which one that never speaks is let be
 		t.Errorf("the hub waited %s for connections that never spoke", took)
+	}
+}
+
+func TestAnInvitationNamesTheAgentsImage(t *testing.T) {
+	p := newPlace(t)
+	p.cfg.AgentImage = hub.Image{Repository: "r.example:5000/agent", Tag: "7"}
+	_, stop := p.run()
+	defer stop()
+	client, url := p.client(adminPort)
+	resp, err := client.Post(url+"/waterwheel.admin.v1.ClusterService/InviteCluster", "application/json", strings.NewReader(`{"name": "c"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	var got map[string]any
+	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got["agentImageRepository"] != "r.example:5000/agent" || got["agentImageTag"] != "7" {
+		t.Errorf("%v, %v", got, err)
 	}
 }

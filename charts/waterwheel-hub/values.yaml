@@ -28,6 +28,13 @@ image:
 # [regcred] or [{name: regcred}].
 imagePullSecrets: []
 
+# The agent's image in the command that `waterwheel cluster invite` prints.
+agentImage:
+  # Default: image.repository, with waterwheel-agent in place of waterwheel-hub at its end.
+  repository: ""
+  # Default: image.tag.
+  tag: ""
+
 # The volume with all data of the hub.
 persistence:
   size: 2Gi

@@ -70,6 +70,7 @@ func (s *service) InviteCluster(ctx context.Context, req *adminv1.InviteClusterR
 	return adminv1.InviteClusterResponse_builder{
 		Cluster: s.showCluster(&view, inv.Cluster), Token: inv.Token, ExpiresAt: stamp(inv.ExpiresAt),
 		CaPin: inv.CAPin, CaBundle: inv.CABundle, HubAddress: inv.HubAddress, TrustDomain: inv.TrustDomain,
+		AgentImageRepository: inv.AgentImageRepository, AgentImageTag: inv.AgentImageTag,
 	}.Build(), nil
 }
 

@@ -85,6 +85,8 @@ type Invitation struct {
 	CABundle    string // PEM
 	HubAddress  string // host:port
 	TrustDomain string
+
+	AgentImageRepository, AgentImageTag string // empty: the default of the agent's chart
 }
 
 // AdminCertificate is what a new admin needs.

@@ -20,13 +20,14 @@ type invitation struct {
 	now       time.Time
 	chart     string // where Helm finds the agent's chart
 	namespace string // of the agent
+	windows   bool   // its shells do not continue a line after a backslash
 }
 
 func (a *app) inviteCmd() *cobra.Command {
 	var form output
 	var address string
 	var replace bool
-	inv := invitation{}
+	inv := invitation{windows: a.os == "windows"}
 	cmd := &cobra.Command{
 		Use: "invite NAME", Short: "Add a cluster: prints the command that installs its agent, with a one-time token", Args: args(1, 1),
 		Example: "  waterwheel cluster invite eu-1\n  waterwheel cluster invite eu-1 --hub-address hub.example.org:7443 --chart ./waterwheel-agent-0.2.0.tgz",
@@ -107,13 +108,20 @@ func (v invitation) helm() string {
 		"--namespace " + shell.Word(v.namespace) + " --create-namespace --reset-then-reuse-values", // typed again, it forgets no value that was given beside it
 	}
 	for _, s := range [][2]string{
+		{"image.repository", v.GetAgentImageRepository()},
+		{"image.tag", v.GetAgentImageTag()},
 		{"hub.address", v.GetHubAddress()},
 		{"hub.trustDomain", v.GetTrustDomain()},
 		{"hub.caPin", v.GetCaPin()},
 		{"clusterName", v.GetCluster().GetName()},
 		{"join.token", v.GetToken()},
 	} {
-		parts = append(parts, "--set-string "+shell.Word(s[0]+"="+helmValue(s[1])))
+		if s[1] != "" {
+			parts = append(parts, "--set-string "+shell.Word(s[0]+"="+helmValue(s[1])))
+		}
+	}
+	if v.windows {
+		return "  " + strings.Join(parts, " ") + "\n"
 	}
 	return "  " + strings.Join(parts, " \\\n    ") + "\n"
 }

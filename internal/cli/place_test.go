@@ -132,7 +132,7 @@ func TestOfAnAgentsLogsOnlyPathsAndKubectlLinesAreShown(t *testing.T) {
 func TestTheHelmCommandIsReadByAShellAsItWasMeant(t *testing.T) {
 	v := invitation{now: now, chart: "it's a chart", namespace: "n", InviteClusterResponse: adminv1.InviteClusterResponse_builder{
 		HubAddress: "[::1]:7443", TrustDomain: "a,b{c}$HOME", CaPin: "sha256:ab", Token: "t`id`\\ ",
-		Cluster: adminv1.Cluster_builder{Name: "eu 1"}.Build(),
+		Cluster: adminv1.Cluster_builder{Name: "eu 1"}.Build(), AgentImageRepository: "r.example/agent", AgentImageTag: "7",
 	}.Build()}
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `helm() { for w in "$@"; do printf '%s\n' "$w"; done; }`+"\n"+v.helm()).Output()
 	if err != nil {
@@ -140,6 +140,8 @@ func TestTheHelmCommandIsReadByAShellAsItWasMeant(t *testing.T) {
 	}
 	want := strings.Join([]string{
 		"upgrade", "--install", "waterwheel-agent", "it's a chart", "--namespace", "n", "--create-namespace", "--reset-then-reuse-values",
+		"--set-string", "image.repository=r.example/agent",
+		"--set-string", "image.tag=7",
 		"--set-string", "hub.address=[::1]:7443",
 		"--set-string", `hub.trustDomain=a\,b\{c\}$HOME`,
 		"--set-string", "hub.caPin=sha256:ab",

@@ -29,6 +29,21 @@ admission and sidecars do not ask whose pod it is; a key twice is refused by Flu
 {{- end -}}
 {{- end }}
 
+{{- /* Empty for the default repository: the invitation's command would override a mirror in the agent's own values. */ -}}
+{{- define "hub.agentRepository" -}}
+{{- $hub := .Values.image.repository -}}
+{{- if (.Values.agentImage).repository -}}
+{{ .Values.agentImage.repository }}
+{{- else if and (hasSuffix "waterwheel-hub" $hub) (ne $hub "ghcr.io/waterwheel-io/waterwheel-hub") -}}
+{{ trimSuffix "hub" $hub }}agent
+{{- end -}}
+{{- end }}
+
+{{- /* A digest after the hub's tag is not the agent's. */ -}}
+{{- define "hub.agentTag" -}}
+{{ (.Values.agentImage).tag | default (.Values.image.tag | default "" | splitList "@" | first) }}
+{{- end }}
+
 {{- define "hub.agentsAddress" -}}
 {{ .Values.agentsAddress | default (printf "waterwheel-hub-agents.%s.svc:%d" .Release.Namespace (int .Values.service.agents.port)) }}
 {{- end }}
@@ -78,6 +93,11 @@ names:
 certificateLife: {{ .Values.certificateLife }}
 {{- if not (kindIs "invalid" .Values.checkHomes) }}
 checkHomes: {{ .Values.checkHomes }}
+{{- end }}
+{{- if or (include "hub.agentRepository" .) (include "hub.agentTag" .) }}
+agentImage:
+  repository: {{ include "hub.agentRepository" . | quote }}
+  tag: {{ include "hub.agentTag" . | quote }}
 {{- end }}
 log:
   level: {{ .Values.log.level }}
@@ -152,6 +172,12 @@ certificateLife: {{ .Values.certificateLife }}: must be 1m to 720h
 {{- end }}
 {{- if not (or (kindIs "invalid" .Values.checkHomes) (regexMatch "^(0|([0-9]+(\\.[0-9]+)?(s|m|h))+)$" (toString .Values.checkHomes))) }}
 checkHomes: {{ quote .Values.checkHomes }}: must be a duration such as 24h, or 0 for never
+{{- end }}
+{{- if not (regexMatch "^(([^/@\\s]+/)?[a-z0-9._-]+(/[a-z0-9._-]+)*)?$" ((.Values.agentImage).repository | default "")) }}
+agentImage.repository: {{ quote .Values.agentImage.repository }}: must be a name without a tag, such as registry.example.org/waterwheel-agent
+{{- end }}
+{{- if not (regexMatch "^(\\w[\\w.-]{0,127})?$" ((.Values.agentImage).tag | default "")) }}
+agentImage.tag: {{ quote .Values.agentImage.tag }}: must be a tag such as 0.2.0
 {{- end }}
 {{- range $i, $name := .Values.extraNames }}
 {{- if not (regexMatch "^([^:/\\s]+|[0-9a-fA-F:.]+)$" $name) }}

@@ -2200,16 +2200,18 @@ func (b0 InviteClusterRequest_builder) Build() *InviteClusterRequest {
 }
 
 type InviteClusterResponse struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Cluster     *Cluster               `protobuf:"bytes,1,opt,name=cluster"`
-	xxx_hidden_Token       string                 `protobuf:"bytes,2,opt,name=token"`
-	xxx_hidden_ExpiresAt   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt"`
-	xxx_hidden_CaPin       string                 `protobuf:"bytes,4,opt,name=ca_pin,json=caPin"`
-	xxx_hidden_CaBundle    string                 `protobuf:"bytes,5,opt,name=ca_bundle,json=caBundle"`
-	xxx_hidden_HubAddress  string                 `protobuf:"bytes,6,opt,name=hub_address,json=hubAddress"`
-	xxx_hidden_TrustDomain string                 `protobuf:"bytes,7,opt,name=trust_domain,json=trustDomain"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Cluster              *Cluster               `protobuf:"bytes,1,opt,name=cluster"`
+	xxx_hidden_Token                string                 `protobuf:"bytes,2,opt,name=token"`
+	xxx_hidden_ExpiresAt            *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt"`
+	xxx_hidden_CaPin                string                 `protobuf:"bytes,4,opt,name=ca_pin,json=caPin"`
+	xxx_hidden_CaBundle             string                 `protobuf:"bytes,5,opt,name=ca_bundle,json=caBundle"`
+	xxx_hidden_HubAddress           string                 `protobuf:"bytes,6,opt,name=hub_address,json=hubAddress"`
+	xxx_hidden_TrustDomain          string                 `protobuf:"bytes,7,opt,name=trust_domain,json=trustDomain"`
+	xxx_hidden_AgentImageRepository string                 `protobuf:"bytes,8,opt,name=agent_image_repository,json=agentImageRepository"`
+	xxx_hidden_AgentImageTag        string                 `protobuf:"bytes,9,opt,name=agent_image_tag,json=agentImageTag"`
+	unknownFields                   protoimpl.UnknownFields
+	sizeCache                       protoimpl.SizeCache
 }
 
 func (x *InviteClusterResponse) Reset() {
@@ -2286,6 +2288,20 @@ func (x *InviteClusterResponse) GetTrustDomain() string {
 	return ""
 }
 
+func (x *InviteClusterResponse) GetAgentImageRepository() string {
+	if x != nil {
+		return x.xxx_hidden_AgentImageRepository
+	}
+	return ""
+}
+
+func (x *InviteClusterResponse) GetAgentImageTag() string {
+	if x != nil {
+		return x.xxx_hidden_AgentImageTag
+	}
+	return ""
+}
+
 func (x *InviteClusterResponse) SetCluster(v *Cluster) {
 	x.xxx_hidden_Cluster = v
 }
@@ -2312,6 +2328,14 @@ func (x *InviteClusterResponse) SetHubAddress(v string) {
 
 func (x *InviteClusterResponse) SetTrustDomain(v string) {
 	x.xxx_hidden_TrustDomain = v
+}
+
+func (x *InviteClusterResponse) SetAgentImageRepository(v string) {
+	x.xxx_hidden_AgentImageRepository = v
+}
+
+func (x *InviteClusterResponse) SetAgentImageTag(v string) {
+	x.xxx_hidden_AgentImageTag = v
 }
 
 func (x *InviteClusterResponse) HasCluster() bool {
@@ -2350,6 +2374,10 @@ type InviteClusterResponse_builder struct {
 	// host:port for agents.
 	HubAddress  string
 	TrustDomain string
+	// image.repository for the agent's chart. Empty: the chart's default.
+	AgentImageRepository string
+	// image.tag for the agent's chart. Empty: the chart's default.
+	AgentImageTag string
 }
 
 func (b0 InviteClusterResponse_builder) Build() *InviteClusterResponse {
@@ -2363,6 +2391,8 @@ func (b0 InviteClusterResponse_builder) Build() *InviteClusterResponse {
 	x.xxx_hidden_CaBundle = b.CaBundle
 	x.xxx_hidden_HubAddress = b.HubAddress
 	x.xxx_hidden_TrustDomain = b.TrustDomain
+	x.xxx_hidden_AgentImageRepository = b.AgentImageRepository
+	x.xxx_hidden_AgentImageTag = b.AgentImageTag
 	return m0
 }
 
@@ -6204,7 +6234,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"D\n" +
 	"\x14InviteClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\areplace\x18\x02 \x01(\bR\areplace\"\x98\x02\n" +
+	"\areplace\x18\x02 \x01(\bR\areplace\"\xf6\x02\n" +
 	"\x15InviteClusterResponse\x126\n" +
 	"\acluster\x18\x01 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x129\n" +
@@ -6214,7 +6244,9 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\tca_bundle\x18\x05 \x01(\tR\bcaBundle\x12\x1f\n" +
 	"\vhub_address\x18\x06 \x01(\tR\n" +
 	"hubAddress\x12!\n" +
-	"\ftrust_domain\x18\a \x01(\tR\vtrustDomain\"\x15\n" +
+	"\ftrust_domain\x18\a \x01(\tR\vtrustDomain\x124\n" +
+	"\x16agent_image_repository\x18\b \x01(\tR\x14agentImageRepository\x12&\n" +
+	"\x0fagent_image_tag\x18\t \x01(\tR\ragentImageTag\"\x15\n" +
 	"\x13ListClustersRequest\"J\n" +
 	"\x14ListClustersResponse\x122\n" +
 	"\x05items\x18\x01 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\x05items\"'\n" +
