@@ -1,3 +1,5 @@
+//go:build apiserver
+
 package kube_test
 
 import (
@@ -29,21 +31,12 @@ import (
 // cluster and without nodes: pods are made and never scheduled.
 var server *apiserver.Server
 
-func TestMain(m *testing.M) { os.Exit(withServer(m)) }
+func TestMain(m *testing.M) {
+	apiserver.Main(m, apiserver.Options{Controllers: true}, func(s *apiserver.Server) error {
+		server = s
 
-func withServer(m *testing.M) int {
-	var err error
-	ctx := context.Background() //nolint:forbidigo // of all tests, and of none
-	if server, err = apiserver.Start(ctx, apiserver.Options{Controllers: true}); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer func() {
-		if err := server.Stop(); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-		}
-	}()
-	return m.Run()
+		return nil
+	})
 }
 
 const (

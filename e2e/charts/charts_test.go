@@ -20,6 +20,7 @@ import (
 const keepPolicy = "helm.sh/resource-policy"
 
 func TestLint(t *testing.T) {
+	t.Parallel()
 	for _, c := range charts(t) {
 		if out, words, err := helm(t, "lint", "--strict", c.dir(), "-n", c.namespace(), "-f", c.file()); err != nil {
 			t.Errorf("%s: %v\n%s%s", c, err, out, words)

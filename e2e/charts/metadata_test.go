@@ -4,9 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // metadataAddress gives a pod the rights of its node, on AWS, Azure and Google Cloud.
@@ -36,34 +34,5 @@ func TestJobsReachTheCloudsMetadataOnlyIfThatWasAllowed(t *testing.T) {
 				t.Errorf("--set %s: jobs reach it: %v\n%+v", set, !want, p.Spec.Egress)
 			}
 		}
-	}
-}
-
-// Jobs that were installed when the chart let them out everywhere may live by the rights of their node.
-func TestAnUpgradeKeepsTheMetadataThatJobsHad(t *testing.T) {
-	r := newRelease(t)
-	ctx, policies := t.Context(), r.client.NetworkingV1().NetworkPolicies("shop")
-	policy := func(set string) *networkingv1.NetworkPolicy {
-		t.Helper()
-		if words, err := r.upgrade("tenants[0].name=shop,tenants[0].create=false" + set); err != nil {
-			t.Fatal(err, words)
-		}
-		p, err := policies.Get(ctx, "waterwheel-tenant", metav1.GetOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return p
-	}
-	if _, err := r.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	if p := policy(",tenants[0].networkPolicy.metadata=true"); len(p.Spec.Egress) != 1 || p.Spec.Egress[0].To != nil || p.Spec.Egress[0].Ports != nil {
-		t.Fatalf("the policy is not the one that earlier charts wrote: %+v", p.Spec.Egress)
-	}
-	if p := policy(""); !reachesMetadata(p) {
-		t.Errorf("an upgrade took it away: %+v", p.Spec.Egress)
-	}
-	if p := policy(",tenants[0].networkPolicy.metadata=false"); reachesMetadata(p) {
-		t.Errorf("it was refused, and jobs reach it: %+v", p.Spec.Egress)
 	}
 }

@@ -22,6 +22,7 @@ var (
 
 // Each command that the notes print can be pasted: a shell reads it, it names objects of the chart, and leaves nothing to fill in.
 func TestTheNotesCommandsCanBePasted(t *testing.T) {
+	t.Parallel()
 	for _, c := range []chart{{"hub", "minimal"}, {"hub", "full"}, {"agent", "minimal"}, {"agent", "remove"}} {
 		out, words, err := helm(t, "install", "ww", c.dir(), "-n", c.namespace(), "-f", c.file(), "--dry-run=client")
 		if err != nil {

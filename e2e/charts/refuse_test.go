@@ -6,6 +6,7 @@ import (
 )
 
 func TestAnAgentWantsANamespaceOfItsOwn(t *testing.T) {
+	t.Parallel()
 	c := chart{"agent", "minimal"}
 	if _, words, err := helm(t, "template", "ww", c.dir(), "-f", c.file()); err == nil || !strings.Contains(words, "--namespace waterwheel-agent --create-namespace") {
 		t.Errorf("installed beside whatever is in the namespace default: %v\n%s", err, words)
@@ -14,6 +15,7 @@ func TestAnAgentWantsANamespaceOfItsOwn(t *testing.T) {
 
 // `affinity:` and nothing after it says what the default says.
 func TestAnEmptyWordIsNoFault(t *testing.T) {
+	t.Parallel()
 	for _, c := range []chart{{"agent", "minimal"}, {"hub", "minimal"}} {
 		c.render(t, "--set", "affinity=null,nodeSelector=null,tolerations=null,podLabels=null")
 	}
@@ -22,6 +24,7 @@ func TestAnEmptyWordIsNoFault(t *testing.T) {
 // Wrong values are refused with the name of the value. A schema's refusals come all at once, one set of flags for each
 // chart; what a template refuses comes alone.
 func TestRefusals(t *testing.T) {
+	t.Parallel()
 	for _, tc := range []struct {
 		chart string
 		set   map[string]string // flag → what the refusal has to say

@@ -1,3 +1,5 @@
+//go:build apiserver
+
 package charts_test
 
 import (
@@ -9,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -243,5 +246,34 @@ func TestWhoHasNamespacesAloneInstalls(t *testing.T) {
 		"--set", "crd.create=false,tenants[0].name=default,tenants[0].namespace=streams,tenants[0].create=false")
 	if err != nil {
 		t.Errorf("%v\n%s", err, words)
+	}
+}
+
+// Jobs that were installed when the chart let them out everywhere may live by the rights of their node.
+func TestAnUpgradeKeepsTheMetadataThatJobsHad(t *testing.T) {
+	r := newRelease(t)
+	ctx, policies := t.Context(), r.client.NetworkingV1().NetworkPolicies("shop")
+	policy := func(set string) *networkingv1.NetworkPolicy {
+		t.Helper()
+		if words, err := r.upgrade("tenants[0].name=shop,tenants[0].create=false" + set); err != nil {
+			t.Fatal(err, words)
+		}
+		p, err := policies.Get(ctx, "waterwheel-tenant", metav1.GetOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+	if _, err := r.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, metav1.CreateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if p := policy(",tenants[0].networkPolicy.metadata=true"); len(p.Spec.Egress) != 1 || p.Spec.Egress[0].To != nil || p.Spec.Egress[0].Ports != nil {
+		t.Fatalf("the policy is not the one that earlier charts wrote: %+v", p.Spec.Egress)
+	}
+	if p := policy(""); !reachesMetadata(p) {
+		t.Errorf("an upgrade took it away: %+v", p.Spec.Egress)
+	}
+	if p := policy(",tenants[0].networkPolicy.metadata=false"); reachesMetadata(p) {
+		t.Errorf("it was refused, and jobs reach it: %+v", p.Spec.Egress)
 	}
 }

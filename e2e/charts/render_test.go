@@ -3,10 +3,11 @@ package charts_test
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
@@ -25,6 +26,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/client-go/kubernetes/scheme"
 	sigyaml "sigs.k8s.io/yaml"
+
+	"github.com/waterwheel-io/waterwheel/internal/source"
 )
 
 // Namespaces of the two releases.
@@ -38,19 +41,16 @@ func foreign() []string {
 	return []string{"CustomResourceDefinition", "ServiceMonitor", "PrometheusRule"}
 }
 
-// pinnedHelm is the path of the Helm that .ci/tools pins. The go command builds it when its cache has none, and takes a
-// second each time it is asked.
+// pinnedHelm is the path of the Helm that .ci/tools pins. The go command takes a second each time it is asked.
 var pinnedHelm = sync.OnceValues(func() (string, error) {
-	cmd := exec.Command("go", "tool", "-n", "-modfile=.ci/tools/helm.mod", "helm")
-	cmd.Dir = "../.."
-	var words bytes.Buffer
-	cmd.Stderr = &words
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("build helm: %w: %s", err, words.String())
+	// Go's test cache does not see what a child process reads. Listing these files makes them inputs of the test.
+	for _, input := range []string{"../../charts", "../../.ci/tools/helm.mod", "testdata"} {
+		if err := filepath.WalkDir(input, func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
+			return "", err
+		}
 	}
 
-	return strings.TrimSpace(string(out)), nil
+	return source.Tool(context.Background(), "../..", "helm", "helm")
 })
 
 // helm runs the pinned Helm, away from whatever the user has configured, and returns both of its outputs.
@@ -135,6 +135,7 @@ func (r rendered) charts() []chart {
 
 // Helm is slow to start: each chart is rendered once, and looked at from many sides.
 func TestRendered(t *testing.T) {
+	t.Parallel()
 	r := rendered{}
 	for _, c := range charts(t) {
 		r[c] = c.render(t, "--api-versions", "batch/v1/Job") // as in a cluster

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 )
 
 const run = "j0123456789abcdef0123456789abcdef-t1-r2"
@@ -187,10 +189,11 @@ func TestAServerOfARunRefusesOthers(t *testing.T) {
 }
 
 func TestJavaReadsTheStores(t *testing.T) {
-	keytool, err := exec.LookPath("keytool")
+	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Runtime, nil)
 	if err != nil {
 		t.Fatal("this test needs a JDK's keytool: ", err)
 	}
+	keytool := filepath.Join(jdk.Home, "bin", "keytool")
 	s := secretOf(t, derive(t, master, run), run+"-rest.team-a.svc")
 	for name, c := range map[string]struct {
 		store []byte

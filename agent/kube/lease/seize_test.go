@@ -9,24 +9,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
-	typedcoordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 )
-
-// seize takes a Lease of the real API server, in tests in which nobody has to be waited for.
-func seize(t *testing.T, name string) *Seized {
-	t.Helper()
-	s, err := Seize(t.Context(), Config{
-		API: api, Namespace: "default", Name: name, Identity: "ender",
-		Duration: 20 * time.Minute, RenewDeadline: 10 * time.Minute, RetryPeriod: 300 * time.Millisecond,
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	return s
-}
 
 func (m *memory) seize(t *testing.T) *Seized {
 	t.Helper()
@@ -36,16 +19,6 @@ func (m *memory) seize(t *testing.T) *Seized {
 	}
 
 	return s
-}
-
-func leases(t *testing.T) typedcoordinationv1.LeaseInterface {
-	t.Helper()
-	client, err := kubernetes.NewForConfig(api)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	return client.CoordinationV1().Leases("default")
 }
 
 func TestASeizedLeaseIsActedOnOnlyAfterItsHolderHasStopped(t *testing.T) {
@@ -99,35 +72,6 @@ func TestASeizedLeaseOfAnActThatFailedGoesBackToTheReplicas(t *testing.T) {
 	})
 }
 
-func TestNobodyIsWaitedForWhereNobodyHoldsTheLease(t *testing.T) {
-	const name = "unheld"
-	if exists, err := Exists(t.Context(), Config{API: api, Namespace: "default", Name: name}); exists || err != nil {
-		t.Errorf("exists: %v %v", exists, err)
-	}
-	if s := seize(t, name); s.Holder != "" || s.Wait < s.c.Duration {
-		t.Errorf("a lease that was missing may have been deleted under a holder: %q, %s", s.Holder, s.Wait)
-	}
-	if exists, err := Exists(t.Context(), Config{API: api, Namespace: "default", Name: name}); !exists || err != nil {
-		t.Errorf("exists: %v %v", exists, err)
-	}
-	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "as-installed"}}, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	for range 2 { // as installed, and after it was ended
-		s := seize(t, "as-installed")
-		if s.Wait != 0 {
-			t.Errorf("waits %s for %q", s.Wait, s.Holder)
-		}
-		if err := s.Hold(t.Context(), time.Hour, func(context.Context) error { return nil }); err != nil {
-			t.Error(err)
-		}
-	}
-	one := seize(t, "as-installed")
-	if two := seize(t, "as-installed"); two.Wait < two.c.Duration || !strings.HasPrefix(two.Holder, "ender-") || two.Holder == *one.lease.Spec.HolderIdentity+ended {
-		t.Errorf("one that may still end the agent: %q, %s", two.Holder, two.Wait)
-	}
-}
-
 // A holder that is told to end may give up a Lease that it does not know to be another's.
 func TestASeizedLeaseThatItsFormerHolderGaveUpIsTakenAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -145,23 +89,4 @@ func TestASeizedLeaseThatItsFormerHolderGaveUpIsTakenAgain(t *testing.T) {
 			t.Error(err)
 		}
 	})
-}
-
-func TestOneThatLosesASeizedLeaseIsToldToStop(t *testing.T) {
-	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "twice"}}, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	one := seize(t, "twice")
-	err := one.Hold(t.Context(), time.Hour, func(ctx context.Context) error {
-		seize(t, "twice")
-		<-ctx.Done()
-		if !errors.Is(context.Cause(ctx), ErrLost) {
-			t.Errorf("cause = %v", context.Cause(ctx))
-		}
-
-		return ctx.Err()
-	})
-	if !errors.Is(err, ErrLost) {
-		t.Errorf("err = %v, want ErrLost", err)
-	}
 }

@@ -1,10 +1,10 @@
+//go:build apiserver
+
 package store
 
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -25,16 +25,6 @@ func TestAnAPIServerIsABackend(t *testing.T) {
 
 		return func(*testing.T) *records.Store { return p.open().Store }
 	})
-}
-
-func TestTheChartInstallsThisCRD(t *testing.T) {
-	chart, err := os.ReadFile(filepath.Join("..", "..", "..", "charts", "waterwheel-agent", "files", "flinkjob-crd.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(chart) != string(CRD()) {
-		t.Error("charts/waterwheel-agent/files/flinkjob-crd.yaml is not agent/kube/store/flinkjob-crd.yaml: copy it")
-	}
 }
 
 // record takes a frame that must be recorded.

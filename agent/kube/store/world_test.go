@@ -1,3 +1,5 @@
+//go:build apiserver
+
 package store
 
 import (
@@ -6,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -38,33 +39,20 @@ var spaces atomic.Int32
 
 const patience = 2 * time.Minute // a client may wait for one before it lists again
 
-func TestMain(m *testing.M) { os.Exit(withServer(m)) }
-
-func withServer(m *testing.M) int {
-	server, err := apiserver.Start(context.Background(), apiserver.Options{}) //nolint:forbidigo // it is for all tests
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-
-		return 1
-	}
-	defer func() {
-		if err := server.Stop(); err != nil {
-			fmt.Fprintln(os.Stderr, err)
+func TestMain(m *testing.M) {
+	apiserver.Main(m, apiserver.Options{}, func(s *apiserver.Server) (err error) {
+		if api, err = clientcmd.BuildConfigFromFlags("", s.Kubeconfig); err != nil {
+			return err
 		}
-	}()
-	if api, err = clientcmd.BuildConfigFromFlags("", server.Kubeconfig); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-
-		return 1
-	}
-	api.QPS = -1
-	api.Wrap(func(next http.RoundTripper) http.RoundTripper { // however long it takes to answer, no deadline counts
-		return tripper(func(r *http.Request) (*http.Response, error) {
-			return next.RoundTrip(r.WithContext(context.WithoutCancel(r.Context())))
+		api.QPS = -1
+		api.Wrap(func(next http.RoundTripper) http.RoundTripper { // however long it takes to answer, no deadline counts
+			return tripper(func(r *http.Request) (*http.Response, error) {
+				return next.RoundTrip(r.WithContext(context.WithoutCancel(r.Context())))
+			})
 		})
-	})
 
-	return m.Run()
+		return nil
+	})
 }
 
 func crds() schema.GroupVersionResource {

@@ -63,6 +63,22 @@ func ForTest(t testing.TB, o Options) *Server {
 	return s
 }
 
+// Main runs all tests of a package with one server, which it gives to connect first. Call it from TestMain; it exits.
+func Main(m *testing.M, o Options, connect func(*Server) error) {
+	code := 1
+	s, err := Start(context.Background(), o)
+	if err == nil {
+		if err = connect(s); err == nil {
+			code = m.Run()
+		}
+		err = errors.Join(err, s.Stop())
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+	}
+	os.Exit(code)
+}
+
 // Start runs a server until Stop. It returns when the server is ready; ctx bounds the start alone.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	names := []string{"etcd", "kube-apiserver"}
@@ -175,19 +191,6 @@ func (s *Server) Stop() error {
 	return errors.Join(errs...)
 }
 
-// Pause stops the API server in its tracks, as an outage that answers nothing; the returned func has it go on.
-func (s *Server) Pause() (resume func() error, err error) {
-	for _, p := range s.processes {
-		if p.name == "kube-apiserver" {
-			if err := p.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
-				return nil, fmt.Errorf("pause the API server: %w", err)
-			}
-			return func() error { return p.cmd.Process.Signal(syscall.SIGCONT) }, nil
-		}
-	}
-	return nil, errors.New("pause the API server: it does not run")
-}
-
 // ready waits until the server has an answer for each of the paths.
 func (s *Server) ready(ctx context.Context, paths ...string) error {
 	tick := time.NewTicker(poll)
@@ -281,8 +284,7 @@ func (s *Server) run(path string, args ...string) error {
 
 // end asks the process to end, then makes it.
 func (p *process) end() {
-	_ = p.cmd.Process.Signal(syscall.SIGCONT) // it may be paused; an error means that it is gone
-	_ = p.cmd.Process.Signal(syscall.SIGTERM)
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // an error means that it is gone
 	select {
 	case <-p.done:
 	case <-time.After(stopLimit):
