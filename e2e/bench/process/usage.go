@@ -14,16 +14,19 @@ import (
 func (s *Server) PID() int { return s.cmd.Process.Pid }
 
 // RSS is the server's memory in bytes, with the parts of files that it uses.
-func (s *Server) RSS() int64 { return s.memory("VmRSS:") }
+func (s *Server) RSS() int64 { return RSS(s.PID()) }
 
 // Own is the memory in bytes that is the server's alone, without files.
-func (s *Server) Own() int64 { return s.memory("RssAnon:") }
+func (s *Server) Own() int64 { return memory(s.PID(), "RssAnon:") }
 
 // CPU is how long the server's threads ran.
 func (s *Server) CPU() time.Duration { return CPU(s.PID()) }
 
-func (s *Server) memory(kind string) int64 {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.PID())) // ended: 0
+// RSS is the memory of a process in bytes, with the parts of files that it uses.
+func RSS(pid int) int64 { return memory(pid, "VmRSS:") }
+
+func memory(pid int, kind string) int64 {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // ended: 0
 	for line := range strings.Lines(string(text)) {
 		if f := strings.Fields(line); len(f) > 1 && f[0] == kind {
 			kb, _ := strconv.ParseInt(f[1], 10, 64)
@@ -42,6 +45,20 @@ func CPU(pid int) time.Duration {
 		ran, _, _ := bytes.Cut(text, []byte(" "))
 		n, _ := strconv.ParseInt(string(ran), 10, 64)
 		sum += time.Duration(n)
+	}
+	return sum
+}
+
+// Spent is how long this process and its running children ran.
+func Spent() time.Duration {
+	sum := CPU(os.Getpid())
+	threads, _ := filepath.Glob("/proc/self/task/*/children") // the pattern is valid
+	for _, name := range threads {
+		text, _ := os.ReadFile(name) // ended meanwhile
+		for child := range strings.FieldsSeq(string(text)) {
+			pid, _ := strconv.Atoi(child)
+			sum += CPU(pid)
+		}
 	}
 	return sum
 }
