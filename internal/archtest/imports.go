@@ -12,6 +12,9 @@ var shared = []string{"hub/store", "agent/launcher", "agent/records", "agent/ren
 // harnesses bring what tests of a part need and no fake can stand for: a real API server.
 var harnesses = []string{"e2e/framework/apiserver"}
 
+// tools generate code and build releases. They may import any package of the module.
+const tools = "internal/tools"
+
 // messages is the code generated from proto/. A test may hold a message in its hand anywhere; the product may not.
 const messages = module + "/proto/gen"
 
@@ -56,10 +59,14 @@ func direction(t *Tree) []string {
 
 // forbids is why a package of one directory may not import that of another, "" if it may.
 func forbids(from, to string) string {
+	switch {
+	case under(from, tools), under(from, "e2e"):
+		return ""
+	case under(to, tools):
+		return "tools are no part of the product"
+	}
 	top, _, _ := strings.Cut(from, "/")
 	switch top {
-	case "e2e":
-		return ""
 	case "cmd":
 		if under(to, "e2e") || under(to, "cmd") {
 			return "the product does not lean on its tests, nor a command on another"
@@ -130,6 +137,19 @@ func testHelpers(t *Tree) []string {
 		helper := strings.HasPrefix(pkg, module) && strings.HasSuffix(path.Base(pkg), "test")
 		if helper && !f.IsTest() && !strings.HasSuffix(f.Dir(), "test") && !under(f.Dir(), "e2e") {
 			out = append(out, f.At(spec.Pos(), "%s is for tests only", strings.TrimPrefix(pkg, module+"/")))
+		}
+	}
+
+	return out
+}
+
+// buildTags finds tests that would start an API server in a plain go test.
+func buildTags(t *Tree) []string {
+	var out []string
+	for f, spec := range t.eachImport {
+		pkg := strings.TrimPrefix(importPath(spec), module+"/")
+		if f.IsTest() && underAny(pkg, harnesses) && !strings.HasPrefix(f.Text, "//go:build ") {
+			out = append(out, f.At(spec.Pos(), "a test that imports %s begins with //go:build %s", pkg, path.Base(pkg)))
 		}
 	}
 

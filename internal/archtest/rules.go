@@ -15,6 +15,7 @@ func Rules() []Rule {
 		{"direction", "cmd, then hub and agent, then their parts, then internal, then flink; never upwards or sideways", direction},
 		{"importers", "a format or a library has one room that knows it", importers},
 		{"test helpers", "packages for tests are no part of the product", testHelpers},
+		{"build tags", "a plain go test needs no build of Kubernetes", buildTags},
 		{"purity", "decisions are functions of values: no clock, no I/O, no goroutine, no channel", purity},
 		{"circles", "precedence is the order of a list, not who calls whom", circles},
 		{"ledger", "what is remembered changes in one place", books},

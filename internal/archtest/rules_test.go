@@ -46,6 +46,9 @@ var examples = map[string][]example{
 		{"cmd/waterwheel/x.go", imports("e2e/sim"), "does not lean on its tests"},
 		{"cmd/waterwheel/x.go", imports("internal/cli"), ""},
 		{"e2e/sim/x.go", imports("hub"), ""},
+		{"internal/dev/x.go", imports("e2e/sim"), "internal is below hub and agent"},
+		{"internal/tools/generate/x.go", imports("agent/launcher"), ""},
+		{"cmd/waterwheel/x.go", imports("internal/tools/release"), "tools are no part of the product"},
 		{"charts/x.go", imports("hub"), "no rule knows"},
 	},
 	"importers": {
@@ -63,6 +66,10 @@ var examples = map[string][]example{
 		{"hub/x.go", imports("internal/identity/identitytest"), "internal/identity/identitytest is for tests only"},
 		{"hub/x_test.go", imports("internal/identity/identitytest"), ""},
 		{"e2e/sim/x.go", imports("internal/identity/identitytest"), ""},
+	},
+	"build tags": {
+		{"agent/x_test.go", imports("e2e/framework/apiserver"), "begins with //go:build apiserver"},
+		{"agent/x_test.go", "//go:build apiserver\n\n" + imports("e2e/framework/apiserver"), ""},
 	},
 	"purity": {
 		{"flink/x.go", "package x\nimport _ \"os/exec\"", "may not import os/exec"},

@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -58,7 +59,7 @@ func Load(ctx context.Context, root string) (*Tree, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listing the tree: %w", err)
 	}
-	files := make(map[string]string)
+	files, dirs := map[string]string{}, map[string]bool{}
 	for name := range strings.SplitSeq(strings.TrimRight(string(list), "\x00"), "\x00") {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if os.IsNotExist(err) {
@@ -68,8 +69,13 @@ func Load(ctx context.Context, root string) (*Tree, error) {
 			return nil, fmt.Errorf("reading the tree: %w", err)
 		}
 		files[name] = string(text)
-		// Looking at the directory tells the test cache that new files matter.
-		if _, err := os.Stat(filepath.Join(root, filepath.Dir(name))); err != nil {
+		for dir := path.Dir(name); !dirs[dir]; dir = path.Dir(dir) {
+			dirs[dir] = true
+		}
+	}
+	// Looking at each directory tells the test cache that new files and directories matter.
+	for _, dir := range slices.Sorted(maps.Keys(dirs)) {
+		if _, err := os.Stat(filepath.Join(root, dir)); err != nil {
 			return nil, fmt.Errorf("reading the tree: %w", err)
 		}
 	}
