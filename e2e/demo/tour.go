@@ -4,154 +4,167 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/stage"
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
+	"github.com/waterwheel-io/waterwheel/internal/dev"
+	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 )
 
-// name of the example job in docs/examples/ledger.yaml.
-const name = "ledger"
+// The example job.
+const (
+	name     = "ledger"
+	manifest = "docs/examples/ledger.yaml"
+)
 
-// tour is what may happen to a job.
-func (g *guide) tour(ctx context.Context, j stage.Job) error {
-	j, err := g.change(ctx, j)
+// tour walks through what may happen to a job.
+func tour(ctx context.Context, dir string) (err error) {
+	if dir == "" {
+		dir, err = dev.DefaultDir(os.Getenv)
+	} else {
+		dir, err = filepath.Abs(dir)
+	}
 	if err != nil {
 		return err
 	}
-	g.say("Cut the connection between dev-1 and the hub")
-	cut := time.Now()
-	if err := g.show(ctx, "dev", "cut", "dev-1"); err != nil {
-		return err
-	}
-	if err := g.killJobManager(ctx, j); err != nil {
-		return err
-	}
-	if err := g.killAgent(ctx); err != nil {
-		return err
-	}
-	if err := g.show(ctx, "dev", "status"); err != nil {
-		return err
-	}
-	select {
-	case <-time.After(g.cut - time.Since(cut)):
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-	g.say("Restore the connection; the hub receives the new status")
-	if err := g.show(ctx, "dev", "heal", "dev-1"); err != nil {
-		return err
-	}
-	healed := time.Now()
-	j, err = g.w.WaitJob(ctx, name, "a live status of the new run", 3*time.Minute, func(now stage.Job) bool {
-		return now.Status.Ready() && now.Status.Freshness == "live" && now.Status.Run > j.Status.Run && now.Status.Situation == "InSync"
-	})
+	bin, err := filepath.Abs("bin")
 	if err != nil {
 		return err
 	}
-	stage.Line(os.Stdout, "healed", "told_s", time.Since(healed), "run", j.Status.Run, "restored", j.Status.Restored.Actual)
-	if err := g.show(ctx, "get", "jobs"); err != nil {
-		return err
+	g := &guide{dir: dir, client: framework.Client{Bin: bin, Config: filepath.Join(dir, "config.yaml")}, started: time.Now()}
+	command := func(args ...string) func(context.Context) error {
+		return func(ctx context.Context) error { return g.show(ctx, args...) }
 	}
-	if err := g.move(ctx); err != nil {
-		return err
-	}
-	return g.show(ctx, "why", name)
-}
-
-// move has the job go to the other cluster with its state, and come back.
-func (g *guide) move(ctx context.Context) error {
-	for _, to := range []string{"dev-2", "dev-1"} {
-		g.say(fmt.Sprintf("Move the job to %s; it runs on until that cluster is ready, and keeps its state", to))
-		if err := g.show(ctx, "move", name, "--to", to); err != nil {
+	for _, step := range []struct {
+		title string
+		do    func(context.Context) error
+	}{
+		{"Download Flink and build the programs", g.prepare},
+		{"Start a hub and two agents", g.start},
+		{"Create a job at the hub; the agent of dev-1 runs it on Flink", g.create},
+		{"Change the parallelism: a new run starts beside the old one and continues from its savepoint", g.change},
+		{"Cut the connection between dev-1 and the hub", command("dev", "cut", "dev-1")},
+		{"Kill the JobManager; without the hub, the agent restarts the job from its newest checkpoint", g.killJobManager},
+		{"Kill the agent; Flink keeps running, and the new agent finds it", g.killAgent},
+		{"Restore the connection; the hub receives the new status", g.heal},
+		{"Move the job to dev-2; it runs on until that cluster is ready, and keeps its state", command("move", name, "--to", "dev-2")},
+		{"Move it back", command("move", name, "--to", "dev-1")},
+		{"Ask what the job does", command("why", name)},
+	} {
+		g.say(step.title)
+		if err := step.do(ctx); err != nil {
 			return err
 		}
 	}
-	return g.show(ctx, "describe", "move", name)
+	g.farewell(ctx)
+	return nil
 }
 
-// change carries an edit through, with the state.
-func (g *guide) change(ctx context.Context, j stage.Job) (stage.Job, error) {
-	g.say("Change the parallelism: a new run starts beside the old one and continues from its savepoint")
-	text, err := os.ReadFile("docs/examples/ledger.yaml")
-	if err != nil {
-		return j, err
-	}
-	edited := strings.Replace(string(text), "parallelism: 1", "parallelism: 2", 1)
-	if edited == string(text) { // a second demo in the same world, or another example
-		edited = strings.Replace(string(text), "parallelism: 2", "parallelism: 1", 1)
-	}
-	fmt.Println("        $ sed 's/parallelism: 1/parallelism: 2/' docs/examples/ledger.yaml | waterwheel apply -f -")
-	if err := g.w.Apply(ctx, edited); err != nil {
-		return j, err
-	}
-	now, err := g.ready(ctx, j.Metadata.Generation)
-	if err != nil {
-		return now, err
-	}
-	var f stage.FlinkJob // until it has a checkpoint of its own, too
-	err = stage.Poll(ctx, 2*time.Minute, 200*time.Millisecond, func(ctx context.Context) (bool, error) {
-		f, err = stage.Flink(ctx, now.Status.Links.FlinkUI)
-		return err == nil && f.AllRunning() && f.Completed > 0, err
-	})
-	if err != nil {
-		return now, err
-	}
-	if f.Restored == "" || stage.Normal(f.Restored) != stage.Normal(now.Status.Restored.Intended) {
-		return now, fmt.Errorf("the changed job started from %q in place of %q", f.Restored, now.Status.Restored.Intended)
-	}
-	stage.Line(os.Stdout, "changed", "parallelism", f.Parallelism, "intended==restored", true, "restored", f.Restored)
-	return now, nil
-}
-
-func (g *guide) killJobManager(ctx context.Context, j stage.Job) error {
-	g.say("Kill the JobManager; without the hub, the agent restarts the job from its newest checkpoint")
-	killed := time.Now()
-	if n, err := stage.Kill(j.Metadata.UID, "jm"); err != nil || n == 0 {
-		return errors.Join(fmt.Errorf("killed %d JobManagers", n), err)
-	}
-	var f stage.FlinkJob
-	err := stage.Poll(ctx, 3*time.Minute, 100*time.Millisecond, func(ctx context.Context) (bool, error) {
-		own, err := g.w.Own(ctx, "dev-1", name)
-		if err != nil || own.Status.Run == j.Status.Run || own.Status.Links.FlinkUI == "" {
-			return false, err
-		}
-		f, err = stage.Flink(ctx, own.Status.Links.FlinkUI)
-		return err == nil && f.AllRunning() && f.RestoredSeen, err
-	})
+func (g *guide) prepare(ctx context.Context) error {
+	dist, err := flinkdist.Fetch(ctx, flinkdist.Options{Version: flinkVersion, Progress: note})
 	if err != nil {
 		return err
 	}
-	stage.Line(os.Stdout, "jobmanager", "killed_back_s", time.Since(killed), "restored", f.Restored)
+	note(fmt.Sprintf("Flink %s is in %s. The programs go to %s.", dist.Version, dist.Home, g.client.Bin))
+	return host.Build(ctx, g.client.Bin)
+}
+
+func (g *guide) start(ctx context.Context) error {
+	if err := g.show(ctx, "dev", "up", "--clusters", "2"); err != nil {
+		return err
+	}
+	dir, err := filepath.EvalSymlinks(g.dir)
+	g.dev = host.Dev(dir)
+	return errors.Join(err, g.show(ctx, "get", "clusters"))
+}
+
+func (g *guide) create(ctx context.Context) error {
+	if err := g.show(ctx, "apply", "-f", manifest, "--wait"); err != nil {
+		return err
+	}
+	_, err := g.waitCheckpoint(ctx)
+	if err == nil {
+		note(fmt.Sprintf("Flink %s runs the job and has completed a checkpoint.", g.job.Status.Flink.Version))
+	}
+	return err
+}
+
+// waitCheckpoint waits until the job is Ready, and Flink itself says that its run has a checkpoint.
+func (g *guide) waitCheckpoint(ctx context.Context) (f framework.FlinkJob, err error) {
+	g.job, err = g.client.WaitJob(ctx, name, framework.Timeout, func(o framework.Object) bool {
+		f, _ = framework.ReadFlink(ctx, http.DefaultClient, o.Status) // without an answer it is asked again
+		return o.Ready() && f.Running && f.Checkpoints > 0
+	})
+	return f, err
+}
+
+func (g *guide) change(ctx context.Context) error {
+	text, err := os.ReadFile(manifest)
+	if err != nil {
+		return err
+	}
+	note("$ sed 's/parallelism: 1/parallelism: 2/' " + manifest + " | waterwheel apply -f -")
+	if _, err := g.client.Run(ctx, strings.Replace(string(text), "parallelism: 1", "parallelism: 2", 1), "apply", "-f", "-"); err != nil {
+		return err
+	}
+	f, err := g.waitCheckpoint(ctx)
+	if err != nil {
+		return err
+	}
+	if want := framework.NormalPath(g.job.Status.Restored.Intended); f.Restored == "" || f.Restored != want {
+		return fmt.Errorf("the changed job started from %q, not from %q", f.Restored, want)
+	}
+	note(fmt.Sprintf("The job runs with parallelism %d. Flink confirms that it continued from %s.", f.Parallelism, filepath.Base(f.Restored)))
+	return nil
+}
+
+// waitAgent asks the agent of dev-1 itself until the job is in sync and ok accepts the id of its Flink job.
+func (g *guide) waitAgent(ctx context.Context, ok func(jobID string) bool) error {
+	return framework.Poll(ctx, framework.Timeout, func(ctx context.Context) error {
+		view, err := g.dev.AgentView(ctx, "dev-1")
+		s := view.Job(g.job.Metadata.UID)
+		g.job.Status = s
+		return framework.Unless(s.Situation == "InSync" && ok(s.Flink.JobID), err, "%s", s.Message)
+	})
+}
+
+func (g *guide) killJobManager(ctx context.Context) error {
+	old, killed := g.job.Status.Flink.JobID, time.Now()
+	pids := g.dev.JVMs("dev-1", g.job.Metadata.UID, framework.JobManager)
+	if err := framework.Unless(len(pids) > 0, host.Kill(pids), "the job has no JobManager"); err != nil {
+		return err
+	}
+	if err := g.waitAgent(ctx, func(id string) bool { return id != old }); err != nil {
+		return err
+	}
+	note(fmt.Sprintf("The job runs again after %.0f s, from checkpoint %s.", time.Since(killed).Seconds(), filepath.Base(g.job.Status.Restored.Actual)))
 	return nil
 }
 
 func (g *guide) killAgent(ctx context.Context) error {
-	g.say("Kill the agent; Flink keeps running, and the new agent finds it")
-	before, err := g.w.Own(ctx, "dev-1", name)
-	if err != nil {
+	same, killed := g.job.Status.Flink.JobID, time.Now()
+	if err := host.Replace(ctx, func() []int { return g.dev.Agent("dev-1") }); err != nil {
 		return err
 	}
-	pid, ok := g.w.Agent("dev-1")
-	if !ok {
-		return fmt.Errorf("no process of agent dev-1")
-	}
-	killed := time.Now()
-	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+	if err := g.waitAgent(ctx, func(id string) bool { return id == same }); err != nil {
 		return err
 	}
-	err = stage.Poll(ctx, time.Minute, 100*time.Millisecond, func(ctx context.Context) (bool, error) {
-		if now, ok := g.w.Agent("dev-1"); !ok || now == pid {
-			return false, nil
-		}
-		own, err := g.w.Own(ctx, "dev-1", name)
-		return err == nil && own.Status.Situation == "InSync" && own.Status.Flink.JobID == before.Status.Flink.JobID, err
-	})
-	if err != nil {
+	note(fmt.Sprintf("After %.0f s a new agent manages the same Flink job.", time.Since(killed).Seconds()))
+	return g.show(ctx, "dev", "status")
+}
+
+func (g *guide) heal(ctx context.Context) error {
+	if err := g.show(ctx, "dev", "heal", "dev-1"); err != nil {
 		return err
 	}
-	stage.Line(os.Stdout, "agent", "killed_back_s", time.Since(killed), "same_flink_job", true)
-	return nil
+	if _, err := g.waitCheckpoint(ctx); err != nil {
+		return err
+	}
+	note(fmt.Sprintf("The hub now knows of run %d, which the agent started alone.", g.job.Status.Run))
+	return g.show(ctx, "get", "jobs")
 }

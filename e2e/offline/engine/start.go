@@ -260,7 +260,7 @@ func buildWrapper(ctx context.Context, state string) (string, error) {
 
 // compile builds a program of this package's directory.
 func compile(ctx context.Context, name, out, ldflags string) error {
-	cmd := run.Command(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w "+ldflags, "-o", out, source.Module+"/engine/"+name)
+	cmd := run.Command(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w "+ldflags, "-o", out, source.Module+"/e2e/offline/engine/"+name)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if said, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w: %s", name, err, said)

@@ -10,38 +10,25 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"github.com/waterwheel-io/waterwheel/internal/example"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
+	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
-// LedgerJar is where a Flink image holds the ledger job.
-const LedgerJar = "/opt/flink/usrlib/ledger.jar"
-
-// Flink returns the image waterwheel-flink of that version, as "2.3" or "2.3.0":
-// Flink, its plugins for object storage and Prometheus, Java 17 or 21, and the ledger
-// job. What is missing for it on this machine is fetched, and with root's rights
-// also what fetches is installed.
-func Flink(ctx context.Context, log *slog.Logger, version string) (Archive, error) {
-	return flinkImage(ctx, log, "waterwheel-flink-", version, flinkParts)
-}
-
-// FlinkWithPython is that image with python3 and the package apache-flink in it. It needs the same pip and python3 on this
-// machine as a host that runs programs in Python.
-func FlinkWithPython(ctx context.Context, log *slog.Logger, version string) (Archive, error) {
-	return flinkImage(ctx, log, "waterwheel-pyflink-", version, pythonParts)
-}
-
-func flinkImage(ctx context.Context, log *slog.Logger, name, version string, layers func(context.Context, *slog.Logger, string) ([]part, error)) (Archive, error) {
-	version, err := flinkdist.Pinned(version)
-	if err != nil {
-		return Archive{}, err
+// Build returns an image of a Flink with one job's jar in usrlib, and with PyFlink if python is set. That needs the same
+// pip and python3 on this machine as a host that runs programs in Python.
+func Build(ctx context.Context, log *slog.Logger, dist flinkdist.Dist, ledgerJar string, python bool) (image.Archive, error) {
+	name := "waterwheel-flink-" + dist.Version
+	parts, err := flinkParts(ctx, log, dist, ledgerJar)
+	if err == nil && python {
+		part := image.Part{Holds: "Python and PyFlink"}
+		part.Layer, err = pythonLayer(ctx, log, dist.Version)
+		name, parts = "waterwheel-pyflink-"+dist.Version, append(parts, part)
 	}
-	parts, err := layers(ctx, log, version)
 	if err != nil {
-		return Archive{}, fmt.Errorf("image %s%s: %w", name, version, err)
+		return image.Archive{}, fmt.Errorf("image %s: %w", name, err)
 	}
-	return archive(ctx, log, name+version, v1.Config{
+	return image.Write(ctx, log, name, v1.Config{
 		User: "9999:9999",
 		Env: []string{
 			"PATH=/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -53,21 +40,13 @@ func flinkImage(ctx context.Context, log *slog.Logger, name, version string, lay
 }
 
 // flinkParts are the layers: what changes most often is on top.
-func flinkParts(ctx context.Context, log *slog.Logger, version string) ([]part, error) {
+func flinkParts(ctx context.Context, log *slog.Logger, dist flinkdist.Dist, job string) ([]image.Part, error) {
 	tell := func(line string) { log.InfoContext(ctx, "flink distribution", "said", line) }
 	system, err := system(ctx, log)
 	if err != nil {
 		return nil, err
 	}
-	dist, err := flinkdist.FetchOrInstall(ctx, flinkdist.Options{Version: version, Progress: tell})
-	if err != nil {
-		return nil, err
-	}
-	plugins, err := flinkdist.PluginsOrInstall(ctx, flinkdist.Options{Version: version, Progress: tell})
-	if err != nil {
-		return nil, err
-	}
-	job, err := ledgerJar(ctx, tell)
+	plugins, err := flinkdist.PluginsOrInstall(ctx, flinkdist.Options{Version: dist.Version, Progress: tell})
 	if err != nil {
 		return nil, err
 	}
@@ -77,18 +56,22 @@ func flinkParts(ctx context.Context, log *slog.Logger, version string) ([]part, 
 	}
 	beside := files.Tree{"opt/flink/conf": {}, "opt/flink/log": {}, "opt/flink/opt": {}}
 	for _, p := range plugins {
-		beside["opt/flink/plugins/"+p.Name+"/"+filepath.Base(p.Jar)] = files.Node{Mode: 0o644, Source: p.Jar}
+		dir := "opt/flink/opt/" // the official image enables only the reporters of metrics
+		if strings.HasPrefix(p.Name, "metrics-") {
+			dir = "opt/flink/plugins/" + p.Name + "/"
+		}
+		beside[dir+filepath.Base(p.Jar)] = files.Node{Mode: 0o644, Source: p.Jar}
 	}
-	parts := []part{{holds: "system and Java", layer: system}}
+	parts := []image.Part{{Holds: "system and Java", Layer: system}}
 	for _, add := range []struct {
 		holds string
 		tree  files.Tree
 	}{
-		{"Flink " + version, lib},
+		{"Flink " + dist.Version, lib},
 		{"plugins", beside},
-		{"the ledger job", files.Tree{strings.TrimPrefix(LedgerJar, "/"): {Mode: 0o644, Source: job}}},
+		{"the ledger job", files.Tree{"opt/flink/usrlib/ledger.jar": {Mode: 0o644, Source: job}}},
 	} {
-		p, err := treePart(add.holds, add.tree)
+		p, err := image.TreePart(add.holds, add.tree)
 		if err != nil {
 			return nil, err
 		}
@@ -109,17 +92,4 @@ func libTree(lib string) (files.Tree, error) {
 		}
 	}
 	return t, nil
-}
-
-// ledgerJar builds the job against the oldest Flink, so that one jar runs in all.
-func ledgerJar(ctx context.Context, tell func(string)) (string, error) {
-	jdk, err := flinkdist.FindOrInstallJDK(ctx, flinkdist.Compiler, tell)
-	if err != nil {
-		return "", err
-	}
-	oldest, err := flinkdist.FetchOrInstall(ctx, flinkdist.Options{Version: flinkdist.Versions()[0], Progress: tell})
-	if err != nil {
-		return "", err
-	}
-	return example.Build(ctx, example.Options{FlinkLib: oldest.Lib, Javac: jdk.Javac})
 }

@@ -12,9 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/e2e/stage"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+
+	"github.com/waterwheel-io/waterwheel/e2e/jobs/counter"
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
+	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
@@ -26,19 +29,9 @@ func pythonPackages(python string) []string {
 	}
 }
 
-// pythonParts are those of a Flink image, with Python on top.
-func pythonParts(ctx context.Context, log *slog.Logger, version string) ([]part, error) {
-	parts, err := flinkParts(ctx, log, version)
-	if err != nil {
-		return nil, err
-	}
-	python, err := pythonLayer(ctx, log, version)
-	return append(parts, part{holds: "Python and PyFlink", layer: python}), err
-}
-
 // pythonLayer holds the system's Python and what pip installed of PyFlink for the same one. It is made once for each version
 // of Flink.
-func pythonLayer(ctx context.Context, log *slog.Logger, version string) (*layer, error) {
+func pythonLayer(ctx context.Context, log *slog.Logger, version string) (v1.Layer, error) {
 	dir, err := filecache.Dir("images")
 	if err != nil {
 		return nil, err
@@ -47,13 +40,13 @@ func pythonLayer(ctx context.Context, log *slog.Logger, version string) (*layer,
 	if _, err := filecache.Fill(ctx, file, func(ctx context.Context, temporary string) error { return makePython(ctx, log, version, temporary) }); err != nil {
 		return nil, err
 	}
-	return tarLayer(file)
+	return image.TarLayer(file)
 }
 
 func makePython(ctx context.Context, log *slog.Logger, version, file string) (err error) {
 	began := time.Now()
 	log.InfoContext(ctx, "installing PyFlink, which takes minutes", "version", version)
-	executable, err := stage.PyFlink(ctx, version)
+	executable, err := counter.PyFlink(ctx, version)
 	if err != nil {
 		return err
 	}

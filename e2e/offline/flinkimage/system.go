@@ -19,8 +19,11 @@ import (
 	"strings"
 	"time"
 
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
+	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
@@ -46,7 +49,7 @@ func newer() []string {
 
 // system is the layer of the operating system and Java. It is made once: newer
 // packages come into it when the cache is removed.
-func system(ctx context.Context, log *slog.Logger) (*layer, error) {
+func system(ctx context.Context, log *slog.Logger) (v1.Layer, error) {
 	dir, err := filecache.Dir("images")
 	if err != nil {
 		return nil, err
@@ -56,7 +59,7 @@ func system(ctx context.Context, log *slog.Logger) (*layer, error) {
 	if _, err := filecache.Fill(ctx, file, func(ctx context.Context, temporary string) error { return makeSystem(ctx, log, temporary) }); err != nil {
 		return nil, fmt.Errorf("system and Java: %w", err)
 	}
-	return tarLayer(file)
+	return image.TarLayer(file)
 }
 
 func makeSystem(ctx context.Context, log *slog.Logger, file string) error {

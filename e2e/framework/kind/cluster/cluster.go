@@ -45,34 +45,16 @@ type Cluster struct {
 type Options struct {
 	// Name without the prefix.
 	Name string
-	// Image of the node; empty: the best that can be had (see NodeImage).
+	// Image of the node; see NodeImage.
 	Image string
-	// AuditPolicy turns the API server's audit log on; see AuditMetadata.
-	AuditPolicy string
-	// Mounts of directories of this machine into the node.
-	Mounts []Mount
-	// Ports of the node that this machine listens for.
-	Ports []Port
 	// Artifacts is where to put what tells why making it failed; empty: nowhere.
 	Artifacts string
-	// Timeout for the cluster to work, from kind's beginning; zero: 10 minutes,
-	// where half a minute is usual.
-	Timeout time.Duration
 	// Progress is told what goes on, a line at a time; nil for silence.
 	Progress func(line string)
 }
 
-// Mount is a directory of this machine that the node sees.
-type Mount struct {
-	Host, Node string
-	ReadOnly   bool
-}
-
-// Port is a port of the node that this machine listens for.
-type Port struct {
-	Node, Host int32
-	Address    string // empty: 127.0.0.1
-}
+// createTimeout is for a step that usually takes half a minute.
+const createTimeout = 10 * time.Minute
 
 var validName = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$`)
 
@@ -85,16 +67,6 @@ var ErrExists = errors.New("cluster exists")
 func Create(ctx context.Context, e *engine.Engine, o Options) (*Cluster, error) {
 	if !validName.MatchString(o.Name) {
 		return nil, fmt.Errorf("cluster name %q: letters, digits and dashes, at most 32", o.Name)
-	}
-	if o.Timeout == 0 {
-		o.Timeout = 10 * time.Minute
-	}
-	if o.Image == "" {
-		image, err := NodeImage(ctx, e, o.Progress)
-		if err != nil {
-			return nil, fmt.Errorf("node image: %w", err)
-		}
-		o.Image = image
 	}
 	c, err := handle(e, Prefix+o.Name, o.Progress)
 	if err != nil {
@@ -111,10 +83,10 @@ func Create(ctx context.Context, e *engine.Engine, o Options) (*Cluster, error) 
 	if err := ensureNetwork(ctx, e); err != nil {
 		return nil, err
 	}
-	if err := c.lay(o); err != nil {
+	if err := c.lay(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, o.Timeout, fmt.Errorf("cluster %s does not work after %s", c.Name, o.Timeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, createTimeout, fmt.Errorf("cluster %s does not work after %s", c.Name, createTimeout))
 	defer cancel()
 	began := time.Now()
 	if err := c.create(ctx, o); err != nil {
@@ -237,17 +209,14 @@ func (c *Cluster) vacant() error {
 }
 
 // lay puts on this machine what the node mounts.
-func (c *Cluster) lay(o Options) error {
+func (c *Cluster) lay() error {
 	if err := os.RemoveAll(c.dir); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(c.auditDir(), 0o755); err != nil {
+	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return err
 	}
-	if o.AuditPolicy == "" {
-		return nil
-	}
-	return os.WriteFile(c.policyFile(), []byte(o.AuditPolicy), 0o644)
+	return os.WriteFile(c.policyFile(), []byte(auditPolicy), 0o644)
 }
 
 func (c *Cluster) create(ctx context.Context, o Options) error {

@@ -14,23 +14,13 @@ const (
 	auditNodePolicy = "/etc/kubernetes/audit-policy.yaml"
 )
 
-func (c *Cluster) auditDir() string   { return filepath.Join(c.dir, "audit") }
 func (c *Cluster) policyFile() string { return filepath.Join(c.dir, "audit-policy.yaml") }
 
 // kindConfig is the cluster in kind's words.
 func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
-	node := v1alpha4.Node{Role: v1alpha4.ControlPlaneRole}
-	for _, m := range o.Mounts {
-		node.ExtraMounts = append(node.ExtraMounts, v1alpha4.Mount{HostPath: m.Host, ContainerPath: m.Node, Readonly: m.ReadOnly})
-	}
-	for _, p := range o.Ports {
-		address := p.Address
-		if address == "" {
-			address = "127.0.0.1"
-		}
-		node.ExtraPortMappings = append(node.ExtraPortMappings, v1alpha4.PortMapping{
-			ContainerPort: p.Node, HostPort: p.Host, ListenAddress: address, Protocol: v1alpha4.PortMappingProtocolTCP,
-		})
+	node := v1alpha4.Node{
+		Role:        v1alpha4.ControlPlaneRole,
+		ExtraMounts: []v1alpha4.Mount{{HostPath: c.policyFile(), ContainerPath: auditNodePolicy, Readonly: true}},
 	}
 	conf := &v1alpha4.Cluster{
 		TypeMeta: v1alpha4.TypeMeta{Kind: "Cluster", APIVersion: "kind.x-k8s.io/v1alpha4"},
@@ -41,12 +31,7 @@ func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
 	if c.engine.Machine.CgroupV1 {
 		conf.KubeadmConfigPatches = []string{"kind: KubeletConfiguration\nfailCgroupV1: false\n"}
 	}
-	if o.AuditPolicy != "" {
-		node.ExtraMounts = append(node.ExtraMounts,
-			v1alpha4.Mount{HostPath: c.policyFile(), ContainerPath: auditNodePolicy, Readonly: true},
-			v1alpha4.Mount{HostPath: c.auditDir(), ContainerPath: auditNodeDir})
-		conf.KubeadmConfigPatchesJSON6902 = []v1alpha4.PatchJSON6902{auditPatch()}
-	}
+	conf.KubeadmConfigPatchesJSON6902 = []v1alpha4.PatchJSON6902{controlPlanePatch()}
 	conf.Nodes = []v1alpha4.Node{node}
 	return conf
 }
@@ -54,16 +39,20 @@ func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
 // builtHere says whether an image is of the module e2e/offline/node.
 func builtHere(image string) bool { return strings.HasPrefix(image, builtName+":") }
 
-// auditPatch makes the API server write an audit log. It adds to the lists of
+// controlPlanePatch makes the API server write an audit log. It adds to the lists of
 // kind's configuration; a merge would replace them.
-func auditPatch() v1alpha4.PatchJSON6902 {
+func controlPlanePatch() v1alpha4.PatchJSON6902 {
 	type operation struct {
 		Op    string `json:"op"`
 		Path  string `json:"path"`
 		Value any    `json:"value"`
 	}
 	type object = map[string]any
-	var ops []operation
+	alone := object{"name": "leader-elect", "value": "false"} // on a busy machine they would lose their lease and exit
+	ops := []operation{
+		{"add", "/controllerManager/extraArgs/-", alone},
+		{"add", "/scheduler", object{"extraArgs": []object{alone}}},
+	}
 	for _, arg := range [][2]string{
 		{"audit-policy-file", auditNodePolicy},
 		{"audit-log-path", auditNodeDir + "/audit.log"},

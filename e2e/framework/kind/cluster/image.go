@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -38,12 +39,12 @@ func NodeImage(ctx context.Context, e *engine.Engine, progress func(string)) (st
 		}
 		say("no kindest/node image here, building one: %v", err)
 	}
-	dir, err := source.Node(ctx)
+	root, err := source.Root(ctx)
 	if err != nil {
 		return "", err
 	}
 	cmd := run.Command(ctx, "go", "run", ".", "image", "-load")
-	cmd.Dir = dir
+	cmd.Dir = filepath.Join(root, "e2e", "offline", "node")
 	cmd.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false")
 	if e.Host != "" {
 		cmd.Env = append(cmd.Env, "DOCKER_HOST="+e.Host)

@@ -6,30 +6,24 @@ import (
 	"strings"
 )
 
-// Kill sends SIGKILL to the process of a container in every pod that a label selector selects, and returns how many got
-// it. The pods stay, and their containers are started again as their restart policy says.
-func (c *Cluster) Kill(ctx context.Context, namespace, selector, container string) (int, error) {
-	pods, err := c.Kubectl(ctx, "-n", namespace, "get", "pods", "-l", selector, "-o", "jsonpath={.items[*].metadata.name}")
+// Kill sends SIGKILL to the first container of every pod that a label selector selects, and returns how many ran. The
+// pods stay, and their containers are started again as their restart policy says.
+func (c *Cluster) Kill(ctx context.Context, namespace, selector string) (int, error) {
+	pods, err := c.Kubectl(ctx, "-n", namespace, "get", "pods", "-l", selector, "-o", "jsonpath={range .items[*]}{.metadata.name}/{.spec.containers[0].name} {end}")
 	if err != nil {
 		return 0, err
 	}
-	killed := 0
-	for pod := range strings.FieldsSeq(pods) {
+	var all []string
+	for field := range strings.FieldsSeq(pods) {
+		pod, container, _ := strings.Cut(field, "/")
 		pids, err := c.processes(ctx, namespace, pod, container)
 		if err != nil {
-			return killed, err
+			return 0, err
 		}
-		for _, pid := range pids {
-			if _, err := c.Exec(ctx, "kill", "-KILL", pid); err != nil {
-				return killed, err
-			}
-			killed++
-		}
+		all = append(all, pids...)
 	}
-	if killed == 0 {
-		return 0, fmt.Errorf("no container %s runs in pods %s of namespace %s", container, selector, namespace)
-	}
-	return killed, nil
+	killed, err := c.Exec(ctx, "sh", "-c", "for pid in "+strings.Join(all, " ")+"; do [ $pid != 0 ] && kill -KILL $pid && echo $pid; done; true")
+	return len(strings.Fields(killed)), err
 }
 
 // Loopback gets what a container serves on its pod's loopback, at host and port and path.

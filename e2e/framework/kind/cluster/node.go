@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -15,11 +14,6 @@ import (
 // Exec runs a command in the node and returns its output.
 func (c *Cluster) Exec(ctx context.Context, args ...string) (string, error) {
 	return c.engine.Docker(ctx, append([]string{"exec", c.NodeName}, args...)...)
-}
-
-// ExecWith is Exec with something to read.
-func (c *Cluster) ExecWith(ctx context.Context, in io.Reader, args ...string) (string, error) {
-	return c.engine.DockerWith(ctx, in, append([]string{"exec", "-i", c.NodeName}, args...)...)
 }
 
 // Pause freezes the node with all that runs in it.

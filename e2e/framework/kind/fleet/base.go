@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -10,7 +9,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -25,8 +23,7 @@ import (
 // Options say what to set up.
 type Options struct {
 	Name      string    // of the world: its storage is kept apart by it
-	Versions  []string  // of Flink, such as 2.3; nil: no Flink image
-	Product   bool      // the images of hub and agent too
+	Version   string    // of Flink, such as 2.3
 	Anew      bool      // remove first what an earlier world of the name left
 	Artifacts string    // directory for logs; made if missing
 	Progress  io.Writer // told what goes on
@@ -36,7 +33,7 @@ type Options struct {
 type Base struct {
 	Engine  *engine.Engine
 	Storage *storage.Server
-	Flink   map[string]image.Archive // by version as asked for
+	Flink   image.Archive
 	Hub     image.Archive
 	Agent   image.Archive
 
@@ -45,6 +42,7 @@ type Base struct {
 	helm string // the pinned one
 	o    Options
 	say  *teller
+	log  *slog.Logger
 }
 
 // bucket is where all jobs of a world keep their state and their output.
@@ -62,80 +60,37 @@ func Open(ctx context.Context, o Options) (*Base, error) {
 	if err := os.MkdirAll(o.Artifacts, 0o755); err != nil {
 		return nil, fmt.Errorf("make room for artifacts: %w", err)
 	}
-	node, err := source.Node(ctx)
+	root, err := source.Root(ctx)
 	if err != nil {
 		return nil, err
 	}
-	b := &Base{o: o, root: filepath.Dir(filepath.Dir(node)), Flink: map[string]image.Archive{}, say: newTeller(o.Progress)}
-	if missing := Missing(o.Versions); len(missing) > 0 {
-		b.Say("not on this machine yet, so made first, in some 10 to 15 minutes: " + strings.Join(missing, ", "))
+	b := &Base{o: o, root: root, say: newTeller(o.Progress)}
+	b.log = slog.New(slog.NewTextHandler(lines(b.Say), &slog.HandlerOptions{Level: slog.LevelInfo, ReplaceAttr: bare}))
+	if b.Engine, err = engine.Open(ctx, engine.Options{Progress: b.Say}); err != nil {
+		return nil, err
 	}
-	log := slog.New(slog.NewTextHandler(lines(b.Say), &slog.HandlerOptions{Level: slog.LevelInfo, ReplaceAttr: bare}))
+	if o.Anew {
+		if err := b.removeLeft(ctx); err != nil {
+			return nil, err
+		}
+	}
 	group, each := errgroup.WithContext(ctx)
-	var mu sync.Mutex // guards b.Flink
-	group.Go(func() error {
-		err := b.task("Docker", func() (err error) {
-			b.Engine, err = engine.Open(each, engine.Options{Progress: b.Say})
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		if o.Anew {
-			if err := b.removeLeft(each); err != nil {
-				return err
-			}
-		}
-		return b.task("node image", func() (err error) {
-			b.node, err = cluster.NodeImage(each, b.Engine, b.Say)
-			return err
-		})
-	})
-	group.Go(func() error {
-		return b.task("object storage", func() error {
-			_, err := storage.Gateway(each, log)
-			return err
-		})
-	})
-	group.Go(func() error { // one after another: each uses both cores
-		for _, v := range o.Versions {
-			err := b.task("image of Flink "+v, func() error {
-				a, err := image.Flink(each, log, v)
-				mu.Lock()
-				defer mu.Unlock()
-				b.Flink[v] = a
-				return err
-			})
-			if err != nil {
-				return err
-			}
-		}
-		if !o.Product {
-			return nil
-		}
-		err := b.task("images of hub and agent", func() (err error) {
-			if b.Hub, err = image.Hub(each, log); err != nil {
-				return err
-			}
-			b.Agent, err = image.Agent(each, log)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		return b.task("helm", func() (err error) {
-			b.helm, err = b.buildHelm(each)
-			return err
-		})
-	})
+	group.SetLimit(2)
+	start := func(name string, do func() error) { group.Go(func() error { return b.task(name, do) }) }
+	start("node image", func() (err error) { b.node, err = cluster.NodeImage(each, b.Engine, b.Say); return err })
+	start("image of Flink", func() (err error) { b.Flink, err = b.FlinkImage(each, false); return err })
+	start("image of the hub", func() (err error) { b.Hub, err = image.Hub(each, b.log); return err })
+	start("image of the agent", func() (err error) { b.Agent, err = image.Agent(each, b.log); return err })
+	start("helm", func() (err error) { b.helm, err = source.Tool(each, root, "helm", "helm"); return err })
+	start("object storage", func() error { _, err := storage.Gateway(each, b.log); return err })
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	return b, b.store(ctx, log)
+	return b, b.store(ctx)
 }
 
 // store starts the object storage where pods of all clusters reach it.
-func (b *Base) store(ctx context.Context, log *slog.Logger) error {
+func (b *Base) store(ctx context.Context) error {
 	host, err := cluster.HostAddress(ctx, b.Engine)
 	if err != nil {
 		return err
@@ -145,7 +100,7 @@ func (b *Base) store(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	b.Storage, err = storage.Start(ctx, storage.Options{
-		Dir: filepath.Join(root, "storage-"+b.o.Name), Host: host.String(), Buckets: []string{bucket}, Log: log,
+		Dir: filepath.Join(root, "storage-"+b.o.Name), Host: host.String(), Buckets: []string{bucket}, Log: b.log,
 	})
 	return err
 }
@@ -170,17 +125,6 @@ func (b *Base) Cluster(ctx context.Context, o cluster.Options, images ...image.A
 		}
 	}
 	return c, nil
-}
-
-// Close stops the storage and removes the clusters.
-func (b *Base) Close(ctx context.Context, clusters ...*cluster.Cluster) error {
-	var errs []error
-	for _, c := range clusters {
-		if c != nil {
-			errs = append(errs, c.Delete())
-		}
-	}
-	return errors.Join(append(errs, b.Storage.Stop(ctx))...)
 }
 
 // Say tells one line of what goes on.

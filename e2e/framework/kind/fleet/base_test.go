@@ -33,7 +33,7 @@ func TestAClusterBelongsToOneWorld(t *testing.T) {
 
 func TestAWorldIsOneProcessesAlone(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	if err := ClaimAll(); err != nil {
+	if err := RemoveAll(t.Context(), nil); err != nil {
 		t.Errorf("no world was ever there: %v", err)
 	}
 	if err := claim("story"); err != nil {
@@ -43,12 +43,12 @@ func TestAWorldIsOneProcessesAlone(t *testing.T) {
 		t.Errorf("another world: %v", err)
 	}
 	refused := fmt.Sprintf("world story: process %d ", os.Getpid())
-	for what, err := range map[string]error{"opened twice": claim("story"), "all removed": ClaimAll()} {
+	for what, err := range map[string]error{"opened twice": claim("story"), "all removed": RemoveAll(t.Context(), nil)} {
 		if err == nil || !strings.Contains(err.Error(), refused) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
-	if _, err := Remove(t.Context(), "story", nil); err == nil || !strings.Contains(err.Error(), refused) {
+	if err := Remove(t.Context(), "story", nil); err == nil || !strings.Contains(err.Error(), refused) {
 		t.Errorf("removed: %v", err)
 	}
 }

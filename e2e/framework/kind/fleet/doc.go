@@ -6,6 +6,4 @@
 // It promises that what it says goes to one place, a line each, with seconds;
 // and that what failed leaves logs, events and objects in the artifacts'
 // directory.
-//
-// It may import all of e2e/kind and what those may.
 package fleet

@@ -6,17 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/yaml"
 
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
-	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
@@ -38,26 +36,19 @@ const (
 type Fleet struct {
 	*Base
 	Vendor    *cluster.Cluster
-	Customers []*cluster.Cluster // c1, c2, …
+	Customers [2]*cluster.Cluster // c1 and c2
+	Client    framework.Client
 
 	home string // of the one who types: configuration, binaries
 }
 
-// FleetOptions say what fleet to make.
-type FleetOptions struct {
-	Customers       int
-	CertificateLife string            // of agents; empty: the hub's default
-	AuditPolicy     string            // of customers' clusters
-	Quota           map[string]string // of the tenant's namespace
-}
-
 // Fleet makes the clusters side by side, and installs hub and agents.
-func (b *Base) Fleet(ctx context.Context, o FleetOptions) (*Fleet, error) {
-	f := &Fleet{Base: b, Customers: make([]*cluster.Cluster, o.Customers)}
+func (b *Base) Fleet(ctx context.Context) (*Fleet, error) {
+	f := &Fleet{Base: b}
 	if err := f.prepare(ctx); err != nil {
 		return f, err
 	}
-	f.Say(fmt.Sprintf("next: %d clusters side by side, which takes a minute or two", 1+o.Customers))
+	f.Say("next: three clusters side by side, which takes a minute or two")
 	group, each := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		return b.task("the vendor's cluster", func() (err error) {
@@ -65,14 +56,10 @@ func (b *Base) Fleet(ctx context.Context, o FleetOptions) (*Fleet, error) {
 			return err
 		})
 	})
-	images := []image.Archive{b.Agent}
-	for _, a := range b.Flink {
-		images = append(images, a)
-	}
 	for i := range f.Customers {
 		group.Go(func() error {
 			return b.task("cluster "+f.Name(i), func() (err error) {
-				f.Customers[i], err = b.Cluster(each, cluster.Options{Name: fmt.Sprintf("%s-%s", b.o.Name, f.Name(i)), AuditPolicy: o.AuditPolicy}, images...)
+				f.Customers[i], err = b.Cluster(each, cluster.Options{Name: fmt.Sprintf("%s-%s", b.o.Name, f.Name(i))}, b.Agent, b.Flink)
 				return err
 			})
 		})
@@ -84,11 +71,11 @@ func (b *Base) Fleet(ctx context.Context, o FleetOptions) (*Fleet, error) {
 		return f, err
 	}
 	f.Say("next: the hub and its customers' agents, by helm")
-	if err := f.task("hub", func() error { return f.InstallHub(ctx, o.CertificateLife) }); err != nil {
+	if err := f.task("hub", func() error { return f.InstallHub(ctx) }); err != nil {
 		return f, fmt.Errorf("install the hub: %w", err)
 	}
 	for i := range f.Customers {
-		if err := f.task("agent of "+f.Name(i), func() error { return f.Join(ctx, i, o.Quota) }); err != nil {
+		if err := f.task("agent of "+f.Name(i), func() error { return f.Join(ctx, i) }); err != nil {
 			return f, fmt.Errorf("install the agent of %s: %w", f.Name(i), err)
 		}
 	}
@@ -105,7 +92,8 @@ func (f *Fleet) prepare(ctx context.Context) error {
 		return err
 	}
 	f.home = filepath.Join(base, "home-"+f.o.Name)
-	if err := os.MkdirAll(filepath.Join(f.home, "bin"), 0o700); err != nil {
+	f.Client = framework.Client{Bin: filepath.Join(f.home, "bin"), Config: filepath.Join(f.home, "config.yaml")}
+	if err := os.MkdirAll(f.Client.Bin, 0o700); err != nil {
 		return fmt.Errorf("make a home: %w", err)
 	}
 	cli := run.Command(ctx, "go", "build", "-o", filepath.Join(f.home, "bin", "waterwheel"), "./cmd/waterwheel")
@@ -135,7 +123,7 @@ func (f *Fleet) link(name, path string) error {
 }
 
 // InstallHub installs or upgrades the hub and becomes its first admin.
-func (f *Fleet) InstallHub(ctx context.Context, certificateLife string) error {
+func (f *Fleet) InstallHub(ctx context.Context) error {
 	node := f.Vendor.NodeIP.String()
 	if _, err := f.Vendor.Exec(ctx, "sh", "-c", fmt.Sprintf("mkdir -p /var/waterwheel-hub && chown %d:%d /var/waterwheel-hub", hubUser, hubUser)); err != nil {
 		return err
@@ -154,9 +142,6 @@ func (f *Fleet) InstallHub(ctx context.Context, certificateLife string) error {
 		"persistence": map[string]any{"storageClass": "standard"},
 		"metrics":     map[string]any{"enabled": true},
 	}
-	if certificateLife != "" {
-		values["certificateLife"] = certificateLife
-	}
 	if err := f.helm(ctx, f.Vendor, "hub", values, "helm upgrade --install waterwheel-hub charts/waterwheel-hub --namespace "+HubNamespace+" --create-namespace"); err != nil {
 		return err
 	}
@@ -165,49 +150,46 @@ func (f *Fleet) InstallHub(ctx context.Context, certificateLife string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := f.CLI(ctx, text, "config", "import", "--replace", "--use", "-"); err != nil {
+	if _, err := f.Client.Run(ctx, text, "config", "import", "--replace", "--use", "-"); err != nil {
 		return err
 	}
-	return f.answers(ctx)
-}
-
-// answers waits until the hub can be called from here: the node's ports lead to a new Service only after a while.
-func (f *Fleet) answers(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, 3*time.Minute, errors.New("not within three minutes"))
-	defer cancel()
-	tick := time.NewTicker(500 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		_, err := f.CLI(ctx, "", "get", "clusters")
-		if err == nil {
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return fmt.Errorf("the hub does not answer: %w: %w", context.Cause(ctx), err)
-		}
-	}
+	return f.Client.WaitHub(ctx)
 }
 
 // Join invites a customer's cluster and types the command that the invitation prints. For a cluster that has joined before
 // it is the same command without the token: the agent finds its identity where the last one left it.
-func (f *Fleet) Join(ctx context.Context, i int, quota map[string]string) error {
+func (f *Fleet) Join(ctx context.Context, i int, inviteFlags ...string) error {
 	c := f.Customers[i]
-	command, err := f.invitation(ctx, f.Name(i))
+	command, err := f.invitation(ctx, f.Name(i), inviteFlags...)
 	if err != nil {
 		return err
 	}
-	if err := f.helm(ctx, c, f.Name(i), f.AgentValues(quota), command); err != nil {
+	if err := f.helm(ctx, c, f.Name(i), f.AgentValues(), command); err != nil {
 		return err
 	}
 	return f.GiveCredentials(ctx, c)
 }
 
+// Uninstall removes the release of a customer's agent, if there is one.
+func (f *Fleet) Uninstall(ctx context.Context, i int) error {
+	return f.Helm(ctx, f.Customers[i], nil, "helm uninstall waterwheel-agent --ignore-not-found --wait --timeout 5m -n "+AgentNamespace)
+}
+
+// Rejoin replaces a customer's agent by a new one with a new certificate.
+func (f *Fleet) Rejoin(ctx context.Context, i int) error {
+	if err := f.Uninstall(ctx, i); err != nil {
+		return err
+	}
+	if _, err := f.Customers[i].Kubectl(ctx, "-n", AgentNamespace, "delete", "secrets", "--all"); err != nil {
+		return err
+	}
+	return f.Join(ctx, i, "--replace")
+}
+
 // invitation is the helm command for a cluster: a new one, or for a cluster that has joined, as the hub says, the last.
-func (f *Fleet) invitation(ctx context.Context, name string) (string, error) {
+func (f *Fleet) invitation(ctx context.Context, name string, flags ...string) (string, error) {
 	kept := filepath.Join(f.home, "invitation-"+name)
-	said, err := f.CLI(ctx, "", "cluster", "invite", name)
+	said, err := f.Client.Run(ctx, "", append([]string{"cluster", "invite", name}, flags...)...)
 	if err != nil {
 		text, missing := os.ReadFile(kept)
 		if missing != nil || !strings.Contains(err.Error(), "has already joined") {
@@ -254,21 +236,12 @@ func (f *Fleet) HubCounter(ctx context.Context, name string) (int, error) {
 }
 
 // AgentValues is what a customer says of its cluster.
-func (f *Fleet) AgentValues(quota map[string]string) map[string]any {
+func (f *Fleet) AgentValues() map[string]any {
 	repository, tag, _ := strings.Cut(f.Agent.Ref, ":")
-	images := map[string]string{}
-	for v, a := range f.Flink {
-		images[v] = a.Ref
-	}
-	tenant := map[string]any{"name": Tenant, "namespace": JobNamespace}
-	if len(quota) > 0 {
-		tenant["quota"] = quota
-	}
 	return map[string]any{
 		"image":        map[string]any{"repository": repository, "tag": tag},
-		"flink":        map[string]any{"images": images, "cpuLimitFactor": 15, "settings": f.Storage.Settings()},
+		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
-		"tenants":      []any{tenant},
 	}
 }
 
@@ -300,29 +273,10 @@ func (f *Fleet) helm(ctx context.Context, c *cluster.Cluster, name string, value
 	return nil
 }
 
-// CLI types a waterwheel command and returns what it printed. The error carries what it said besides.
-func (f *Fleet) CLI(ctx context.Context, stdin string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, filepath.Join(f.home, "bin", "waterwheel"), args...)
-	c.Env = append(os.Environ(), "WATERWHEEL_CONFIG="+filepath.Join(f.home, "config.yaml"))
-	c.Stdin = strings.NewReader(stdin)
-	var out, errs bytes.Buffer
-	c.Stdout, c.Stderr = &out, &errs
-	if err := c.Run(); err != nil {
-		return out.String(), fmt.Errorf("waterwheel %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(errs.Bytes()))
-	}
-	return out.String(), nil
-}
-
-// Config is the file of the one who types, for WATERWHEEL_CONFIG.
-func (f *Fleet) Config() string { return filepath.Join(f.home, "config.yaml") }
-
-// Bin is the directory of waterwheel and helm.
-func (f *Fleet) Bin() string { return filepath.Join(f.home, "bin") }
-
-// Close removes everything.
+// Close removes the clusters and the storage. The container engine stays.
 func (f *Fleet) Close(ctx context.Context) error {
-	all := append([]*cluster.Cluster{f.Vendor}, f.Customers...)
-	return errors.Join(f.Base.Close(ctx, all...), os.RemoveAll(f.home))
+	_, err := removeClusters(f.Engine, f.o.Name, f.Say)
+	return errors.Join(err, forget(ctx, f.o.Name))
 }
 
 // keep adds to a file among the artifacts.

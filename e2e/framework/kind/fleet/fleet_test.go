@@ -19,6 +19,7 @@ printf 'cluster/c1 invited.\n\n  helm upgrade --install a \\\n    --set-string j
 func TestAClusterIsInvitedUntilItHasJoined(t *testing.T) {
 	f := &Fleet{home: t.TempDir()}
 	bin := filepath.Join(f.home, "bin")
+	f.Client.Bin = bin
 	if err := errors.Join(os.Mkdir(bin, 0o755), os.WriteFile(filepath.Join(bin, "waterwheel"), []byte(hub), 0o755)); err != nil {
 		t.Fatal(err)
 	}

@@ -11,10 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/storage"
 	"github.com/waterwheel-io/waterwheel/e2e/offline/engine"
-	"github.com/waterwheel-io/waterwheel/e2e/stage"
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
 )
 
@@ -36,8 +37,8 @@ func claim(name string) error {
 // lockOf begins the names of worlds' locks.
 const lockOf = "lock-"
 
-// ClaimAll is for who removes the worlds of all: it is refused while another process is at work in one.
-func ClaimAll() error {
+// RemoveAll removes every world, and the engine that was started for them. It is refused while one is in use.
+func RemoveAll(ctx context.Context, progress io.Writer) error {
 	root, err := cluster.Root()
 	if err != nil {
 		return err
@@ -47,7 +48,7 @@ func ClaimAll() error {
 		return err
 	}
 	for _, path := range locks {
-		if err := claim(strings.TrimPrefix(filepath.Base(path), lockOf)); err != nil {
+		if err := Remove(ctx, strings.TrimPrefix(filepath.Base(path), lockOf), progress); err != nil {
 			return err
 		}
 	}
@@ -62,13 +63,13 @@ type Left struct {
 
 // Remove removes a world by its name, finished or not: clusters, storage, the files of who typed. The engine goes too if
 // this module started it, no other world's clusters are in it, and no other process works with it.
-func Remove(ctx context.Context, name string, progress io.Writer) (Left, error) {
+func Remove(ctx context.Context, name string, progress io.Writer) error {
 	if err := claim(name); err != nil {
-		return Left{}, err
+		return err
 	}
 	root, err := cluster.Root()
 	if err != nil {
-		return Left{}, err
+		return err
 	}
 	ended := []string{filepath.Join(root, "storage-"+name)} // no process may name these any more
 	say := &teller{to: progress, began: time.Now()}
@@ -94,7 +95,10 @@ func Remove(ctx context.Context, name string, progress io.Writer) (Left, error) 
 	}
 	errs = append(errs, forget(ctx, name))
 	left, err := look(ctx, name, stay, ended)
-	return left, errors.Join(append(errs, err)...)
+	if left != (Left{}) {
+		errs = append(errs, fmt.Errorf("%d containers and %d processes remain", left.Containers, left.Processes))
+	}
+	return errors.Join(append(errs, err)...)
 }
 
 // look counts what is left of a world in the engines that stay, and of what was ended: that may take a moment to be gone.
@@ -109,12 +113,12 @@ func look(ctx context.Context, name string, stay []*engine.Engine, ended []strin
 			}
 		}
 	}
-	_ = stage.Poll(ctx, 10*time.Second, 200*time.Millisecond, func(context.Context) (bool, error) {
+	_ = framework.Poll(ctx, 10*time.Second, func(context.Context) error {
 		left.Processes = 0
 		for _, path := range ended {
-			left.Processes += len(stage.Left(path + "/"))
+			left.Processes += len(host.Find("", path+"/"))
 		}
-		return left.Processes == 0, nil
+		return framework.Unless(left.Processes == 0, nil, "processes remain")
 	})
 	return left, errors.Join(errs...)
 }

@@ -72,26 +72,6 @@ func (p process) signal(sig syscall.Signal) error {
 	return syscall.Kill(p.PID, sig)
 }
 
-// pause stops the process and returns when each of its threads stands; the
-// signal itself only asks for it.
-func (p process) pause(ctx context.Context) error {
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		if err := p.signal(syscall.SIGSTOP); err != nil {
-			return err
-		}
-		if stands, err := p.threads("T"); stands || err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-tick.C:
-		}
-	}
-}
-
 // threads reports whether each thread is in one of the states.
 func (p process) threads(states ...string) (bool, error) {
 	threads, err := filepath.Glob(procDir(p.PID) + "/task/*")

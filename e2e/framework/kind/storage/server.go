@@ -17,7 +17,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -195,33 +194,6 @@ func (s *Server) Settings() map[string]string {
 	}
 }
 
-// FailFast is what makes Flink say within seconds that storage fails, where by
-// default it tries for minutes.
-func FailFast() map[string]string {
-	return map[string]string{"s3.attempts.maximum": "1", "s3.retry.limit": "1", "s3.retry.interval": "100ms"}
-}
-
-// Pause stops the process where it is: connections open and nothing answers. It
-// returns when the process stands.
-func (s *Server) Pause(ctx context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.state.Process.pause(ctx); err != nil {
-		return fmt.Errorf("pause the object storage: %w", err)
-	}
-	return nil
-}
-
-// Resume ends a Pause.
-func (s *Server) Resume() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.state.Process.signal(syscall.SIGCONT); err != nil {
-		return fmt.Errorf("resume the object storage: %w", err)
-	}
-	return nil
-}
-
 // Unreachable ends the process: connections are refused until Reachable. It
 // returns when the process is gone; a stopped one may be ended again.
 func (s *Server) Unreachable(ctx context.Context) error {
@@ -236,12 +208,11 @@ func (s *Server) Unreachable(ctx context.Context) error {
 // Stop is the end of the server, and of nothing that it stored.
 func (s *Server) Stop(ctx context.Context) error { return s.Unreachable(ctx) }
 
-// Reachable starts the process if it is not running, resumes it if it is paused,
-// and returns when it answers.
+// Reachable starts the process if it is not running, and returns when it answers.
 func (s *Server) Reachable(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.state.Process.signal(syscall.SIGCONT) != nil {
+	if !s.state.Process.alive() {
 		if err := s.launch(); err != nil {
 			return fmt.Errorf("start the object storage: %w", err)
 		}

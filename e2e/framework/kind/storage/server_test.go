@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -115,9 +114,6 @@ func TestUnreachableRefusesAndReachableAnswers(t *testing.T) {
 	if conn, err := net.Dial("tcp", s.state.Address); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("connected to %v, %v; want it refused", conn, err)
 	}
-	if err := s.Pause(t.Context()); !errors.Is(err, os.ErrProcessDone) {
-		t.Errorf("pause of none: %v", err)
-	}
 	for range 2 {
 		if err := s.Reachable(t.Context()); err != nil {
 			t.Fatal(err)
@@ -125,41 +121,6 @@ func TestUnreachableRefusesAndReachableAnswers(t *testing.T) {
 	}
 	if err := s.answers(t.Context()); err != nil {
 		t.Error(err)
-	}
-}
-
-func TestAPausedServerConnectsAndDoesNotAnswer(t *testing.T) {
-	s := startStandIn(t, t.TempDir())
-	if err := s.Pause(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if !s.state.Process.alive() {
-		t.Error("a paused process does not count as alive")
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if err := s.ask(ctx); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("paused: %v", err)
-	}
-	if err := s.Resume(); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.answers(t.Context()); err != nil {
-		t.Errorf("resumed: %v", err)
-	}
-	for range 2 { // one that a killed run left paused is taken up again
-		if err := s.Pause(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		if err := s.Reachable(t.Context()); err != nil {
-			t.Errorf("reachable while paused: %v", err)
-		}
-	}
-	if err := s.Pause(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Stop(t.Context()); err != nil || s.state.Process.alive() {
-		t.Errorf("stop while paused: %v", err)
 	}
 }
 
@@ -199,62 +160,19 @@ func put(t *testing.T, s *Server, key, content string, at int64) {
 	}
 }
 
-func TestOnlySnapshotsWithMetadataCount(t *testing.T) {
-	s := &Server{dir: t.TempDir()}
-	put(t, s, "state/job/t1/r1/checkpoints/aa/chk-9/_metadata", "m", 30)
-	put(t, s, "state/job/t1/r1/checkpoints/aa/chk-10/_metadata", "m", 40)
-	put(t, s, "state/job/t1/r1/checkpoints/aa/chk-11/part", "not complete", 50)
-	put(t, s, "state/job/t1/r1/checkpoints/aa/shared/x", "state", 50)
-	put(t, s, "state/job/t1/r2/checkpoints/bb/chk-2/_metadata", "m", 60)
-	put(t, s, "state/job/savepoints/savepoint-aa-1/_metadata", "m", 20)
-	uris := func(list []Snapshot, err error) []string {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := []string{}
-		for _, n := range list {
-			got = append(got, strings.TrimPrefix(n.URI, "s3://state/job/"))
-		}
-		return got
-	}
-	if got, want := uris(s.Checkpoints("s3://state/job/t1/r1")), []string{"t1/r1/checkpoints/aa/chk-9", "t1/r1/checkpoints/aa/chk-10"}; !slices.Equal(got, want) {
-		t.Errorf("of one run: %v, want %v", got, want)
-	}
-	want := []string{"savepoints/savepoint-aa-1", "t1/r1/checkpoints/aa/chk-9", "t1/r1/checkpoints/aa/chk-10", "t1/r2/checkpoints/bb/chk-2"}
-	if got := uris(s.Snapshots("s3a://state/job/")); len(got) != 4 {
-		t.Errorf("with the other scheme: %v", got)
-	}
-	if got := uris(s.Snapshots("s3://state/job/")); !slices.Equal(got, want) {
-		t.Errorf("of the job: %v, want %v", got, want)
-	}
-	if got := uris(s.Snapshots("s3://state/job/t1/r1/checkpoints/aa/chk-9")); !slices.Equal(got, want[1:2]) {
-		t.Errorf("the snapshot itself: %v", got)
-	}
-	if got := uris(s.Snapshots("s3://state/other")); len(got) != 0 {
-		t.Errorf("of no job: %v", got)
-	}
-	for _, uri := range []string{"file:///etc", "s3://", "s3:///x", "s3://../../etc", "s3://state/../../../etc", "chk-1", "::"} {
-		if list, err := s.Snapshots(uri); err == nil {
-			t.Errorf("%q: got %v", uri, list)
-		}
-	}
-}
-
-func TestTheLedgerReadsCommittedFilesOnly(t *testing.T) {
-	s := &Server{dir: t.TempDir()}
-	put(t, s, "out/ledger/2026/part-0-0", "0,0,0\n1,0,1\n0,1,2\n", 1)
-	put(t, s, "out/ledger/2026/.part-0-1.inprogress", "1,1,3\n", 1)
-	r, err := s.Ledger("s3://out/ledger", 2)
-	if err != nil || r.Err() != nil || r.Rows != 3 {
-		t.Errorf("got %v, %v, %v", r, err, r.Err())
-	}
-}
-
 func TestSettingsAreThoseThatFlinkNeeds(t *testing.T) {
 	s := &Server{state: state{Address: "10.0.0.1:7070"}}
 	got := s.Settings()
 	if got["s3.endpoint"] != "http://10.0.0.1:7070" || got["s3.path.style.access"] != "true" || got["s3.directory.marker.retention"] != "keep" {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestOnlyAPlaceInABucketHasAPath(t *testing.T) {
+	s := &Server{dir: "/s"}
+	for uri, want := range map[string]string{"s3://b/x": "/s/data/b/x", "s3a://b/x/": "/s/data/b/x", "file:///x": "", "s3:///x": "", "s3://b/../../x": ""} {
+		if got, err := s.Path(uri); got != want || (err != nil) != (want == "") {
+			t.Errorf("%s: got %q, %v", uri, got, err)
+		}
 	}
 }

@@ -1,0 +1,90 @@
+package framework
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// FlinkJob is what Flink's REST API says of a job.
+type FlinkJob struct {
+	ID          string
+	State       string
+	Running     bool // with all its tasks
+	Parallelism int
+	Started     time.Time // by this JobManager process
+	Checkpoints int       // completed since then
+	Latest      int64     // number of the newest completed one
+	Restores    int
+	Restored    string // path of the snapshot; empty: none
+}
+
+// ReadFlink asks the JobManager that a status names.
+func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, error) {
+	if s.Links.FlinkUI == "" || s.Flink.JobID == "" {
+		return FlinkJob{}, fmt.Errorf("no Flink job: %s, %s: %s", s.State, s.Situation, s.Message)
+	}
+	var job struct {
+		State    string
+		Start    int64 `json:"start-time"`
+		Vertices []struct {
+			Parallelism int
+			Tasks       map[string]int
+		}
+	}
+	var checkpoints struct {
+		Counts struct{ Completed, Restored int }
+		Latest struct {
+			Completed struct{ ID int64 }
+			Restored  struct {
+				Path string `json:"external_path"`
+			}
+		}
+	}
+	url := s.Links.FlinkUI + "/jobs/" + s.Flink.JobID
+	if err := GetJSON(ctx, client, url, &job); err != nil {
+		return FlinkJob{}, err
+	}
+	err := GetJSON(ctx, client, url+"/checkpoints", &checkpoints)
+	f := FlinkJob{
+		ID: s.Flink.JobID, State: job.State, Running: job.State == "RUNNING" && len(job.Vertices) > 0, Started: time.UnixMilli(job.Start),
+		Checkpoints: checkpoints.Counts.Completed, Latest: checkpoints.Latest.Completed.ID,
+		Restores: checkpoints.Counts.Restored, Restored: NormalPath(checkpoints.Latest.Restored.Path),
+	}
+	for _, v := range job.Vertices {
+		f.Parallelism = max(f.Parallelism, v.Parallelism)
+		f.Running = f.Running && v.Tasks["RUNNING"]+v.Tasks["FINISHED"] == v.Parallelism
+	}
+	return f, err
+}
+
+// GetJSON decodes the answer to a GET request.
+func GetJSON(ctx context.Context, client *http.Client, url string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return err
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s", url, resp.Status)
+	}
+	return json.NewDecoder(resp.Body).Decode(into)
+}
+
+// NormalPath brings the path of a snapshot to one form: file:/a/b.
+func NormalPath(p string) string {
+	p = strings.TrimSuffix(strings.TrimSuffix(p, "/"), "/_metadata")
+	if rest, ok := strings.CutPrefix(p, "file:"); ok {
+		return "file:/" + strings.TrimLeft(rest, "/")
+	}
+	return p
+}

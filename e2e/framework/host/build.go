@@ -1,0 +1,20 @@
+package host
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/waterwheel-io/waterwheel/internal/run"
+	"github.com/waterwheel-io/waterwheel/internal/source"
+)
+
+// Build compiles the product's programs into a directory.
+func Build(ctx context.Context, bin string) error {
+	cmd := run.Command(ctx, "go", "build", "-o", bin+"/", source.Module+"/cmd/...")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("build the programs: %w\n%s", err, out)
+	}
+	return nil
+}

@@ -1,0 +1,5 @@
+// Package kind runs tests in three kind clusters: the hub in one, an agent in each of the others, all installed by Helm.
+//
+// The tests of a process share the clusters. So a test that breaks one must not run in parallel, and each fault is
+// undone when its test ends.
+package kind

@@ -1,0 +1,163 @@
+package kind
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
+	"github.com/waterwheel-io/waterwheel/internal/source"
+)
+
+const sizing = `  checkpointing: {interval: 3s}
+  jobManager: {cpu: "0.05", memory: 640Mi}
+  taskManager: {cpu: "0.05", memory: 640Mi, slots: 1}`
+
+// Platform implements framework.Platform, and has the faults that only Kubernetes knows.
+type Platform struct {
+	*fleet.Fleet
+
+	version string
+	clients map[string]*http.Client
+}
+
+// Run creates the clusters for a Flink version such as 2.3, calls tests, and removes the clusters.
+func Run(ctx context.Context, version string, tests func(*Platform)) error {
+	root, err := source.Root(ctx)
+	if err != nil {
+		return err
+	}
+	artifacts := filepath.Join(root, "artifacts", "kind-"+version)
+	base, err := fleet.Open(ctx, fleet.Options{Name: "e2e", Version: version, Anew: true, Artifacts: artifacts, Progress: os.Stdout})
+	if err != nil {
+		return err
+	}
+	f, err := base.Fleet(ctx)
+	p := &Platform{Fleet: f, version: version, clients: map[string]*http.Client{}}
+	if err != nil {
+		return errors.Join(fmt.Errorf("%w\nlogs: %s", err, artifacts), p.SaveLogs(ctx, artifacts), f.Close(ctx))
+	}
+	for i, c := range f.Customers {
+		p.clients[f.Name(i)] = flinkClient(c)
+	}
+	tests(p)
+	return f.Close(ctx)
+}
+
+// New returns the clusters as one test sees them.
+func (p *Platform) New(t *testing.T) *framework.Env {
+	t.Helper()
+	env := &framework.Env{
+		Platform: p, Client: p.Client, Clusters: [2]string{p.Name(0), p.Name(1)}, HighAvailability: true,
+		Defaults: framework.Spec{FlinkVersion: p.version, Jar: "local:///opt/flink/usrlib/ledger.jar", Sizing: sizing},
+		Output:   p.Root(), StateRoot: p.Root() + "/state",
+	}
+	env.Begin(t, "kind-"+p.version)
+	for _, name := range env.Clusters { // the test before may have ended a fault just now
+		framework.Eventually(t, "a connection of "+name, func(ctx context.Context) error {
+			view, err := p.AgentView(ctx, name)
+			return framework.Unless(view.Hub.State == "connected", err, "the hub is %s", view.Hub.State)
+		})
+	}
+	return env
+}
+
+// Node returns a customer's cluster by its name at the hub.
+func (p *Platform) Node(name string) *cluster.Cluster {
+	if name == p.Name(0) {
+		return p.Customers[0]
+	}
+	return p.Customers[1]
+}
+
+// Kubectl runs kubectl in a customer's cluster, in the jobs' namespace unless the arguments name another.
+func (p *Platform) Kubectl(t *testing.T, cluster string, args ...string) string {
+	t.Helper()
+	out, err := p.Node(cluster).Kubectl(framework.Context(t), append([]string{"-n", fleet.JobNamespace}, args...)...)
+	framework.Must(t, err)
+	return out
+}
+
+// UpgradeHub upgrades the hub's release with further values.
+func (p *Platform) UpgradeHub(t *testing.T, values map[string]any) {
+	t.Helper()
+	framework.Must(t, p.Helm(framework.Context(t), p.Vendor, values, "helm upgrade waterwheel-hub charts/waterwheel-hub --reuse-values -n "+fleet.HubNamespace))
+	framework.Must(t, p.Client.WaitHub(framework.Context(t)))
+}
+
+// UpgradeAgent upgrades an agent's release with further values.
+func (p *Platform) UpgradeAgent(t *testing.T, cluster string, values map[string]any) {
+	t.Helper()
+	framework.Must(t, p.Helm(framework.Context(t), p.Node(cluster), values, "helm upgrade waterwheel-agent charts/waterwheel-agent --reuse-values -n "+fleet.AgentNamespace))
+}
+
+// Path implements framework.Platform.
+func (p *Platform) Path(t *testing.T, uri string) string {
+	t.Helper()
+	path, err := p.Storage.Path(uri)
+	framework.Must(t, err)
+	return path
+}
+
+// FlinkClient implements framework.Platform.
+func (p *Platform) FlinkClient(cluster string) *http.Client { return p.clients[cluster] }
+
+// AgentView implements framework.Platform.
+func (p *Platform) AgentView(ctx context.Context, cluster string) (view framework.AgentView, err error) {
+	holder, err := p.activeAgent(ctx, cluster)
+	if err != nil {
+		return view, err
+	}
+	text, err := p.Node(cluster).Loopback(ctx, fleet.AgentNamespace, holder, "agent", "127.0.0.1:9464/status")
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &view)
+	}
+	return view, err
+}
+
+// activeAgent is the pod that holds the lease.
+func (p *Platform) activeAgent(ctx context.Context, cluster string) (string, error) {
+	return p.Node(cluster).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "lease", "waterwheel-agent", "-o", "jsonpath={.spec.holderIdentity}")
+}
+
+// Processes implements framework.Platform.
+func (p *Platform) Processes(ctx context.Context, cluster, uid string) (int, error) {
+	pods, err := p.Node(cluster).Kubectl(ctx, "-n", fleet.JobNamespace, "get", "pods", "-l", Selector(uid, framework.AllRoles), "-o", "name")
+	return len(strings.Fields(pods)), err
+}
+
+// Selector selects the objects of a Flink by their labels.
+func Selector(uid string, role framework.Role) string {
+	if role == framework.AllRoles {
+		return "waterwheel.dev/uid=" + uid
+	}
+	return "waterwheel.dev/uid=" + uid + ",waterwheel.dev/component=" + string(role)
+}
+
+// Python implements framework.Platform.
+func (p *Platform) Python(t *testing.T) (image, executable string) {
+	t.Helper()
+	archive, err := p.FlinkImage(framework.Context(t), true)
+	framework.Must(t, err)
+	_, err = p.Customers[0].LoadImage(framework.Context(t), archive.Path)
+	framework.Must(t, err)
+	return archive.Ref, "python3"
+}
+
+// SaveLogs implements framework.Platform.
+func (p *Platform) SaveLogs(ctx context.Context, dir string) (err error) {
+	for _, c := range append(p.Customers[:], p.Vendor) {
+		if c != nil {
+			err = errors.Join(err, c.DumpArtifacts(ctx, filepath.Join(dir, c.Name)))
+		}
+	}
+	return err
+}

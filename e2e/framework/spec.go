@@ -1,0 +1,42 @@
+package framework
+
+import (
+	"encoding/json"
+	"fmt"
+)
+
+// Spec has the fields of a manifest that most tests vary.
+type Spec struct {
+	Cluster, FlinkVersion string
+	State, Settle         string
+	Jar, SHA256, Class    string
+	Args                  []string
+	Parallelism           int
+	UpgradeMode, Switch   string
+	Sizing                string // YAML: resources and the interval of checkpoints
+	Extra                 string // YAML: further fields of spec, indented by two spaces
+}
+
+// Manifest is the job as a user would write it.
+func (j *Job) Manifest() string {
+	s := j.Spec
+	args, _ := json.Marshal(s.Args) //nolint:errchkjson // strings always encode
+	return fmt.Sprintf(`apiVersion: waterwheel.dev/v1
+kind: Job
+metadata: {name: %s}
+spec:
+  cluster: %s
+  state: %s
+  flinkVersion: %q
+  jar: {uri: %q, sha256: %q, entryClass: %s, args: %s}
+  parallelism: %d
+  upgradeMode: %s
+  switch: %s
+  settle: %q
+%s
+%s
+`, j.Name, s.Cluster, s.State, s.FlinkVersion, s.Jar, s.SHA256, s.Class, args, s.Parallelism, s.UpgradeMode, s.Switch, s.Settle, s.Sizing, s.Extra)
+}
+
+// Rescale switches between the parallelisms 1 and 2: the smallest edit that needs a new run.
+func (s *Spec) Rescale() { s.Parallelism = 3 - s.Parallelism }

@@ -1,0 +1,107 @@
+package framework
+
+import "time"
+
+// Object is a job as `waterwheel get job -o json` prints it.
+type Object struct {
+	Metadata struct {
+		Name       string `json:"name"`
+		UID        string `json:"uid"`
+		Generation int32  `json:"generation"`
+	} `json:"metadata"`
+	Status Status `json:"status"`
+}
+
+// Status is what tests read of a job's status.
+type Status struct {
+	ObservedGeneration int32     `json:"observedGeneration"`
+	RecordedGeneration int32     `json:"recordedGeneration"`
+	State              string    `json:"state"`
+	Cluster            string    `json:"cluster"`
+	Term               int32     `json:"term"`
+	Run                int32     `json:"run"`
+	Situation          string    `json:"situation"`
+	Message            string    `json:"message"`
+	Freshness          string    `json:"freshness"`
+	AsOf               time.Time `json:"asOf"`
+	Flink              struct {
+		JobID        string `json:"jobId"`
+		TasksRunning int32  `json:"tasksRunning"`
+		TasksTotal   int32  `json:"tasksTotal"`
+		Parallelism  int32  `json:"parallelism"`
+		Checkpoints  int32  `json:"checkpoints"`
+		Version      string `json:"version"`
+	} `json:"flink"`
+	Move struct {
+		Phase  string `json:"phase"`
+		Outage string `json:"outage"`
+	} `json:"move"`
+	Snapshot struct {
+		Path string `json:"path"`
+		Kind string `json:"kind"`
+	} `json:"snapshot"`
+	Restored struct {
+		Intended string `json:"intended"`
+		Actual   string `json:"actual"`
+		Proven   bool   `json:"proven"`
+	} `json:"restored"`
+	Conditions []struct {
+		Type   string `json:"type"`
+		Status string `json:"status"`
+		Reason string `json:"reason"`
+	} `json:"conditions"`
+	Decisions []Decision `json:"decisions"`
+	Links     struct {
+		FlinkUI string   `json:"flinkUi"`
+		Logs    []string `json:"logs"`
+	} `json:"links"`
+}
+
+// Decision is what tests read of a decision that an agent made by itself.
+type Decision struct {
+	ID      int32     `json:"id"`
+	At      time.Time `json:"at"`
+	By      string    `json:"by"`
+	Rule    string    `json:"rule"`
+	Outcome string    `json:"outcome"`
+	Why     string    `json:"why"`
+	Changes []struct {
+		Field  string `json:"field"`
+		Before string `json:"before"`
+		After  string `json:"after"`
+	} `json:"changes"`
+}
+
+// Has reports whether a condition is True.
+func (s Status) Has(condition string) bool {
+	for _, c := range s.Conditions {
+		if c.Type == condition {
+			return c.Status == "True"
+		}
+	}
+	return false
+}
+
+// Ready reports whether the job runs its newest spec, by a status that is up to date.
+func (o Object) Ready() bool {
+	return o.Status.Has("Ready") && o.Status.ObservedGeneration == o.Metadata.Generation && o.Status.Freshness == "live"
+}
+
+// AgentView is what an agent serves at /status, with no hub in between.
+type AgentView struct {
+	Hub  struct{ State string }
+	Jobs []struct {
+		UID    string
+		Status Status
+	}
+}
+
+// Job returns the status of a job. It is empty until the agent has looked at the job.
+func (v AgentView) Job(uid string) Status {
+	for _, j := range v.Jobs {
+		if j.UID == uid {
+			return j.Status
+		}
+	}
+	return Status{}
+}

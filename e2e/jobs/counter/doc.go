@@ -1,0 +1,2 @@
+// Package counter is a test job in Python with state, the checker of its output, and the PyFlink that runs it.
+package counter

@@ -1,0 +1,50 @@
+//go:build e2e && !kind
+
+package suite
+
+import (
+	"context"
+	"os"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
+	"github.com/waterwheel-io/waterwheel/e2e/jobs/trouble"
+)
+
+var bin string
+
+func onPlatform(ctx context.Context, runTests func()) (err error) {
+	if bin, err = os.MkdirTemp("", "waterwheel-bin-"); err != nil {
+		return err
+	}
+	defer os.RemoveAll(bin)
+	if err = host.Build(ctx, bin); err == nil {
+		runTests()
+	}
+	return err
+}
+
+// setup is for a test that touches only its own jobs.
+func setup(t *testing.T) *framework.Env {
+	t.Helper()
+	t.Parallel()
+	return host.New(t, bin, flinkVersion)
+}
+
+// setupDisruptive is for a test that breaks a hub, an agent or a cluster. On a host, each test has its own.
+var setupDisruptive = setup
+
+// watchWorkloads has nothing to watch on a host, which has no API server.
+func watchWorkloads(*testing.T, *framework.Job) (checkUntouched func()) { return func() {} }
+
+// troubleJob returns a job with real load and faults, and the default resources.
+func troubleJob(t *testing.T, env *framework.Env, args ...string) *framework.Job {
+	t.Helper()
+	jars, err := trouble.Build(t.Context(), trouble.Options{FlinkLib: flinkLib})
+	framework.Must(t, err)
+	job := env.NewJob("trouble")
+	job.Spec.Jar, job.Spec.Class, job.Spec.Sizing = "file://"+jars.Program, trouble.MainClass, ""
+	job.Spec.Args = append([]string{"--out", env.Path(t, job.Output)}, args...)
+	return job
+}

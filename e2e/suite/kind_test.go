@@ -1,0 +1,70 @@
+//go:build e2e && kind
+
+package suite
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
+)
+
+const (
+	agentUser = "system:serviceaccount:" + fleet.AgentNamespace + ":waterwheel-agent"
+	// agentPass is longer than the agent takes from one look at a job to the next.
+	agentPass = 15 * time.Second
+)
+
+var kube *kind.Platform
+
+func onPlatform(ctx context.Context, runTests func()) error {
+	return kind.Run(ctx, flinkVersion, func(p *kind.Platform) {
+		kube = p
+		runTests()
+	})
+}
+
+// nodeSlots limits parallel tests to the pods that one node can hold, whatever -parallel says.
+var nodeSlots = make(chan struct{}, 3)
+
+// setup is for a test that touches only its own jobs.
+func setup(t *testing.T) *framework.Env {
+	t.Helper()
+	t.Parallel()
+	nodeSlots <- struct{}{}
+	t.Cleanup(func() { <-nodeSlots })
+	return kube.New(t)
+}
+
+// setupDisruptive is for a test that breaks a hub, an agent or a cluster. It has the clusters to itself.
+func setupDisruptive(t *testing.T) *framework.Env {
+	t.Helper()
+	return kube.New(t)
+}
+
+// watchWorkloads returns a check, by the audit log, that the agent has changed no object in the jobs' namespace since.
+func watchWorkloads(t *testing.T, job *framework.Job) (checkUntouched func()) {
+	t.Helper()
+	var mark int64
+	writes := func() (events []cluster.AuditEvent) {
+		events, end, err := kube.Node(job.Spec.Cluster).Audit(t.Context(), mark)
+		framework.Must(t, err)
+		mark = end
+		return slices.DeleteFunc(events, func(e cluster.AuditEvent) bool {
+			return e.User.Username != agentUser || e.ObjectRef.Namespace != fleet.JobNamespace || e.ObjectRef.Resource == "events"
+		})
+	}
+	if len(writes()) == 0 {
+		t.Fatal("the audit log does not show how the agent started the job")
+	}
+	return func() {
+		if events := writes(); len(events) > 0 {
+			t.Errorf("the agent changed workloads: %+v", events)
+		}
+	}
+}

@@ -1,0 +1,54 @@
+//go:build e2e && kind
+
+package suite
+
+import (
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+)
+
+func TestOutageOfTheAPIServer(t *testing.T) { testOutage(t, kube.StopAPIServer) }
+
+func TestOutageOfAFrozenNode(t *testing.T) { testOutage(t, kube.Freeze) }
+
+// testOutage lets a fault last a minute. The job works on, or comes back by itself within its run.
+func testOutage(t *testing.T, fault func(*testing.T, string) func()) {
+	job := setupDisruptive(t).NewJob("outage").Start(t)
+	before := job.WaitCheckpoint(t)
+	end := fault(t, job.Spec.Cluster)
+	framework.Pause(t, time.Minute)
+	end()
+	if now := job.WaitCheckpoint(t); !now.Started.Equal(before.Started) {
+		now.CheckContinues(t, before)
+	}
+	job.WaitReported(t)
+	job.CheckLedger(t)
+}
+
+func TestOutageOfARestartedNode(t *testing.T) {
+	job := setupDisruptive(t).NewJob("reboot").Start(t)
+	before := job.WaitCheckpoint(t)
+	node := kube.Node(job.Spec.Cluster)
+	framework.Must(t, node.Restart(framework.Context(t)))
+	framework.Must(t, node.WaitReady(framework.Context(t)))
+	job.WaitRecovered(t, before)
+	job.WaitReported(t)
+	job.CheckLedger(t)
+}
+
+// While the node is frozen, each row is written once. When it wakes, its run may commit rows before the agent stops it.
+func TestFailoverFromAFrozenNode(t *testing.T) {
+	env := setupDisruptive(t)
+	job := env.NewJob("frozen").Start(t)
+	before := job.WaitCheckpoint(t)
+	thaw := kube.Freeze(t, env.Clusters[0])
+	framework.Pause(t, silence)
+	failOver(t, env, job, before)
+	job.CheckLedger(t)
+
+	thaw()
+	job.WaitProcesses(t, env.Clusters[0], 0)
+	checkNoGaps(t, job)
+}
