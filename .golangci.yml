@@ -2,7 +2,7 @@
 # tests in internal/archtest.
 version: "2"
 
-run: # without a timeout of its own: the step that runs it has a deadline
+run:
   allow-serial-runners: true # one of another checkout is waited for
 
 linters:
@@ -56,8 +56,6 @@ linters:
     - gocyclo           # gocognit counts it
     - nestif            # gocognit counts it
   settings:
-    gomoddirectives:
-      replace-local: true # the harness's module stands on the product's
     gocognit:
       min-complexity: 30
     errcheck:
@@ -143,7 +141,7 @@ linters:
           - misspell      # near-misses are what some tests are about
           - noctx
           - unparam
-      - path: ^(cmd|e2e)/
+      - path: ^(cmd|e2e|internal/(tools|image|filecache|example))/
         linters:
           - forbidigo     # it prints
           - gosec

@@ -6,60 +6,77 @@ SHELL := bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
+# Without cgo, as the product is built, each package is compiled once for all programs.
+export CGO_ENABLED := 0
+
+LONG_VERSIONS := $(or $(VERSION),1.20.5 2.3.0)
 VERSION ?= 2.3.0
+MODULES := . e2e/bench/peers e2e/offline/node
 BUF := go tool -modfile=.ci/tools/buf.mod buf
 GOFUMPT := go tool -modfile=.ci/tools/dev.mod gofumpt
 LINT := go tool -modfile=.ci/tools/lint.mod golangci-lint
 # COUNTED shortens what `go build -v` says to a line for every 50 packages. A line with a space is an error or a download.
 COUNTED := { n=0; while read -r p; do if [[ $$p == *" "* ]]; then echo "$$p"; elif ((++n % 50 == 0)); then echo "$$SECONDS s  compiled $$n packages, last $$p"; fi; done; }
 
+# The go command gives up at the first download that fails, and keeps what it has.
+RETRY := retry() { "$$@" || { sleep 5; "$$@"; } || { sleep 30; "$$@"; }; }; retry
+
 ##@ Try it
 
 .PHONY: demo
-demo: ## start a hub, two agents and a Flink job, and show how they recover from failures
-	go run ./e2e/demo
+demo: need-flink bin/demo ## start a hub, two agents and a Flink job, and show how they recover from failures
+	@exec bin/demo
 
 .PHONY: demo-down
-demo-down: build ## stop the demo
-	./bin/waterwheel dev down
+demo-down: ## stop the demo
+	@go run ./cmd/waterwheel dev down
 
 .PHONY: demo-kind
-demo-kind: ## the same in three Kubernetes clusters on this machine
-	@echo "compiling the demo, which takes some minutes the first time"
-	go -C e2e/kind build -v -o ../../bin/demo-kind ./demo 2>&1 | $(COUNTED)
-	cd e2e/kind && exec ../../bin/demo-kind
+demo-kind: need-docker-flink bin/demo ## a hub, two agents and a job in three Kubernetes clusters on this machine
+	@exec bin/demo kind
 
 .PHONY: demo-kind-down
-demo-kind-down: ## remove these clusters
-	go -C e2e/kind run ./demo -down
+demo-kind-down: bin/demo ## remove these clusters
+	@bin/demo kind-down
 
-.PHONY: fetch
-fetch: ## download Flink and build the example job
-	go run ./e2e/fetch -install
+.PHONY: bin/demo
+bin/demo:
+	@go build -v -o $@ ./e2e/demo 2>&1 | $(COUNTED)
+
+need-%:
+	@.ci/require $(subst -, ,$*)
 
 ##@ Build
 
 .PHONY: build
 build: ## build the programs into bin/
-	CGO_ENABLED=0 go build -trimpath -ldflags '-X main.version=$(RELEASE:v%=%)' -o bin/ ./cmd/...
+	go build -trimpath -ldflags '-X main.version=$(RELEASE:v%=%)' -o bin/ ./cmd/...
+
+.PHONY: images
+images: ## build and push the images of hub and agent; REGISTRY=registry.example.org/waterwheel
+	@go run ./internal/tools/release images -registry '$(REGISTRY)' -version '$(RELEASE)' -arch '$(ARCH)'
 
 .PHONY: package
 package: ## build a release into dist/: programs, charts and images; RELEASE=0.2.0
-	go -C e2e/kind run ./release -version '$(RELEASE)' -out ../../dist
+	go run ./internal/tools/release package -version '$(RELEASE)' -arch '$(ARCH)' -out dist
 
 .PHONY: generate
-generate: ## Go code and descriptions of fields from proto/, and the launcher's jar from its Java sources
-	for p in protoc-gen-go protoc-gen-go-grpc protoc-gen-connect-go; do go tool -modfile=.ci/tools/gen.mod $$p --version; done
+generate: proto-plugins ## Go code and descriptions of fields from proto/, and the launcher's jar from its Java sources
 	$(BUF) generate
-	go run ./e2e/launcher
+	go run ./internal/tools/generate launcher
 	go test ./internal/cli -run Comments -update
+
+# Built one after another: buf would have their common packages compiled several times.
+.PHONY: proto-plugins
+proto-plugins:
+	@for p in protoc-gen-go protoc-gen-go-grpc protoc-gen-connect-go; do go tool -n -modfile=.ci/tools/gen.mod $$p >/dev/null; done
 
 .PHONY: options
 options: ## list the options of each supported Flink version, for flink/option; CHECK=-check only compares
-	go run ./e2e/options $(CHECK)
+	go run ./internal/tools/generate options $(CHECK)
 
-.PHONY: image
-image: ## save the current API for compatibility checks
+.PHONY: api-baseline
+api-baseline: ## save the current API for compatibility checks
 	$(BUF) build -o proto/waterwheel.binpb
 
 .PHONY: fmt
@@ -69,77 +86,152 @@ fmt: ## format Go and proto
 
 ##@ Test
 
+GOTESTSUM := go tool -modfile=.ci/tools/dev.mod gotestsum --format-hide-empty-pkg
+# Property tests do a few checks from a fixed seed; `make explore` does many from random ones. The linter has run vet.
+GOTEST := RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
+GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 $(GOTEST) -race,$(GOTEST))
+# RACED are the packages in which goroutines meet. `make e2e` has those of Kubernetes.
+RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|journal|telemetry)|e2e/protocol)$$
+SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION)
+# STEPS makes each of its arguments, also after one has failed, and ends with a table.
+STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
+
 .PHONY: test
-test: ## run all tests: linters, packages, real Flink, Kubernetes
-	go run ./e2e/ci -version $(VERSION) test
+test: need-flink-race ## linters, all packages, six short tests on real Flink; needs no root and no Docker
+	@$(STEPS) modules test-unit test-flink $(CHECKS)
+
+.PHONY: e2e
+e2e: need-docker-flink-race ## tests against a real API server, and Helm with real Flink on kind; needs Docker
+	@$(STEPS) test-apiserver test-kind
+
+# A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
+FAULTS := Partition|Recovery|Random|Failover|Move
+TUNING := Healing|Scaling
+CLUSTER := Kubectl|Outage|JobManager|Why
+INSTALL := Helm|Certificates|Pod
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(TUNING))'
+scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
+scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 5
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(FAULTS)|$(CLUSTER)|$(INSTALL))'
+scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
+scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
+scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
+PARTS := packages release host-jobs host-faults host-tuning kind-jobs kind-faults kind-cluster kind-install
+PART ?= $(PARTS)
 
 .PHONY: test-long
-test-long: ## run the long tests, for example before a release
-	go run ./e2e/ci long
+test-long: ## all scenarios on each Flink version; one part of at most 30 minutes: PART=host-faults VERSION=1.20
+	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
+	.ci/require flink race $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs,$(PART)),python)
+	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(LONG_VERSIONS:%='long-$p VERSION=%'),long-$p))
 
-.PHONY: check
-check: ## check formatting, generated code, API compatibility and linters
-	go run ./e2e/ci check
+long-%:
+	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: lint
-lint: ## golangci-lint and buf lint
-	$(LINT) run
-	$(BUF) lint
+.PHONY: long-packages long-release
+long-packages:
+	@$(STEPS) test-unshortened explore
+long-release:
+	@$(STEPS) package test-package 'bench-hub FLAGS=-quick'
+
+##@ Parts of the tests
 
 .PHONY: test-unit
-test-unit: ## run the tests of all packages
-	go test -shuffle=on ./...
+test-unit: ## the tests of all packages
+	@$(GOTEST) -short $$(go list ./... | grep -Ev '$(RACED)') || failed=1
+	$(GOTEST_RACE) -short $$(go list ./... | grep -E '$(RACED)')
+	exit $${failed:-0}
+
+.PHONY: test-unshortened
+test-unshortened:
+	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale)')
+
+.PHONY: test-flink
+test-flink: ## edit, rollback, partition, move, failover and SQL on real Flink; VERSION=1.20
+	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Move|Failover|SQL)$$'
+
+.PHONY: test-apiserver
+test-apiserver: ## the tests against a real API server, which is compiled the first time; needs no Docker
+	@[[ -n $${WATERWHEEL_KUBE_BIN:-} ]] || export WATERWHEEL_KUBE_BIN=$$(go -C e2e/offline/node run . bin etcd kube-apiserver kube-controller-manager)
+	$(GOTEST_RACE) -tags apiserver -short $$(grep -rl --include='*_test.go' '^//go:build apiserver' . | xargs dirname | sort -u)
+
+.PHONY: test-kind
+test-kind:
+	@$(SUITE) -tags e2e,kind -short -run '^Test(Upgrade|Move|Partition|KubectlDeletesObjectsOfARun|Helm.*)$$'
 
 .PHONY: test-package
 test-package: ## install from dist/ and run a job; test the packed charts
-	go run ./e2e/install -dist dist
+	go test -count=1 -timeout 30m -tags long ./e2e/install
 	go test -count=1 ./e2e/charts -packed '$(CURDIR)/dist'
 
 .PHONY: explore
-explore: ## run property tests with random seeds
+explore: ## property tests with random seeds
 	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000
 
-.PHONY: world
-world: ## test hub and agents in one process with simulated time
-	go test -count=1 -v ./e2e/sim
+CHECKS := check-tidy check-generated lint
 
-.PHONY: ground
-ground: ## test recovery on real Flink, for each supported version
-	go run ./e2e/ground
+.PHONY: check modules $(CHECKS)
+check: ## formatting, linters, tidy modules, generated code, API compatibility
+	@$(STEPS) $(CHECKS)
 
-.PHONY: story
-story: ## test a job's whole life on real Flink; VERSION=2.3.0
-	go run ./e2e/story -version $(VERSION)
+modules:
+	@$(RETRY) go list -deps -test ./... >/dev/null
+	for file in .ci/tools/*.mod; do retry go list -modfile=$$file -deps tool >/dev/null; done
 
-.PHONY: ground-kind
-ground-kind: ## test Flink's high availability in Kubernetes, for each supported version
-	go -C e2e/kind run ./ground -artifacts ../../artifacts
+check-tidy:
+	@for dir in $(MODULES); do $(RETRY) go -C $$dir mod tidy -diff || { echo "Run: go -C $$dir mod tidy"; exit 1; }; done
 
-.PHONY: e2e
-e2e: ## test a job's whole life in Kubernetes, with failures
-	go -C e2e/kind run ./story -artifacts ../../artifacts/story-kind
+check-generated: proto-plugins
+	@fresh=$$(mktemp -d); trap 'rm -r "$$fresh"' EXIT
+	$(BUF) generate -o "$$fresh"
+	diff -rq proto/gen "$$fresh/proto/gen" || { echo "Run: make generate"; exit 1; }
+	go run ./internal/tools/generate launcher -check
+	$(BUF) breaking --against proto/waterwheel.binpb
 
-.PHONY: idle
-idle: ## measure an agent's requests to its API server with 100 jobs
-	go run ./e2e/kube/idle
+lint:
+	@$(LINT) run --build-tags apiserver,e2e,long
+	$(LINT) run --build-tags e2e,kind ./e2e/suite
+	$(GOFUMPT) -d $(filter-out .,$(MODULES))
+	$(BUF) lint
+	$(BUF) format -d --exit-code
 
-.PHONY: converge
-converge: ## measure how fast an agent creates 1,000 jobs
-	go run ./e2e/kube/converge
-
-.PHONY: clean-e2e
-clean-e2e: ## remove all test clusters and their container engine
-	go -C e2e/kind run ./clean
+##@ Measure
 
 .PHONY: bench
-bench: ## benchmarks
+bench: ## benchmarks of packages
 	go test -run '^$$' -bench . -benchmem ./...
 
 .PHONY: bench-hub
-bench-hub: ## measure the hub beside etcd, NATS and go-control-plane; FLAGS=-quick, FLAGS=-h lists more
+bench-hub: ## the hub beside etcd, NATS and go-control-plane; FLAGS=-quick, FLAGS=-h lists more
 	go -C e2e/bench run . $(FLAGS)
 
+.PHONY: bench-agent
+bench-agent: ## an agent's requests to its API server with 100 jobs, and how fast it creates 1,000
+	go test -tags apiserver -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent
+
+# Earlier names of targets.
+.PHONY: image world story ground ground-kind idle converge
+image: api-baseline
+world:
+	go test -count=1 -v ./e2e/sim
+story:
+	@$(MAKE) test-long PART='$(filter host-%,$(PARTS))' VERSION=$(VERSION)
+ground: need-flink
+	@for v in $(LONG_VERSIONS); do $(SUITE) -flink $$v -tags e2e -run TestRecoveryFromKills; done
+ground-kind: need-docker-flink
+	@for v in $(LONG_VERSIONS); do $(SUITE) -flink $$v -tags e2e,kind -run 'TestRecoveryFromKills|TestJobManager'; done
+idle converge:
+	@$(MAKE) bench-agent BENCH='(?i)$@'
+
 ##@ Other
+
+.PHONY: fetch
+fetch: need-flink ## download all Flink versions and build the example job
+	@go run ./e2e/fetch
+
+.PHONY: clean-e2e
+clean-e2e: bin/demo ## remove all test clusters, and a Docker that was started for them
+	@bin/demo clean
 
 .PHONY: clean
 clean: ## remove build results and test artifacts
