@@ -16,10 +16,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 	"github.com/waterwheel-io/waterwheel/internal/run"
+	"github.com/waterwheel-io/waterwheel/internal/source"
 )
-
-// module is the one whose commands the images hold.
-const module = "github.com/waterwheel-io/waterwheel"
 
 // Programs are the commands in the image of hub or agent; the first is what the
 // image runs. The hub's has the command line by which its first start tells how
@@ -54,7 +52,7 @@ func (p Programs) image(ctx context.Context, log *slog.Logger) (Archive, error) 
 	}
 	defer unlock()
 	began := time.Now()
-	if err := Compile(ctx, bin, runtime.GOARCH, "", p...); err != nil {
+	if err := Compile(ctx, bin, Linux(runtime.GOARCH), "", p...); err != nil {
 		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
 	}
 	log.InfoContext(ctx, "commands built", "names", strings.Join(p, " "), "seconds", time.Since(began).Seconds())
@@ -87,13 +85,29 @@ func (p Programs) config() v1.Config {
 	}
 }
 
-// Compile builds the module's commands of those names for Linux into the
+// Platform is a system and an architecture, as Go names them.
+type Platform struct{ OS, Arch string }
+
+// Linux is the platform of an image.
+func Linux(arch string) Platform { return Platform{OS: "linux", Arch: arch} }
+
+func (p Platform) String() string { return p.OS + "/" + p.Arch }
+
+// File is the name of a program's file.
+func (p Platform) File(program string) string {
+	if p.OS == "windows" {
+		return program + ".exe"
+	}
+	return program
+}
+
+// Compile builds the module's commands of those names for a platform into the
 // directory bin, where an unchanged one is not linked again. With a version it is
 // a release: its bytes depend on the source, the version and the Go toolchain,
 // and not on the directory it was built in. Without one it is for tests, and has
 // what other programs here were compiled with.
-func Compile(ctx context.Context, bin, arch, version string, names ...string) error {
-	root, err := ModuleRoot(ctx)
+func Compile(ctx context.Context, bin string, p Platform, version string, names ...string) error {
+	root, err := source.Root(ctx)
 	if err != nil {
 		return err
 	}
@@ -102,24 +116,11 @@ func Compile(ctx context.Context, bin, arch, version string, names ...string) er
 		args = []string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w -X main.version=" + version}
 	}
 	for _, name := range names {
-		cmd := run.Command(ctx, "go", append(slices.Clone(args), "-o", filepath.Join(bin, name), "./cmd/"+name)...)
-		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch, "GOWORK=off", "GOFLAGS=")
+		cmd := run.Command(ctx, "go", append(slices.Clone(args), "-o", filepath.Join(bin, p.File(name)), "./cmd/"+name)...)
+		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.OS, "GOARCH="+p.Arch, "GOWORK=off", "GOFLAGS=")
 		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("build %s for %s: %w: %s", name, arch, err, strings.TrimSpace(string(out)))
+			return fmt.Errorf("build %s for %s: %w: %s", name, p, err, strings.TrimSpace(string(out)))
 		}
 	}
 	return nil
-}
-
-// ModuleRoot is the directory of the product's module, for a program that runs
-// in that or in this one.
-func ModuleRoot(ctx context.Context) (string, error) {
-	cmd := run.Command(ctx, "go", "list", "-m", "-f", "{{.Dir}}", module)
-	var said strings.Builder
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("find the module %s: %w: %s", module, err, strings.TrimSpace(said.String()))
-	}
-	return strings.TrimSpace(string(out)), nil
 }

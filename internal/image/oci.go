@@ -19,8 +19,21 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
-// WriteOCI writes the programs' image for several architectures into one OCI
-// archive. bins has, by architecture, the directory with the programs.
+// Index is the programs' image for several architectures. bins has, by
+// architecture, the directory with the programs.
+func (p Programs) Index(bins map[string]string) (v1.ImageIndex, error) {
+	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
+	for _, arch := range slices.Sorted(maps.Keys(bins)) {
+		img, err := p.oci(bins[arch], arch)
+		if err != nil {
+			return nil, fmt.Errorf("image %s for %s: %w", p[0], arch, err)
+		}
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}}})
+	}
+	return index, nil
+}
+
+// WriteOCI writes the Index into an OCI archive.
 //
 // An engine that does not know OCI archives reads the older list in it, and has
 // one image for each architecture, with the architecture at the end of its tag.
@@ -31,19 +44,13 @@ func (p Programs) WriteOCI(path, repository, tag string, bins map[string]string)
 	}
 	defer os.RemoveAll(dir)
 	ref := repository + ":" + tag
-	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
-	var older []tarball.Descriptor
-	for _, arch := range slices.Sorted(maps.Keys(bins)) {
-		img, err := p.oci(bins[arch], arch)
-		if err != nil {
-			return fmt.Errorf("image %s for %s: %w", ref, arch, err)
-		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}}})
-		entry, err := describe(img, ref+"-"+arch)
-		if err != nil {
-			return fmt.Errorf("image %s for %s: %w", ref, arch, err)
-		}
-		older = append(older, entry)
+	index, err := p.Index(bins)
+	if err != nil {
+		return err
+	}
+	older, err := olderList(index, ref)
+	if err != nil {
+		return fmt.Errorf("image %s: %w", ref, err)
 	}
 	top := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: index, Descriptor: v1.Descriptor{Annotations: map[string]string{
 		"org.opencontainers.image.ref.name": tag,
@@ -78,18 +85,30 @@ func (p Programs) oci(bin, arch string) (v1.Image, error) {
 	return mutate.ConfigMediaType(mutate.MediaType(img, types.OCIManifestSchema1), types.OCIConfigJSON), nil
 }
 
-// describe is the image's entry in the older list.
-func describe(img v1.Image, ref string) (tarball.Descriptor, error) {
-	manifest, err := img.Manifest()
+// olderList has an entry for each image of the index.
+func olderList(index v1.ImageIndex, ref string) ([]tarball.Descriptor, error) {
+	images, err := index.IndexManifest()
 	if err != nil {
-		return tarball.Descriptor{}, err
+		return nil, err
 	}
 	blob := func(h v1.Hash) string { return "blobs/" + h.Algorithm + "/" + h.Hex }
-	entry := tarball.Descriptor{Config: blob(manifest.Config.Digest), RepoTags: []string{ref}}
-	for _, l := range manifest.Layers {
-		entry.Layers = append(entry.Layers, blob(l.Digest))
+	var list []tarball.Descriptor
+	for _, d := range images.Manifests {
+		img, err := index.Image(d.Digest)
+		if err != nil {
+			return nil, err
+		}
+		manifest, err := img.Manifest()
+		if err != nil {
+			return nil, err
+		}
+		entry := tarball.Descriptor{Config: blob(manifest.Config.Digest), RepoTags: []string{ref + "-" + d.Platform.Architecture}}
+		for _, l := range manifest.Layers {
+			entry.Layers = append(entry.Layers, blob(l.Digest))
+		}
+		list = append(list, entry)
 	}
-	return entry, nil
+	return list, nil
 }
 
 // pack writes all that is in the directory as a tar file.

@@ -32,13 +32,16 @@ type Node struct {
 	Link    string
 }
 
-// Save writes the tree into a file, compressed if the name ends as one that is.
+// Save writes the tree into a file, in the format that its name ends with: zip, gz, or else tar.
 func (t Tree) Save(name string) (err error) {
 	file, err := os.Create(name)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
+	if strings.HasSuffix(name, ".zip") {
+		return t.writeZip(file)
+	}
 	if !strings.HasSuffix(name, "gz") {
 		return t.Write(file)
 	}

@@ -10,9 +10,28 @@ import (
 	"os"
 	"path/filepath"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 )
+
+// chartTag is the tag that the checkout's charts pull unless they are given another. Both have the same.
+func chartTag(root string) (string, error) {
+	path := filepath.Join(root, "charts", "waterwheel-hub", "Chart.yaml")
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return "", err
+	}
+	var chart struct {
+		AppVersion string `json:"appVersion"`
+	}
+	if err := yaml.Unmarshal(text, &chart); err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
+	}
+
+	return chart.AppVersion, nil
+}
 
 // packageChart is what Helm packs of a chart, with the release's version for the chart and for the images that it names.
 func packageChart(ctx context.Context, root, name, version string) (files.Tree, error) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	_ "embed" // the archive's README
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"path"
@@ -12,27 +11,24 @@ import (
 	"strings"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/internal/filecache"
 	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
-// registry is where the charts look for the images.
-const registry = "ghcr.io/waterwheel-io/"
+// defaultRegistry is where the charts look for the images.
+const defaultRegistry = "ghcr.io/waterwheel-io/"
 
 //go:embed archive.md
 var readme string
 
-// release is one that is being made.
-type release struct {
-	root    string // of the repository
-	version string
-	dir     *directory
-	out     io.Writer
-}
-
-// make writes everything but the checksums.
-func (r release) make(ctx context.Context, archs []string) error {
+// pack writes a release into a directory.
+func (r release) pack(ctx context.Context, told, out string) (err error) {
+	if r.version, err = chooseVersion(told, func(args ...string) (string, error) { return git(ctx, r.root, args...) }); err != nil {
+		return err
+	}
+	if r.dir, err = open(out); err != nil {
+		return err
+	}
 	fmt.Fprintf(r.out, "Waterwheel %s into %s\n", r.version, r.dir.path)
 	beside, err := r.charts(ctx)
 	if err != nil {
@@ -42,26 +38,28 @@ func (r release) make(ctx context.Context, archs []string) error {
 		return err
 	}
 	bins := map[string]string{}
-	for _, arch := range archs {
-		bin, done, err := r.compile(ctx, arch)
+	for _, p := range platforms(r.archs) {
+		bin, done, err := r.compile(ctx, p)
 		if err != nil {
 			return err
 		}
 		defer done() // the images need them too
-		bins[arch] = bin
-		if err := r.archive(arch, bin, beside); err != nil {
+		if p.OS == "linux" {
+			bins[p.Arch] = bin
+		}
+		if err := r.archive(p, bin, beside); err != nil {
 			return err
 		}
 	}
-	for _, programs := range []image.Programs{image.HubPrograms, image.AgentPrograms} {
+	for _, programs := range products {
 		if err := r.write(programs[0]+"-"+r.version+"-oci.tar", func(path string) error {
-			return programs.WriteOCI(path, registry+programs[0], r.version, bins)
+			return programs.WriteOCI(path, defaultRegistry+programs[0], r.version, bins)
 		}); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	return r.dir.seal()
 }
 
 // write writes one file and tells its size.
@@ -113,38 +111,19 @@ func (r release) texts(to files.Tree) error {
 	})
 }
 
-// compile builds the three programs into a directory that is kept, and is this release's until done is called.
-func (r release) compile(ctx context.Context, arch string) (bin string, done func(), err error) {
-	if bin, err = filecache.Dir(filepath.Join("release", arch)); err != nil {
-		return "", nil, err
-	}
-	if done, err = filecache.Lock(ctx, bin+".lock"); err != nil {
-		return "", nil, err
-	}
-	for _, name := range programs() {
-		fmt.Fprintf(r.out, "  compiling %s for linux/%s\n", name, arch)
-		if err := image.Compile(ctx, bin, arch, r.version, name); err != nil {
-			done()
-
-			return "", nil, err
-		}
-	}
-
-	return bin, done, nil
-}
-
-func programs() []string { return []string{"waterwheel", "waterwheel-hub", "waterwheel-agent"} }
-
-// archive writes the programs for one architecture, and what goes with them, in one directory.
-func (r release) archive(arch, bin string, beside files.Tree) error {
+// archive writes the programs for one platform, and what goes with them, in one directory.
+func (r release) archive(p image.Platform, bin string, beside files.Tree) error {
 	all := maps.Clone(beside)
-	for _, name := range programs() {
-		all["bin/"+name] = files.Node{Source: filepath.Join(bin, name)}
+	for _, name := range programs(p) {
+		all["bin/"+p.File(name)] = files.Node{Source: filepath.Join(bin, p.File(name))}
 	}
-	name := "waterwheel-" + r.version + "-linux-" + arch
+	name := "waterwheel-" + r.version + "-" + p.OS + "-" + p.Arch
 	below := files.Tree{}
 	for file, node := range all {
 		below[path.Join(name, file)] = node
+	}
+	if p.OS == "windows" {
+		return r.write(name+".zip", below.Save)
 	}
 
 	return r.write(name+".tar.gz", below.Save)

@@ -11,15 +11,20 @@ import (
 // versions are those that a chart, the tag of an image and the name of a file can all have.
 var versions = regexp.MustCompile(`^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-[0-9A-Za-z-]+(\.[0-9A-Za-z-]+)*)?$`)
 
+// parseVersion reads 0.2.0 or v0.2.0.
+func parseVersion(told string) (string, error) {
+	version := strings.TrimPrefix(told, "v")
+	if !versions.MatchString(version) {
+		return "", fmt.Errorf("RELEASE %q: must be MAJOR.MINOR.PATCH, such as 0.2.0 or 0.2.0-rc.1", told)
+	}
+
+	return version, nil
+}
+
 // chooseVersion is the one that was told, else that of the commit's tag, else one that names the commit.
 func chooseVersion(told string, git func(args ...string) (string, error)) (string, error) {
 	if told != "" {
-		version := strings.TrimPrefix(told, "v")
-		if !versions.MatchString(version) {
-			return "", fmt.Errorf("version %q: want MAJOR.MINOR.PATCH, such as 0.2.0 or 0.2.0-rc.1", told)
-		}
-
-		return version, nil
+		return parseVersion(told)
 	}
 	commit, err := git("rev-parse", "--short=12", "HEAD")
 	if err != nil {
