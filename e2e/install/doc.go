@@ -1,0 +1,7 @@
+// Package install tests a release as its users get it: the archive for this machine, and the images from a registry.
+//
+//	make package
+//	go test -tags long -count=1 -timeout 30m ./e2e/install
+//
+// WATERWHEEL_DIST is the release's directory; the default is dist in the checkout. Flink comes from the user's cache.
+package install
