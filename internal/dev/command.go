@@ -121,7 +121,7 @@ func upCommand(open opener) *cobra.Command {
 		},
 	}
 	c.Flags().IntVar(&o.clusters, "clusters", 0, "minimum number of clusters, each with an agent (default: unchanged, 2 at first)")
-	c.Flags().StringSliceVar(&o.flink, "flink", nil, "Flink `version` to download; can be repeated (default "+defaultFlink+" and all cached versions)")
+	c.Flags().StringSliceVar(&o.flink, "flink", nil, "Flink `version` to download; can be repeated (default "+defaultFlink+"); cached versions are always available")
 	c.Flags().StringVar(&o.memory, "memory", "", "memory limit for all jobs of one cluster (default: unchanged, 8Gi at first)")
 	c.Flags().StringSliceVar(&o.noRestart, "no-restart", nil, "`name` of a process (hub or a cluster) that is not restarted when it exits")
 	c.Flags().BoolVar(&o.install, "install", false, "install a JDK and pip if they are missing (needs root and apt-get)")

@@ -2,10 +2,13 @@ package dev
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 )
 
 // jars is an example of which the content changes.
@@ -63,5 +66,43 @@ func TestOnlyTheDefaultWorldIsInTheUsersContexts(t *testing.T) {
 	}
 	if other := filepath.Join(home, "other"); layout(other).isDefault() {
 		t.Errorf("%s is the default", other)
+	}
+}
+
+// The stage has only the default Flink and can fetch no other.
+func TestTheExampleIsBuiltAgainstTheOldestFlink(t *testing.T) {
+	s := newStage(t)
+	write := func(path, text string) (string, error) {
+		return path, errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o755))
+	}
+	must(write(filepath.Join(os.Getenv("JAVA_HOME"), "bin", "javac"), ""))
+	s.d.examples = []Example{{Jar: "ledger.jar", Build: func(_ context.Context, lib, _ string) (string, error) {
+		return write(filepath.Join(t.TempDir(), "made.jar"), lib)
+	}}}
+	check := func(lib string, flink ...string) {
+		t.Helper()
+		s.up(upOptions{clusters: 1, flink: flink})
+		if got := string(must(os.ReadFile(filepath.Join(s.d.at.usrlib(), "ledger.jar")))); got != lib {
+			t.Errorf("--flink %v: built against %s, want %s", flink, got, lib)
+		}
+	}
+	check(filepath.Join(os.Getenv("FLINK_HOME"), "lib"))
+
+	oldest := flinkdist.Versions()[0]
+	lib := filepath.Join(must(flinkdist.DefaultCacheDir()), "flink", oldest, "lib")
+	must(write(filepath.Join(lib, "flink-dist-"+oldest+".jar"), "jar"))
+	check(lib, minor(oldest))
+	check(lib)
+}
+
+func TestTheDocumentedExamplesUseTheDefaultFlink(t *testing.T) {
+	files := must(filepath.Glob("../../docs/examples/*.yaml"))
+	if len(files) == 0 {
+		t.Fatal("no examples")
+	}
+	for _, file := range files {
+		if want := `flinkVersion: "` + defaultFlink + `"`; !strings.Contains(string(must(os.ReadFile(file))), want) {
+			t.Errorf("%s does not have %s", file, want)
+		}
 	}
 }
