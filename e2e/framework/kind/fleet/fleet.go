@@ -132,7 +132,9 @@ func (f *Fleet) InstallHub(ctx context.Context) error {
 		return err
 	}
 	repository, tag, _ := strings.Cut(f.Hub.Ref, ":")
+	_, agentTag, _ := strings.Cut(f.Agent.Ref, ":")
 	values := map[string]any{
+		"agentImage":    map[string]any{"tag": agentTag}, // the invitation passes it on
 		"image":         map[string]any{"repository": repository, "tag": tag},
 		"agentsAddress": fmt.Sprintf("%s:%d", node, agentsPort), "adminAddress": fmt.Sprintf("%s:%d", node, adminPort),
 		"service": map[string]any{
@@ -237,9 +239,7 @@ func (f *Fleet) HubCounter(ctx context.Context, name string) (int, error) {
 
 // AgentValues is what a customer says of its cluster.
 func (f *Fleet) AgentValues() map[string]any {
-	repository, tag, _ := strings.Cut(f.Agent.Ref, ":")
 	return map[string]any{
-		"image":        map[string]any{"repository": repository, "tag": tag},
 		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
 	}
