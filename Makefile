@@ -97,11 +97,11 @@ SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-race ## linters, all packages, six short tests on real Flink; needs no root and no Docker
+test: need-flink-tests ## linters, all packages, six short tests on real Flink; needs no root and no Docker
 	@$(STEPS) modules test-unit test-flink $(CHECKS)
 
 .PHONY: e2e
-e2e: need-docker-flink-race ## tests against a real API server, and Helm with real Flink on kind; needs Docker
+e2e: need-docker-flink-tests ## tests against a real API server, and Helm with real Flink on kind; needs Docker
 	@$(STEPS) test-apiserver test-kind
 
 # A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
@@ -122,7 +122,7 @@ PART ?= $(PARTS)
 .PHONY: test-long
 test-long: ## all scenarios on each Flink version; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink race $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs,$(PART)),python)
+	.ci/require flink tests $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs,$(PART)),python)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(LONG_VERSIONS:%='long-$p VERSION=%'),long-$p))
 
 long-%:
@@ -207,7 +207,7 @@ bench-hub: ## the hub beside etcd, NATS and go-control-plane; FLAGS=-quick, FLAG
 
 .PHONY: bench-agent
 bench-agent: ## an agent's requests to its API server with 100 jobs, and how fast it creates 1,000
-	go test -tags apiserver -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent
+	go test -tags apiserver -v -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent
 
 # Earlier names of targets.
 .PHONY: image world story ground ground-kind idle converge
