@@ -89,7 +89,7 @@ fmt: ## format Go and proto
 GOTESTSUM := go tool -modfile=.ci/tools/dev.mod gotestsum --format-hide-empty-pkg
 # Property tests do a few checks from a fixed seed; `make explore` does many from random ones. The linter has run vet.
 GOTEST := RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
-GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 $(GOTEST) -race,$(GOTEST))
+GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race,$(GOTEST))
 # RACED are the packages in which goroutines meet. `make e2e` has those of Kubernetes.
 RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|journal|telemetry)|e2e/protocol)$$
 SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION)

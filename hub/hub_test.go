@@ -385,6 +385,7 @@ func TestHubThatLostAFileIsRefusedWithTheRemedy(t *testing.T) {
 			"empty": func(path string) error { return os.Truncate(path, 0) },
 		} {
 			p := newPlace(t)
+			p.cfg.Agents.Listen, p.cfg.Admin.Listen = "127.0.0.1:0", "localhost:0" // the hub listens before it reads its store
 			if err := spoil(filepath.Join(p.cfg.Dir, name)); err != nil {
 				t.Fatal(err)
 			}

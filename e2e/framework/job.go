@@ -42,6 +42,7 @@ func (e *Env) NewJob(prefix string) *Job {
 	j.Spec.Cluster, j.Spec.State, j.Spec.Class = e.Clusters[0], "running", example.MainClass
 	j.Spec.Parallelism, j.Spec.UpgradeMode, j.Spec.Switch, j.Spec.Settle = 1, "savepoint", "warm", Settle.String()
 	j.Spec.Args = []string{"--out", j.Output, "--rate", "100", "--keys", strconv.Itoa(ledgerKeys)}
+	j.Spec.JavaOptions = []string{"-XX:TieredStopAtLevel=1"} // these JVMs live for seconds, and start faster so
 	e.jobs = append(e.jobs, j)
 	return j
 }

@@ -10,7 +10,7 @@ type Spec struct {
 	Cluster, FlinkVersion string
 	State, Settle         string
 	Jar, SHA256, Class    string
-	Args                  []string
+	Args, JavaOptions     []string
 	Parallelism           int
 	UpgradeMode, Switch   string
 	Sizing                string // YAML: resources and the interval of checkpoints
@@ -20,7 +20,6 @@ type Spec struct {
 // Manifest is the job as a user would write it.
 func (j *Job) Manifest() string {
 	s := j.Spec
-	args, _ := json.Marshal(s.Args) //nolint:errchkjson // strings always encode
 	return fmt.Sprintf(`apiVersion: waterwheel.dev/v1
 kind: Job
 metadata: {name: %s}
@@ -29,13 +28,20 @@ spec:
   state: %s
   flinkVersion: %q
   jar: {uri: %q, sha256: %q, entryClass: %s, args: %s}
+  javaOptions: %s
   parallelism: %d
   upgradeMode: %s
   switch: %s
   settle: %q
 %s
 %s
-`, j.Name, s.Cluster, s.State, s.FlinkVersion, s.Jar, s.SHA256, s.Class, args, s.Parallelism, s.UpgradeMode, s.Switch, s.Settle, s.Sizing, s.Extra)
+`, j.Name, s.Cluster, s.State, s.FlinkVersion, s.Jar, s.SHA256, s.Class, list(s.Args), list(s.JavaOptions),
+		s.Parallelism, s.UpgradeMode, s.Switch, s.Settle, s.Sizing, s.Extra)
+}
+
+func list(items []string) []byte {
+	text, _ := json.Marshal(append([]string{}, items...)) //nolint:errchkjson // strings always encode
+	return text
 }
 
 // Rescale switches between the parallelisms 1 and 2: the smallest edit that needs a new run.

@@ -14,7 +14,6 @@ import (
 const podSettings = `  env:
   - {name: API_KEY, secret: {name: own, key: token}}
   - {name: REGION, value: eu}
-  javaOptions: ["-Duser.timezone=Asia/Tokyo", "-Dregion=$(REGION)"]
   logLevels: {org.apache.flink.runtime.checkpoint: DEBUG}
   files:
   - {path: rules/eu.json, content: "three"}
@@ -39,6 +38,7 @@ func TestPodSettings(t *testing.T) {
 	job, cluster := env.NewJob("settings"), env.Clusters[0]
 	kube.Kubectl(t, cluster, "create", "secret", "generic", "own", "--from-literal=token=s3cret of the tenant", "--from-literal=ca.pem=a certificate")
 	t.Cleanup(func() { kube.Kubectl(t, cluster, "delete", "secret", "own") })
+	job.Spec.JavaOptions = []string{"-Duser.timezone=Asia/Tokyo", "-Dregion=$(REGION)"}
 	jar, sum := ledgerJar(t)
 	job.Spec.Jar, job.Spec.SHA256, job.Spec.Extra = job.Output+"-jars/ledger.jar", sum, fmt.Sprintf(podSettings, kube.Flink.Ref)
 	framework.Must(t, kube.Storage.Put(job.Spec.Jar, jar))
