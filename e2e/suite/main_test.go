@@ -28,7 +28,7 @@ var (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	ctx := context.Background() //nolint:forbidigo // no test runs yet
+	ctx := context.Background()
 	dist, err := flinkdist.Fetch(ctx, flinkdist.Options{Version: *flinkFlag, Progress: func(line string) { fmt.Println(line) }})
 	if err == nil {
 		flinkVersion, flinkLib = dist.Version[:strings.LastIndex(dist.Version, ".")], dist.Lib

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // standIn makes this test's binary serve as the gateway would, told by the same
@@ -146,17 +145,6 @@ func TestAnotherProcessOfThatNumberIsLeftAlone(t *testing.T) {
 	}
 	if (process{}).alive() {
 		t.Error("none is alive")
-	}
-}
-
-func put(t *testing.T, s *Server, key, content string, at int64) {
-	t.Helper()
-	file := filepath.Join(s.dir, "data", key)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(content), 0o644)); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Chtimes(file, time.Unix(at, 0), time.Unix(at, 0)); err != nil {
-		t.Fatal(err)
 	}
 }
 
