@@ -72,7 +72,7 @@ func (j *Job) Delete(t *testing.T, policy string) {
 }
 
 // runName finds the uid of a Flink in the address of its Service or the path of its log.
-var runName = regexp.MustCompile(`(?://j|/)(\w+)-t\d+-r\d+`)
+var runName = regexp.MustCompile(`(?://j|/runs/)([\w-]+)-t\d+-r\d+`)
 
 // Wait reads the job from the hub until ok accepts it.
 func (j *Job) Wait(t *testing.T, what string, ok func(Object) bool) {
