@@ -67,7 +67,10 @@ func (j *Job) Apply(t *testing.T) {
 // Delete deletes the job by a policy and waits until it is gone.
 func (j *Job) Delete(t *testing.T, policy string) {
 	t.Helper()
-	j.env.Run(t, "delete", "job", j.Name, "--policy", policy)
+	Eventually(t, "the hub to accept the deletion", func(ctx context.Context) error { // not during a move
+		_, err := j.env.Client.Run(ctx, "", "delete", "job", j.Name, "--policy", policy)
+		return err
+	})
 	j.env.Run(t, "wait", "job/"+j.Name, "--for", "deleted", "--timeout", Timeout.String())
 }
 
