@@ -5,7 +5,6 @@ import "time"
 // Object is a job as `waterwheel get job -o json` prints it.
 type Object struct {
 	Metadata struct {
-		Name       string `json:"name"`
 		UID        string `json:"uid"`
 		Generation int32  `json:"generation"`
 	} `json:"metadata"`
@@ -18,7 +17,6 @@ type Status struct {
 	RecordedGeneration int32     `json:"recordedGeneration"`
 	State              string    `json:"state"`
 	Cluster            string    `json:"cluster"`
-	Term               int32     `json:"term"`
 	Run                int32     `json:"run"`
 	Situation          string    `json:"situation"`
 	Message            string    `json:"message"`
@@ -27,7 +25,6 @@ type Status struct {
 	Flink              struct {
 		JobID        string `json:"jobId"`
 		TasksRunning int32  `json:"tasksRunning"`
-		TasksTotal   int32  `json:"tasksTotal"`
 		Parallelism  int32  `json:"parallelism"`
 		Checkpoints  int32  `json:"checkpoints"`
 		Version      string `json:"version"`
@@ -48,7 +45,6 @@ type Status struct {
 	Conditions []struct {
 		Type   string `json:"type"`
 		Status string `json:"status"`
-		Reason string `json:"reason"`
 	} `json:"conditions"`
 	Decisions []Decision `json:"decisions"`
 	Links     struct {
@@ -59,16 +55,9 @@ type Status struct {
 
 // Decision is what tests read of a decision that an agent made by itself.
 type Decision struct {
-	ID      int32     `json:"id"`
-	At      time.Time `json:"at"`
-	By      string    `json:"by"`
-	Rule    string    `json:"rule"`
-	Outcome string    `json:"outcome"`
-	Why     string    `json:"why"`
+	Outcome string `json:"outcome"`
 	Changes []struct {
-		Field  string `json:"field"`
-		Before string `json:"before"`
-		After  string `json:"after"`
+		Field string `json:"field"`
 	} `json:"changes"`
 }
 

@@ -66,6 +66,7 @@ func TestHelmUninstallKeepsJobsUnlessToldOtherwise(t *testing.T) {
 	if phase := kube.Kubectl(t, cluster, "get", "namespace", fleet.JobNamespace, "-o", "jsonpath={.status.phase}"); phase != "Active" {
 		t.Errorf("the tenant's namespace is %s", phase)
 	}
+	env.Run(t, "delete", "job", job.Name, "--policy", "cancel") // or the next agent would start it again
 }
 
 func TestCertificatesRotateUnnoticed(t *testing.T) {

@@ -85,9 +85,6 @@ func (e *Engine) start(ctx context.Context, o Options) error {
 	if err := e.prove(ctx); err != nil {
 		return fmt.Errorf("it runs and cannot start a privileged container: %w", err)
 	}
-	if err := weigh("/sys/fs/cgroup"); err != nil { // not before: the first container makes the group
-		return fmt.Errorf("give containers their part of the processors: %w", err)
-	}
 	o.say("Docker started in %.1f s, state below %s", time.Since(began).Seconds(), state)
 	return nil
 }

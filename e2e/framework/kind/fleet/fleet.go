@@ -158,63 +158,6 @@ func (f *Fleet) InstallHub(ctx context.Context) error {
 	return f.Client.WaitHub(ctx)
 }
 
-// Join invites a customer's cluster and types the command that the invitation prints. For a cluster that has joined before
-// it is the same command without the token: the agent finds its identity where the last one left it.
-func (f *Fleet) Join(ctx context.Context, i int, inviteFlags ...string) error {
-	c := f.Customers[i]
-	command, err := f.invitation(ctx, f.Name(i), inviteFlags...)
-	if err != nil {
-		return err
-	}
-	if err := f.helm(ctx, c, f.Name(i), f.AgentValues(), command); err != nil {
-		return err
-	}
-	return f.GiveCredentials(ctx, c)
-}
-
-// Uninstall removes the release of a customer's agent, if there is one.
-func (f *Fleet) Uninstall(ctx context.Context, i int) error {
-	return f.Helm(ctx, f.Customers[i], nil, "helm uninstall waterwheel-agent --ignore-not-found --wait --timeout 5m -n "+AgentNamespace)
-}
-
-// Rejoin replaces a customer's agent by a new one with a new certificate.
-func (f *Fleet) Rejoin(ctx context.Context, i int) error {
-	if err := f.Uninstall(ctx, i); err != nil {
-		return err
-	}
-	if _, err := f.Customers[i].Kubectl(ctx, "-n", AgentNamespace, "delete", "secrets", "--all"); err != nil {
-		return err
-	}
-	return f.Join(ctx, i, "--replace")
-}
-
-// invitation is the helm command for a cluster: a new one, or for a cluster that has joined, as the hub says, the last.
-func (f *Fleet) invitation(ctx context.Context, name string, flags ...string) (string, error) {
-	kept := filepath.Join(f.home, "invitation-"+name)
-	said, err := f.Client.Run(ctx, "", append([]string{"cluster", "invite", name}, flags...)...)
-	if err != nil {
-		text, missing := os.ReadFile(kept)
-		if missing != nil || !strings.Contains(err.Error(), "has already joined") {
-			return "", err
-		}
-		return string(text) + " --set-string join.token=", nil
-	}
-	command, err := helmCommand(said)
-	if err != nil {
-		return "", err
-	}
-	return command, os.WriteFile(kept, []byte(command), 0o600)
-}
-
-// GiveCredentials makes the Secret of the storage's credentials in the jobs' namespace.
-func (f *Fleet) GiveCredentials(ctx context.Context, c *cluster.Cluster) error {
-	keys := f.Storage.Credentials()
-	secret := fmt.Sprintf("apiVersion: v1\nkind: Secret\nmetadata: {name: %s, namespace: %s}\nstringData: {AWS_ACCESS_KEY_ID: %q, AWS_SECRET_ACCESS_KEY: %q}\n",
-		credentials, JobNamespace, keys.AccessKey, keys.SecretKey)
-	_, err := c.KubectlWith(ctx, strings.NewReader(secret), "apply", "-f", "-")
-	return err
-}
-
 // HubCounter reads a counter of the hub's, summed over its labels, through a way that kubectl opens to its loopback.
 func (f *Fleet) HubCounter(ctx context.Context, name string) (int, error) {
 	text, err := f.Vendor.Kubectl(ctx, "get", "--raw", "/api/v1/namespaces/"+HubNamespace+"/pods/waterwheel-hub-0:7445/proxy/metrics")
@@ -235,14 +178,6 @@ func (f *Fleet) HubCounter(ctx context.Context, name string) (int, error) {
 		return 0, fmt.Errorf("the hub has no metric %s", name)
 	}
 	return int(sum), nil
-}
-
-// AgentValues is what a customer says of its cluster.
-func (f *Fleet) AgentValues() map[string]any {
-	return map[string]any{
-		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
-		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
-	}
 }
 
 // Helm types a helm command with values for a cluster, from the root of the repository, and waits for what it installs.
@@ -289,25 +224,6 @@ func (f *Fleet) keep(name string, text []byte) {
 	if err != nil {
 		f.Say("not kept: " + err.Error())
 	}
-}
-
-// helmCommand finds the command in what an invitation says: it begins with helm, and goes on while lines end in a backslash.
-func helmCommand(said string) (string, error) {
-	_, rest, found := strings.Cut(said, "helm upgrade --install ")
-	if !found {
-		return "", fmt.Errorf("the invitation names no helm command: %s", said)
-	}
-	var command strings.Builder
-	command.WriteString("helm upgrade --install ")
-	for line := range strings.Lines(rest) {
-		text, more := strings.CutSuffix(strings.TrimSpace(line), "\\")
-		command.WriteString(text)
-		if !more {
-			break
-		}
-		command.WriteString(" ")
-	}
-	return command.String(), nil
 }
 
 // volume is where the hub keeps its things: this kind of cluster makes none by itself.
