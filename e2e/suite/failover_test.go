@@ -14,7 +14,7 @@ const silence = 32 * time.Second
 
 // The lost cluster is only cut off and writes on, so rows may repeat. None may be missing.
 func TestFailover(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	lost := env.Clusters[0]
 	job := env.NewJob("failover").Start(t)
 	before := job.WaitCheckpoint(t)

@@ -25,7 +25,7 @@ func rowsSent(t *testing.T) (n int) {
 }
 
 func TestHelmUpgradeAndKillOfTheHubResendNothing(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("steady").Start(t)
 	before := job.Flink(t)
 	check := func(after string) {
@@ -42,7 +42,7 @@ func TestHelmUpgradeAndKillOfTheHubResendNothing(t *testing.T) {
 }
 
 func TestHelmUninstallKeepsJobsUnlessToldOtherwise(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("kept").Start(t)
 	before, cluster := job.Flink(t), job.Spec.Cluster
 	t.Cleanup(func() { framework.Must(t, kube.Rejoin(framework.Context(t), 0)) })
@@ -70,7 +70,7 @@ func TestHelmUninstallKeepsJobsUnlessToldOtherwise(t *testing.T) {
 }
 
 func TestCertificatesRotateUnnoticed(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	expiry := func() time.Time {
 		var cluster struct{ CertificateExpiresAt time.Time }
 		framework.Must(t, env.Client.JSON(framework.Context(t), &cluster, "get", "cluster", env.Clusters[0]))

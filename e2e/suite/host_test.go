@@ -25,15 +25,12 @@ func onPlatform(ctx context.Context, runTests func()) (err error) {
 	return err
 }
 
-// setup is for a test that touches only its own jobs.
+// setup gives the test a hub and agents of its own.
 func setup(t *testing.T) *framework.Env {
 	t.Helper()
 	t.Parallel()
 	return host.New(t, bin, flinkVersion)
 }
-
-// setupDisruptive is for a test that breaks a hub, an agent or a cluster. On a host, each test has its own.
-var setupDisruptive = setup
 
 // watchWorkloads has nothing to watch on a host, which has no API server.
 func watchWorkloads(*testing.T, *framework.Job) (checkUntouched func()) { return func() {} }

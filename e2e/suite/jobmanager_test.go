@@ -44,7 +44,7 @@ func TestJobManagerKilledDuringAnUpgrade(t *testing.T) {
 
 // With no agent to remove the run, a restarted JobManager does not start a stopped job again.
 func TestJobManagerDoesNotReviveAStoppedJob(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("stopped").Start(t)
 	job.WaitCheckpoint(t)
 	env.StopAgent(t, job.Spec.Cluster)

@@ -29,20 +29,8 @@ func onPlatform(ctx context.Context, runTests func()) error {
 	})
 }
 
-// nodeSlots limits parallel tests to the pods that one node can hold, whatever -parallel says.
-var nodeSlots = make(chan struct{}, 3)
-
-// setup is for a test that touches only its own jobs.
+// setup gives the test the clusters to itself: tests on kind run one after another.
 func setup(t *testing.T) *framework.Env {
-	t.Helper()
-	t.Parallel()
-	nodeSlots <- struct{}{}
-	t.Cleanup(func() { <-nodeSlots })
-	return kube.New(t)
-}
-
-// setupDisruptive is for a test that breaks a hub, an agent or a cluster. It has the clusters to itself.
-func setupDisruptive(t *testing.T) *framework.Env {
 	t.Helper()
 	return kube.New(t)
 }

@@ -16,7 +16,7 @@ import (
 const runObjects = "deployments,services,configmaps,secrets,networkpolicies"
 
 func TestKubectlDeletesObjectsOfARun(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("deleted").Start(t)
 	remove := func(args ...string) framework.FlinkJob {
 		before := job.WaitCheckpoint(t)
@@ -38,7 +38,7 @@ func TestKubectlDeletesObjectsOfARun(t *testing.T) {
 
 // Without Flink's records, a new run finds the newest checkpoint in the state storage.
 func TestKubectlDeletesFlinksRecords(t *testing.T) {
-	job := setupDisruptive(t).NewJob("records").Start(t)
+	job := setup(t).NewJob("records").Start(t)
 	before := job.WaitCheckpoint(t)
 	kube.Kubectl(t, job.Spec.Cluster, "delete", "--wait=false", "deployments", "-l", kind.Selector(job.FlinkUID, framework.AllRoles))
 	kube.Kubectl(t, job.Spec.Cluster, "delete", "--wait=false", "configmaps", "-l", "type=flink-native-kubernetes")
@@ -48,7 +48,7 @@ func TestKubectlDeletesFlinksRecords(t *testing.T) {
 }
 
 func TestKubectlDeletesTheFlinkJobAndTheAgent(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("unmanaged").Start(t)
 	before, cluster := job.Flink(t), job.Spec.Cluster
 
@@ -67,7 +67,7 @@ func TestKubectlDeletesTheFlinkJobAndTheAgent(t *testing.T) {
 }
 
 func TestKubectlHoldDefersChanges(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("held").Start(t)
 	before := job.WaitCheckpoint(t)
 	annotate := func(annotation string) {

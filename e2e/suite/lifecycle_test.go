@@ -47,7 +47,7 @@ func TestBoundedJobRunsOnce(t *testing.T) {
 
 // A sink drops the transactions of the savepoint that it starts from. The warning stays until a run starts without loss.
 func TestDroppedTransactionsAreReported(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("fenced")
 	job.Spec.Args = []string{"--transactions", "fenced"}
 	job.Start(t)

@@ -22,7 +22,7 @@ func TestMove(t *testing.T) {
 }
 
 func TestMoveSurvivesAKilledHub(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("move").Start(t)
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], "--wait=false")
 	env.KillHub(t)
@@ -31,7 +31,7 @@ func TestMoveSurvivesAKilledHub(t *testing.T) {
 }
 
 func TestMoveAllJobsOfADrainedCluster(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	jobs := make([]*framework.Job, 3) // more than move at once
 	for i := range jobs {
 		jobs[i] = env.NewJob("drain").Start(t)

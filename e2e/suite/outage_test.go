@@ -15,7 +15,7 @@ func TestOutageOfAFrozenNode(t *testing.T) { testOutage(t, kube.Freeze) }
 
 // testOutage lets a fault last a minute. The job works on, or comes back by itself within its run.
 func testOutage(t *testing.T, fault func(*testing.T, string) func()) {
-	job := setupDisruptive(t).NewJob("outage").Start(t)
+	job := setup(t).NewJob("outage").Start(t)
 	before := job.WaitCheckpoint(t)
 	end := fault(t, job.Spec.Cluster)
 	framework.Pause(t, time.Minute)
@@ -28,7 +28,7 @@ func testOutage(t *testing.T, fault func(*testing.T, string) func()) {
 }
 
 func TestOutageOfARestartedNode(t *testing.T) {
-	job := setupDisruptive(t).NewJob("reboot").Start(t)
+	job := setup(t).NewJob("reboot").Start(t)
 	before := job.WaitCheckpoint(t)
 	node := kube.Node(job.Spec.Cluster)
 	framework.Must(t, node.Restart(framework.Context(t)))
@@ -40,7 +40,7 @@ func TestOutageOfARestartedNode(t *testing.T) {
 
 // While the node is frozen, each row is written once. When it wakes, its run may commit rows before the agent stops it.
 func TestFailoverFromAFrozenNode(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("frozen").Start(t)
 	before := job.WaitCheckpoint(t)
 	thaw := kube.Freeze(t, env.Clusters[0])

@@ -11,7 +11,7 @@ import (
 
 // Cut off from the hub, a job survives the loss of its JobManager and of its agent. An edit waits for the connection.
 func TestPartition(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("partition").Start(t)
 	before := job.WaitCheckpoint(t)
 	checkUntouched := watchWorkloads(t, job)
@@ -41,7 +41,7 @@ func TestPartition(t *testing.T) {
 }
 
 func TestPartitionAndKillsSpareTheOtherCluster(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job, bystander := env.NewJob("struck"), env.NewJob("bystander")
 	bystander.Spec.Cluster = env.Clusters[1]
 	job.Apply(t)

@@ -34,7 +34,7 @@ const podSettings = `  env:
 // A job has variables, files, options and a container of its own, and its jar in object storage. Once the cluster's
 // owner forbids Secrets, an edit is refused and the job runs on.
 func TestPodSettings(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job, cluster := env.NewJob("settings"), env.Clusters[0]
 	kube.Kubectl(t, cluster, "create", "secret", "generic", "own", "--from-literal=token=s3cret of the tenant", "--from-literal=ca.pem=a certificate")
 	t.Cleanup(func() { kube.Kubectl(t, cluster, "delete", "secret", "own") })

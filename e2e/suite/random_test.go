@@ -16,7 +16,7 @@ import (
 
 // Edits and faults come in any order, also one during another. The output has each number once.
 func TestRandomEditsAndFaults(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("random").Start(t)
 	good, random := job.Spec, rand.New(rand.NewPCG(*seed, 0))
 	events := randomEvents(t, env, job)

@@ -25,7 +25,7 @@ func TestRecoveryFromKillsAtRandomMoments(t *testing.T) {
 }
 
 func TestRecoveryOfAJobThatDiedWithoutItsAgent(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("orphan").Start(t)
 	before := job.WaitCheckpoint(t)
 

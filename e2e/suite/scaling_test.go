@@ -30,7 +30,7 @@ func TestScaling(t *testing.T) { testScaling(t, false) }
 func TestScalingInAPartition(t *testing.T) { testScaling(t, true) }
 
 func testScaling(t *testing.T, partitioned bool) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	steps := fmt.Sprintf("%.0fs:%d,%.0fs:%d", calmFor.Seconds(), highRate, (calmFor + highFor).Seconds(), calmRate)
 	job := troubleJob(t, env, "--rate", fmt.Sprint(calmRate), "--step", steps, "--cost", "2ms", "--work", "sleep")
 	job.Spec.Settle, job.Spec.Extra = "", "  autoscale: {parallelism: {max: 6}, maxLag: 30s}"

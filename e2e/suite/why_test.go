@@ -5,7 +5,7 @@ package suite
 import "testing"
 
 func TestWhyNamesWhatTheClusterLacks(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	cluster := env.Clusters[0]
 	healthy := env.NewJob("healthy").Start(t)
 	named := func(cause, extra string, undo func()) {
@@ -30,7 +30,7 @@ func TestWhyNamesWhatTheClusterLacks(t *testing.T) {
 }
 
 func TestMoveIsRefusedWhereTheJobCannotRun(t *testing.T) {
-	env := setupDisruptive(t)
+	env := setup(t)
 	job := env.NewJob("unwelcome").Start(t)
 	before := job.Flink(t)
 	refused := func(cause string, undo func()) {

@@ -41,20 +41,19 @@ func New(t *testing.T, bin, version string) *framework.Env {
 		Defaults: framework.Spec{FlinkVersion: version, Jar: "file://" + p.path("usrlib", "ledger.jar"), Sizing: sizing},
 		Output:   "file://" + dir, StateRoot: "file://" + p.path("state"),
 	}
-	t.Cleanup(func() { framework.Must(t, os.RemoveAll(dir)) })
-	p.downAtEnd(t)
+	p.downAtEnd(t, dir)
 	p.env.Begin(t, "host-"+version)
 	p.dev(t, "up", "--clusters", "2", "--flink", version, "--memory", "16Gi")
 	return p.env
 }
 
-// downAtEnd leaves `dev down` to a process that waits for the end of its input. So no Flink outlives a test that is
-// interrupted or killed.
-func (p *platform) downAtEnd(t *testing.T) {
+// downAtEnd leaves `dev down` and the removal of dir to a process that waits for the end of its input. So no Flink
+// outlives a test that is interrupted or killed.
+func (p *platform) downAtEnd(t *testing.T, dir string) {
 	t.Helper()
 	log := string(p.Dev) + "-down.log"
-	down := exec.CommandContext(context.WithoutCancel(t.Context()), "sh", "-c", `read end; exec "$0" dev down --purge --dir "$1" >"$2" 2>&1`,
-		filepath.Join(p.env.Client.Bin, "waterwheel"), string(p.Dev), log)
+	down := exec.CommandContext(context.WithoutCancel(t.Context()), "sh", "-c", `read end; "$0" dev down --purge --dir "$1" >"$2" 2>&1 && rm -r "$3"`,
+		filepath.Join(p.env.Client.Bin, "waterwheel"), string(p.Dev), log, dir)
 	down.Env = append(os.Environ(), "WATERWHEEL_CONFIG="+p.env.Client.Config)
 	down.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	input, err := down.StdinPipe()

@@ -1,5 +1,4 @@
 // Package kind runs tests in three kind clusters: the hub in one, an agent in each of the others, all installed by Helm.
 //
-// The tests of a process share the clusters. So a test that breaks one must not run in parallel, and each fault is
-// undone when its test ends.
+// The tests of a process use the clusters one after another, and each fault is undone when its test ends.
 package kind

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/cache"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
@@ -41,10 +42,23 @@ type REST struct {
 	TLS     *tls.Config // with the client's key from the run's Secret
 }
 
-// flinkClient finds the route anew for each connection: a test may have deleted the Service.
+// routeLife is how long a route is used until it is looked up again: a test may have deleted the Service.
+const routeLife = 10 * time.Second
+
 func flinkClient(c *cluster.Cluster) *http.Client {
-	return &http.Client{Transport: &http.Transport{DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+	routes := cache.NewExpiring()
+	find := func(ctx context.Context, address string) (REST, error) {
+		if rest, ok := routes.Get(address); ok {
+			return rest.(REST), nil
+		}
 		rest, err := FindREST(ctx, c, "https://"+address)
+		if err == nil {
+			routes.Set(address, rest, routeLife)
+		}
+		return rest, err
+	}
+	return &http.Client{Transport: &http.Transport{DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+		rest, err := find(ctx, address)
 		if err != nil {
 			return nil, err
 		}
