@@ -13,12 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/example"
 )
 
-const (
-	// Settle is how long a version of a test's job has to run until it counts as good.
-	Settle = 10 * time.Second
-
-	ledgerKeys = 10
-)
+const ledgerKeys = 10
 
 // Job is the job of one test. Change its Spec, then Apply it.
 type Job struct {
@@ -40,7 +35,7 @@ func (e *Env) NewJob(prefix string) *Job {
 	name := fmt.Sprintf("%s-%d", prefix, jobCount.Add(1))
 	j := &Job{Name: name, Spec: e.Defaults, Output: e.Output + "/" + name, env: e}
 	j.Spec.Cluster, j.Spec.State, j.Spec.Class = e.Clusters[0], "running", example.MainClass
-	j.Spec.Parallelism, j.Spec.UpgradeMode, j.Spec.Switch, j.Spec.Settle = 1, "savepoint", "warm", Settle.String()
+	j.Spec.Parallelism, j.Spec.UpgradeMode, j.Spec.Switch, j.Spec.Settle = 1, "savepoint", "warm", "10s"
 	j.Spec.Args = []string{"--out", j.Output, "--rate", "100", "--keys", strconv.Itoa(ledgerKeys)}
 	j.Spec.JavaOptions = []string{"-XX:TieredStopAtLevel=1"} // these JVMs live for seconds, and start faster so
 	e.jobs = append(e.jobs, j)
@@ -95,7 +90,7 @@ func (j *Job) WaitUpTo(t *testing.T, limit time.Duration, what string, ok func(O
 	if err != nil {
 		t.Fatalf("waiting until %s is %s: %v", j.Name, what, err)
 	}
-	if took := time.Since(began); took > 2*pollEvery {
+	if took := time.Since(began); took > worthLogging {
 		t.Logf("%s is %s after %.0f s", j.Name, what, took.Seconds())
 	}
 }

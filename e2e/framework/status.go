@@ -15,6 +15,7 @@ type Object struct {
 type Status struct {
 	ObservedGeneration int32     `json:"observedGeneration"`
 	RecordedGeneration int32     `json:"recordedGeneration"`
+	SettledGenerations []int32   `json:"settledGenerations"`
 	State              string    `json:"state"`
 	Cluster            string    `json:"cluster"`
 	Run                int32     `json:"run"`

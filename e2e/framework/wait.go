@@ -12,8 +12,9 @@ const (
 	// Timeout is for a step that takes seconds on an idle machine.
 	Timeout = 8 * time.Minute
 
-	pollEvery   = time.Second
-	cleanupTime = time.Minute // kept back from the -timeout of go test, which runs no cleanup
+	pollEvery    = time.Second
+	worthLogging = 5 * time.Second
+	cleanupTime  = time.Minute // kept back from the -timeout of go test, which runs no cleanup
 )
 
 // Poll calls check until it returns nil. After the limit, the error includes the last answer.
@@ -63,7 +64,7 @@ func Eventually(t *testing.T, what string, check func(context.Context) error) {
 	if err := Poll(Context(t), Timeout, check); err != nil {
 		t.Fatalf("waiting for %s: %v", what, err)
 	}
-	if took := time.Since(began); took > 2*pollEvery {
+	if took := time.Since(began); took > worthLogging {
 		t.Logf("%s after %.0f s", what, took.Seconds())
 	}
 }

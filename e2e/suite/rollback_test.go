@@ -5,7 +5,6 @@ package suite
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 )
@@ -18,7 +17,7 @@ func TestRollbackAfterCheckpointsOfTheBadVersion(t *testing.T) { testRollback(t,
 func testRollback(t *testing.T, goodRows int64) {
 	env := setup(t)
 	job := env.NewJob("rollback").Start(t)
-	job.CheckUndisturbed(t, job.WaitCheckpoint(t), framework.Settle+5*time.Second)
+	job.Wait(t, "settled", func(o framework.Object) bool { return len(o.Status.SettledGenerations) > 0 })
 	good, before := job.Spec, job.Status
 
 	job.Spec.Args = append(job.Spec.Args, "--fault", "throw-always", "--fault-at", fmt.Sprint(job.Ledger(t).HighMark+goodRows))

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -21,6 +22,9 @@ import (
 const sizing = `  checkpointing: {interval: 1s}
   jobManager: {cpu: "0.5", memory: 512Mi}
   taskManager: {cpu: "0.5", memory: 448Mi, slots: 1}`
+
+// starting keeps two environments from choosing the same free port before either listens on it.
+var starting sync.Mutex
 
 type platform struct {
 	Dev
@@ -43,6 +47,8 @@ func New(t *testing.T, bin, version string) *framework.Env {
 	}
 	p.downAtEnd(t, dir)
 	p.env.Begin(t, "host-"+version)
+	starting.Lock()
+	defer starting.Unlock()
 	p.dev(t, "up", "--clusters", "2", "--flink", version, "--memory", "16Gi")
 	return p.env
 }
