@@ -29,7 +29,8 @@ demo: need-flink bin/demo ## start a hub, two agents and a Flink job, and show h
 
 .PHONY: demo-down
 demo-down: ## stop the demo
-	@go run ./cmd/waterwheel dev down
+	@go build -o bin/ ./cmd/...
+	bin/waterwheel dev down
 
 .PHONY: demo-kind
 demo-kind: need-docker-flink bin/demo ## a hub, two agents and a job in three Kubernetes clusters on this machine
