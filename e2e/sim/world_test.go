@@ -87,9 +87,10 @@ func TestHubGoneForHours(t *testing.T) {
 		before, runs := north.Place.Disturbances(), north.Place.Alive()
 
 		north.Link.Cut()
-		hours := 20
+		// After 20 hours the certificate is due. Its renewal opens a second stream, which may begin before the rows are saved.
+		hours, streams := 20, 2
 		if testing.Short() {
-			hours = 1
+			hours, streams = 1, 1
 		}
 		for range 5 {
 			time.Sleep(time.Duration(hours) * time.Hour / 5)
@@ -119,8 +120,8 @@ func TestHubGoneForHours(t *testing.T) {
 		rows, frames, dials = metric(t, w, "waterwheel_hub_rows_sent_total")-rows, metric(t, w, "waterwheel_hub_deltas_sent_total")-frames, north.Link.Dials()-dials
 		fmt.Printf("world hub_gone_h=%d agent_restarts=5 disturbed=%d edits=%d round_trips=%d rows=%d dials=%d divergence=%d\n",
 			hours, disturbed, edits, frames, rows, dials, metric(t, w, "waterwheel_hub_divergence_total"))
-		if disturbed != 0 || rows != 2 || frames != 1 {
-			t.Errorf("disturbed=%d, rows=%d (want the 2 that changed), round trips=%d", disturbed, rows, frames)
+		if disturbed != 0 || rows != 2*frames || frames < 1 || frames > streams {
+			t.Errorf("disturbed=%d, rows=%d (want the 2 that changed, once for each stream), round trips=%d", disturbed, rows, frames)
 		}
 		if d := metric(t, w, "waterwheel_hub_divergence_total"); d != 0 {
 			t.Errorf("%d divergences", d)
