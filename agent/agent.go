@@ -42,6 +42,8 @@ type Deps struct {
 	Version string
 	Logger  *slog.Logger
 	Dial    func(ctx context.Context, addr string) (net.Conn, error) // of the hub; nil: TCP
+	// Jitter replaces the random numbers in [0, 1) that spread the retries of the session.
+	Jitter func() float64
 	// Host replaces the look at where the agent with this directory runs; nil: site.Look.
 	Host func(dir string) (site.Host, error)
 	// Runtime, Flink and Snapshots replace the ports of the configured runtime on a host, all three or none.
@@ -197,7 +199,7 @@ func (a *Agent) wire(p place) error {
 		return err
 	}
 	a.session, err = session.New(session.Config{
-		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Rotated: a.enrol.Rotated(),
+		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Jitter: deps.Jitter, Rotated: a.enrol.Rotated(),
 		Credentials: credentials.NewTLS(identity.ClientTLS(identity.Client{Source: a.enrol.Source(), TrustDomain: a.cfg.Hub.TrustDomain})),
 		Wake: func(uids []string) {
 			for _, uid := range uids {

@@ -65,6 +65,9 @@ func New(cfg Config) (*Client, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Jitter == nil {
+		cfg.Jitter = mathrand.Float64
+	}
 	c := &Client{
 		cfg: cfg, log: cfg.Logger, instance: nonce(), kick: make(chan struct{}, 1), local: make(chan struct{}, 1),
 		latest: map[string]flink.Status{}, dirty: map[string]urgency{},
@@ -114,7 +117,7 @@ func (c *Client) once(ctx context.Context, failures int) int {
 		return failures
 	}
 	e := classify(err)
-	wait := e.wait(failures, mathrand.Float64())
+	wait := e.wait(failures, c.cfg.Jitter())
 	failures++
 	c.ended(err, e, failures, wait)
 	if e.reason == ReasonClone && c.cfg.Copied != nil {
@@ -135,7 +138,7 @@ func (c *Client) serve(ctx context.Context, s *stream) error {
 	defer due.Stop()
 	for {
 		s.start()
-		due.Reset(freshAfter - time.Duration(mathrand.Float64()*float64(freshAfter/10)))
+		due.Reset(freshAfter - time.Duration(c.cfg.Jitter()*float64(freshAfter/10)))
 		next, err := c.follow(ctx, s, due)
 		if err != nil {
 			s.stop(err)

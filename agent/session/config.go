@@ -76,6 +76,8 @@ type Config struct {
 	Credentials credentials.TransportCredentials
 	// Rotated is signalled when there is a new certificate. nil: never.
 	Rotated <-chan struct{}
+	// Jitter spreads the retries and ticks of many agents: a number in [0, 1). nil: a random one.
+	Jitter func() float64
 
 	// Wake is called with the uids whose order changed, from the session's goroutine. It must not block.
 	Wake func(uids []string)

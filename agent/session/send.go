@@ -1,7 +1,6 @@
 package session
 
 import (
-	mathrand "math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -17,7 +16,7 @@ import (
 func (s *stream) transmit() error {
 	var (
 		ticks    int64
-		nextTick = time.Now().Add(tickIn())
+		nextTick = time.Now().Add(s.c.tickIn())
 		timer    = time.NewTimer(feed.TickEvery)
 	)
 	defer timer.Stop()
@@ -33,7 +32,7 @@ func (s *stream) transmit() error {
 			if err := s.tick(ticks); err != nil {
 				return err
 			}
-			nextTick = now.Add(tickIn())
+			nextTick = now.Add(s.c.tickIn())
 		}
 		sent, err := s.report(now)
 		if err != nil {
@@ -62,8 +61,8 @@ func (s *stream) tick(n int64) error {
 }
 
 // tickIn spreads the Ticks of many agents by a tenth.
-func tickIn() time.Duration {
-	return feed.TickEvery - time.Duration(mathrand.Float64()*float64(feed.TickEvery)/10)
+func (c *Client) tickIn() time.Duration {
+	return feed.TickEvery - time.Duration(c.cfg.Jitter()*float64(feed.TickEvery)/10)
 }
 
 func earliest(times ...time.Time) time.Time {
