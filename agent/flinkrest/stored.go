@@ -3,6 +3,7 @@ package flinkrest
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -69,12 +70,37 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 }
 
 // Copy copies a savepoint to another directory. done is false while there is more to copy: it is to be asked again.
+// It returns flink.ErrOccupied, and changes nothing, if the directory holds another snapshot.
 func (c *Client) Copy(ctx context.Context, endpoint, from, to string) (done bool, err error) {
 	var a struct {
-		Done bool `json:"done"`
+		Done     bool `json:"done"`
+		Occupied bool `json:"occupied"`
 	}
-	err = c.tool(ctx, deleteLimit, endpoint, "Copy", []string{from, to}, &a)
+	err = c.tool(ctx, deleteLimit, endpoint, "Export", []string{from, to}, &a)
+	if errors.Is(err, ErrNoTools) {
+		// A run of an older agent has only Copy, which overwrites. A copy of the target onto itself writes nothing, and
+		// fails unless the target holds a snapshot.
+		err = c.tool(ctx, deleteLimit, endpoint, "Copy", []string{to, to}, new(any))
+		if a.Occupied = err == nil; noSavepoint(err) {
+			err = c.tool(ctx, deleteLimit, endpoint, "Copy", []string{from, to}, &a)
+		}
+	}
+	if a.Occupied {
+		return false, flink.ErrOccupied
+	}
 	return a.Done, err
+}
+
+// noSavepoint reports whether the tool Copy found nothing to copy.
+func noSavepoint(err error) bool {
+	if e, ok := errors.AsType[*answerError](err); ok {
+		for _, l := range e.Chain {
+			if strings.Contains(l.Message, "There is no complete savepoint at") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Delete deletes parts of a job's state storage by their names.
