@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import java.io.DataInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import org.apache.flink.core.fs.FileStatus;
@@ -40,6 +41,16 @@ final class Snapshots {
         String name = path.getName();
         String digits = name.startsWith(CHECKPOINT) ? name.substring(CHECKPOINT.length()) : "";
         return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
+    }
+
+    /** The number of a savepoint, which Flink counts together with the checkpoints of its job; 0 if it cannot be read. */
+    static long savepointNumber(Path savepoint) {
+        try (DataInputStream in = new DataInputStream(savepoint.getFileSystem().open(new Path(savepoint, COMPLETE)))) {
+            in.readLong(); // the magic number and the version of the format
+            return in.readLong();
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     private static boolean complete(Path snapshot) throws IOException {

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
 
@@ -28,6 +30,7 @@ public final class Stored {
                 parts.add(new Part("savepoints/" + path.getName(), path, Snapshots.savepoint(path), true, count));
             }
         }
+        Set<String> checkpointed = new HashSet<>();
         for (FileStatus term : Snapshots.list(job)) {
             if (!term.getPath().getName().matches("t[0-9]+")) {
                 continue;
@@ -35,14 +38,23 @@ public final class Stored {
             for (FileStatus run : Snapshots.list(term.getPath())) {
                 if (run.getPath().getName().matches("r[0-9]+")) {
                     Path path = run.getPath();
-                    parts.add(new Part(term.getPath().getName() + "/" + path.getName(), path, newest(path), false, count));
+                    Path checkpoint = newest(path);
+                    parts.add(new Part(term.getPath().getName() + "/" + path.getName(), path, checkpoint, false, count));
+                    if (checkpoint != null) {
+                        checkpointed.add("savepoints/" + term.getPath().getName() + "-" + path.getName());
+                    }
                 }
             }
         }
         parts.sort(Comparator.comparingLong((Part part) -> part.at).reversed());
         List<Map<String, Object>> told = new ArrayList<>();
         for (Part part : parts.subList(0, Math.min(parts.size(), PARTS))) {
-            told.add(part.told());
+            Map<String, Object> entry = part.told();
+            // If a run left a checkpoint and the savepoint of a stop, only their numbers tell which is newer.
+            if (part.snapshot != null && checkpointed.contains(part.name.replaceFirst("-[0-9]+$", ""))) {
+                entry.put("number", Snapshots.savepointNumber(part.snapshot));
+            }
+            told.add(entry);
         }
         Answer.give(Map.of("stored", told, "more", parts.size() - told.size()));
     }
