@@ -19,7 +19,7 @@ const flinkDeployment = `{"apiVersion": "flink.apache.org/v1beta1", "kind": "Fli
  "flinkVersion": "v%s", "flinkConfiguration": {"execution.checkpointing.interval": "1s"},
  "jobManager": {"resource": {"cpu": 0.5, "memory": "640m"}}, "taskManager": {"resource": {"cpu": 0.5, "memory": "640m"}},
  "job": {"jarURI": "local:///opt/flink/usrlib/ledger.jar", "parallelism": 1, "upgradeMode": "savepoint", "state": %q}},
- "status": {"lifecycleState": %q, "jobStatus": {"upgradeSavepointPath": %q}}}
+ "status": {"lifecycleState": %q, "jobStatus": {"state": %q, "upgradeSavepointPath": %q}, "reconciliationStatus": {"lastReconciledSpec": %q}}}
 `
 
 // fakeKubectl knows that one object, and records a request to suspend it.
@@ -42,11 +42,12 @@ func TestImportFromTheOperator(t *testing.T) {
 	file := func(name string) string { return filepath.Join(client.Bin, name) }
 	framework.Must(t, os.Symlink(filepath.Join(env.Client.Bin, "waterwheel"), file("waterwheel")))
 	framework.Must(t, os.WriteFile(file("kubectl"), []byte(fakeKubectl), 0o755))
-	show := func(lifecycle, savepoint string) {
-		text := fmt.Appendf(nil, flinkDeployment, job.Name, strings.ReplaceAll(flinkVersion, ".", "_"), old.Spec.State, lifecycle, savepoint)
+	show := func(state, lifecycle, jobState, savepoint string) {
+		reconciled := fmt.Sprintf(`{"spec":{"job":{"state":%q,"upgradeMode":"savepoint"}}}`, state)
+		text := fmt.Appendf(nil, flinkDeployment, job.Name, strings.ReplaceAll(flinkVersion, ".", "_"), state, lifecycle, jobState, savepoint, reconciled)
 		framework.Must(t, errors.Join(os.WriteFile(file("next"), text, 0o600), os.Rename(file("next"), file("deployment.json"))))
 	}
-	show("STABLE", "")
+	show("running", "STABLE", "RUNNING", "KUBERNETES_OPERATOR_LAST_STATE") // as after a last-state upgrade
 
 	imported := make(chan error, 1)
 	go func() {
@@ -61,7 +62,7 @@ func TestImportFromTheOperator(t *testing.T) {
 		return err
 	})
 	old.Suspend(t)
-	show("SUSPENDED", old.Status.Snapshot.Path)
+	show("suspended", "SUSPENDED", "FINISHED", old.Status.Snapshot.Path)
 	framework.Must(t, <-imported)
 
 	job.WaitReady(t)

@@ -41,7 +41,7 @@ CLUSTER first checks the program beside the old job, and the last savepoint that
 the job with a savepoint, and the job continues from there in CLUSTER. If it does not start within --timeout, it is deleted and the
 operator continues it. The FlinkDeployment stays, suspended.
 
-The command uses your kubectl.`,
+The job must be RUNNING, or suspended with a savepoint. The command uses your kubectl.`,
 		Example: "  waterwheel import clicks --namespace streams --cluster eu-1\n" +
 			"  waterwheel import clicks --namespace streams --cluster eu-1 --stop-the-old-job",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
@@ -71,6 +71,10 @@ func (h *hub) takeOver(cmd *cobra.Command, t takeover) error {
 	if err != nil {
 		return exitf(ExitError, "%v", err)
 	}
+	snapshot, err := t.importable(o)
+	if err != nil {
+		return err
+	}
 	d, err := h.successor(cmd, t, o)
 	if err != nil {
 		return err
@@ -90,30 +94,66 @@ func (h *hub) takeOver(cmd *cobra.Command, t takeover) error {
 		return usagef("nothing was done: add --stop-the-old-job to take the job over")
 	}
 	if o.Suspended() {
-		return h.succeed(cmd, t, o, d)
+		return h.succeed(cmd, t, snapshot, d)
 	}
 	if t.check {
 		if err := h.rehearse(cmd, t, o, d); err != nil {
 			return h.giveUp(ctx, t, d, err)
 		}
 	}
-	say(cmd, "The operator stops the job with a savepoint: %s", t.old.StopCommand())
-	t.stopped = true
-	if o, err = t.stopOld(ctx); err != nil {
+	if snapshot, err = t.stopOld(cmd); err != nil {
 		return h.giveUp(ctx, t, d, err)
 	}
-	return h.succeed(cmd, t, o, d)
+	t.stopped = true
+	return h.succeed(cmd, t, snapshot, d)
 }
 
-// stopOld stops the old job. If that does not work, the old job is to run on.
-func (t takeover) stopOld(ctx context.Context) (operator.Object, error) {
-	limited, cancel := context.WithTimeout(ctx, t.timeout)
-	defer cancel()
-	o, err := t.old.Stop(limited, operatorEvery)
-	if err == nil {
-		return o, nil
+// importable refuses a job whose newest state cannot be had as a savepoint. Of a suspended job it returns that savepoint.
+func (t takeover) importable(o operator.Object) (snapshot string, err error) {
+	if !o.Suspended() {
+		return "", t.stoppable(o)
 	}
-	return o, exitf(ExitError, "%v; %s", err, t.restartOld(context.WithoutCancel(ctx)))
+	if snapshot, err = savepointOf(t.old.Name, o); err != nil {
+		return "", exitf(ExitError, "%v. Start it with %s, and import it when it runs. Or set spec.startFrom.snapshot to its newest checkpoint in the output of `%s`, and apply that",
+			err, t.old.StartCommand(), t.convertCommand())
+	}
+	return snapshot, nil
+}
+
+func (t takeover) stoppable(o operator.Object) error {
+	if o.Running() {
+		return nil
+	}
+	return exitf(ExitError, "FlinkDeployment %s cannot be stopped with a savepoint now: its job is %s, and spec.job.state is %s. Try again when it runs or is suspended",
+		t.old.Name, oneLine(orElse(o.Status.JobStatus.State, "not started")), oneLine(orElse(o.Spec.Job.State, flink.StateRunning)))
+}
+
+// stopOld stops the old job and returns the savepoint of that stop. Without one, the old job is to run on.
+func (t takeover) stopOld(cmd *cobra.Command) (snapshot string, err error) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), t.timeout)
+	defer cancel()
+	before, err := t.old.Get(ctx) // the check may have taken minutes
+	if err != nil {
+		return "", exitf(ExitError, "%v", err)
+	}
+	if err := t.stoppable(before); err != nil {
+		return "", err
+	}
+	say(cmd, "The operator stops the job with a savepoint: %s", t.old.StopCommand())
+	t.stopped = true
+	o, err := t.old.Stop(ctx, operatorEvery)
+	if err == nil {
+		snapshot, err = savepointOf(t.old.Name, o)
+	}
+	for _, old := range []string{before.LastSavepoint(), before.Status.JobStatus.UpgradeSavepointPath} {
+		if err == nil && flink.NormalizePath(old) == flink.NormalizePath(snapshot) {
+			err = fmt.Errorf("FlinkDeployment %s has no savepoint of its stop: %s is from before", t.old.Name, oneLine(snapshot))
+		}
+	}
+	if err != nil {
+		return "", exitf(ExitError, "%v; %s", err, t.restartOld(context.WithoutCancel(ctx)))
+	}
+	return snapshot, nil
 }
 
 // restartOld has the operator run the old job again if this command stopped it, and says what came of that.
@@ -178,12 +218,8 @@ func (t takeover) convertCommand() string {
 }
 
 // succeed starts the new job from the savepoint of the old one. If it does not start, the old one runs again.
-func (h *hub) succeed(cmd *cobra.Command, t takeover, o operator.Object, d document) error {
+func (h *hub) succeed(cmd *cobra.Command, t takeover, snapshot string, d document) error {
 	ctx, name := cmd.Context(), d.Value.GetMetadata().GetName()
-	snapshot, err := savepointOf(t.old.Name, o)
-	if err != nil {
-		return exitf(ExitError, "%v; %s", err, t.restartOld(context.WithoutCancel(ctx)))
-	}
 	if d.Value.GetSpec().GetStartFrom() == nil {
 		d.Value.GetSpec().SetStartFrom(new(flinkv1.StartFrom))
 	}
@@ -211,10 +247,13 @@ func savepointOf(name string, o operator.Object) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, j := range convert.Convert(objects, convert.Options{}).Jobs {
-		if j.Spec.StartFrom.Snapshot != "" {
-			return j.Spec.StartFrom.Snapshot, nil
-		}
+	result := convert.Convert(objects, convert.Options{})
+	if len(result.Jobs) != 1 {
+		return "", fmt.Errorf("FlinkDeployment %s has no job that can be converted: %w", name, result.Faults)
 	}
-	return "", fmt.Errorf("the status of FlinkDeployment %s names no savepoint", name)
+	j := result.Jobs[0]
+	if j.NoStopSavepoint != "" {
+		return "", fmt.Errorf("FlinkDeployment %s has no savepoint of its stop: %s", name, j.NoStopSavepoint)
+	}
+	return j.Spec.StartFrom.Snapshot, nil
 }

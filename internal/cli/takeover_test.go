@@ -17,15 +17,17 @@ import (
 func operated(t *testing.T) (changes string) {
 	t.Helper()
 	dir := t.TempDir()
-	object := func(state, lifecycle, savepoint string) string {
+	object := func(state, lifecycle, job, savepoint string) string {
 		return `{"apiVersion": "flink.apache.org/v1beta1", "kind": "FlinkDeployment", "metadata": {"name": "clicks"}, "spec": {
  "flinkVersion": "v1_20", "image": "flink:1.20", "taskManager": {"resource": {"cpu": 1, "memory": "2g"}},
  "jobManager": {"resource": {"cpu": 1, "memory": "2g"}},
- "job": {"jarURI": "local:///opt/flink/usrlib/clicks.jar", "entryClass": "com.example.Clicks", "parallelism": 2, "upgradeMode": "savepoint", "state": "` + state + `"}},
- "status": {"lifecycleState": "` + lifecycle + `", "jobStatus": {"upgradeSavepointPath": "` + savepoint + `"}}}`
+ "job": {"jarURI": "local:///opt/flink/usrlib/clicks.jar", "entryClass": "com.example.Clicks", "initialSavepointPath": "s3://state/first",
+ "parallelism": 2, "upgradeMode": "savepoint", "state": "` + state + `"}},
+ "status": {"lifecycleState": "` + lifecycle + `", "jobStatus": {"state": "` + job + `", "upgradeSavepointPath": "` + savepoint + `"},
+ "reconciliationStatus": {"lastReconciledSpec": "{\"spec\":{\"job\":{\"state\":\"` + state + `\",\"upgradeMode\":\"savepoint\"}}}"}}}`
 	}
 	files := map[string]string{
-		"running": object("running", "STABLE", "s3://state/savepoint-0"), "suspended": object("suspended", "SUSPENDED", "s3://state/savepoint-1"),
+		"running": object("running", "STABLE", "RUNNING", "s3://state/savepoint-0"), "suspended": object("suspended", "SUSPENDED", "FINISHED", "s3://state/savepoint-1"),
 		"kubectl": `#!/bin/sh
 cd "$(dirname "$0")"
 case "$*" in
@@ -144,5 +146,36 @@ func TestNothingIsStoppedForAJobThatTheHubRefuses(t *testing.T) {
 		if did := changed(t, changes); got.code == ExitOK || !strings.Contains(got.err, c.want) || did != "" {
 			t.Errorf("%s: exit %d, %s; the operator was told %q", name, got.code, got.err, did)
 		}
+	}
+}
+
+func TestImportStartsOnlyFromTheSavepointOfTheStop(t *testing.T) {
+	const saved, lastState, placeholder = `\"savepoint\"`, `\"last-state\"`, "KUBERNETES_OPERATOR_LAST_STATE"
+	for name, c := range map[string]struct {
+		from, to, old, edited string // the file to is the file from, with one text replaced
+		told, says            string
+		jobs                  int
+	}{
+		"suspended in last-state":  {"suspended", "now", saved, lastState, "", "in mode last-state", 0},
+		"about to run again":       {"suspended", "now", `"state": "suspended"`, `"state": "running"`, "", "is not suspended", 0},
+		"restarting":               {"running", "now", "RUNNING", "RESTARTING", "", "its job is RESTARTING", 0},
+		"the stop falls back":      {"suspended", "suspended", saved, lastState, "stop start", "in mode last-state", 0},
+		"the stop keeps the path":  {"suspended", "suspended", "savepoint-1", "savepoint-0", "stop start", "is from before", 0},
+		"a placeholder afterwards": {"suspended", "suspended", "s3://state/savepoint-1", placeholder, "stop start", "names no savepoint", 0},
+		"a placeholder before":     {"running", "now", "s3://state/savepoint-0", placeholder, "stop", "only the program is checked", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			changes := operated(t)
+			dir := filepath.Dir(changes)
+			text := strings.Replace(changed(t, filepath.Join(dir, c.from)), c.old, c.edited, 1)
+			if err := os.WriteFile(filepath.Join(dir, c.to), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			f := &fakeHub{ready: true, forgets: true, verdict: passed}
+			got := f.do(t.Context(), "", "import", "clicks", "--cluster", "eu-1", "--stop-the-old-job")
+			if did := changed(t, changes); did != c.told || len(f.jobs) != c.jobs || (got.code == ExitOK) != (c.jobs > 0) || !strings.Contains(got.out+got.err, c.says) {
+				t.Errorf("exit %d, %d jobs, the operator was told %q\n%s%s", got.code, len(f.jobs), did, got.out, got.err)
+			}
+		})
 	}
 }

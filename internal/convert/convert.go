@@ -25,6 +25,8 @@ type Job struct {
 	File  string // that it is written in
 	Line  int
 	Notes []Note
+	// NoStopSavepoint says why Spec.StartFrom is not the savepoint with which the operator stopped the job; empty: it is.
+	NoStopSavepoint string
 }
 
 // Note says what became of a part of an object.

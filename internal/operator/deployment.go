@@ -2,7 +2,6 @@ package operator
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,6 +32,7 @@ type Object struct {
 		LifecycleState string `json:"lifecycleState"`
 		Error          string `json:"error"`
 		JobStatus      struct {
+			State                string `json:"state"`
 			UpgradeSavepointPath string `json:"upgradeSavepointPath"`
 			SavepointInfo        struct {
 				LastSavepoint struct {
@@ -45,7 +45,17 @@ type Object struct {
 
 // LastSavepoint is the newest savepoint that the operator has recorded, also of a job that runs; empty: none.
 func (o Object) LastSavepoint() string {
-	return cmp.Or(o.Status.JobStatus.SavepointInfo.LastSavepoint.Location, o.Status.JobStatus.UpgradeSavepointPath)
+	for _, path := range []string{o.Status.JobStatus.SavepointInfo.LastSavepoint.Location, o.Status.JobStatus.UpgradeSavepointPath} {
+		if strings.Contains(path, "/") { // after a last-state upgrade the operator writes a placeholder
+			return path
+		}
+	}
+	return ""
+}
+
+// Running reports whether the job runs and is to run. Only then the operator stops it with a savepoint.
+func (o Object) Running() bool {
+	return o.Status.JobStatus.State == "RUNNING" && o.Spec.Job.State != "suspended"
 }
 
 // Suspended reports whether the operator has stopped the job for good.

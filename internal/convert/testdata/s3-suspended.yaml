@@ -59,3 +59,5 @@ items:
       state: FINISHED
       upgradeSavepointPath: s3://warehouse/savepoints/savepoint-1f4d7a-5b0c9d8e7f6a
     lifecycleState: SUSPENDED
+    reconciliationStatus:
+      lastReconciledSpec: '{"spec":{"job":{"state":"suspended","upgradeMode":"savepoint"}}}'
