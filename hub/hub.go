@@ -51,8 +51,9 @@ type Hub struct {
 	store     *store.Store
 	members   *ca.Members
 	sessions  *session.Server
+	live      func(string) session.Live   // of sessions, by cluster uid; tests play the agents
 	moves     func(context.Context) error // has the jobs that move between clusters go on
-	fleet     func(context.Context) error // drains, and what else concerns several clusters
+	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
 
 	agents     *grpc.Server
@@ -173,6 +174,7 @@ func (h *Hub) wire(deps Deps) error {
 		return err
 	}
 
+	h.live = h.sessions.Live
 	domain := h.authority.TrustDomain()
 	handshakes, noMore := context.WithCancel(context.Background())
 	h.drain = func() {
@@ -186,7 +188,7 @@ func (h *Hub) wire(deps Deps) error {
 	all := fleet.New(fleet.Config{
 		Store: h.store, Jobs: desired, TryEvery: h.cfg.CheckHomes, Logger: h.log,
 		Live: func(clusterUID string) fleet.Live {
-			l := h.sessions.Live(clusterUID)
+			l := h.live(clusterUID)
 
 			return fleet.Live{
 				Up: l.Up, LastSeen: l.LastSeen, Total: l.MemoryTotal, Used: l.MemoryUsed, Largest: l.Largest,
@@ -194,7 +196,7 @@ func (h *Hub) wire(deps Deps) error {
 			}
 		},
 	})
-	desired.Choose, h.fleet = all.Choose, all.Run
+	desired.Choose, h.fleet = all.Choose, all
 	changes := traced{desired, h.traces}
 	api := admin.Handler(admin.Config{
 		Store: h.store,
@@ -234,7 +236,7 @@ func (h *Hub) called(uid, clusterUID string) (figures.Name, bool) {
 
 // session is what the admin API shows of a cluster's session.
 func (h *Hub) session(clusterUID string) admin.Session {
-	l := h.sessions.Live(clusterUID)
+	l := h.live(clusterUID)
 	if l.Message == "" {
 		l.Message = h.members.Suspected(clusterUID)
 	}
@@ -246,11 +248,25 @@ func (h *Hub) session(clusterUID string) admin.Session {
 	}
 }
 
+// replaceable refuses to replace an agent that may be healthy.
+func (h *Hub) replaceable(c store.Cluster) error {
+	switch s := h.session(c.UID); {
+	case s.Up:
+		return fmt.Errorf("cluster %q %w, and its agent is connected: stop that agent before you replace it", c.Name, ca.ErrJoined)
+	case s.Message != "": // the hub has refused its agent, and advises to replace it
+		return nil
+	}
+
+	return h.fleet.CheckReconnect(c)
+}
+
 // invite adds to an invitation what else a new agent must know.
 func (h *Hub) invite(ctx context.Context, who, name string, replace bool) (admin.Invitation, error) {
 	view := h.store.View()
-	if c, known := view.ClusterByName(name); known && replace && h.sessions.Live(c.UID).Up {
-		return admin.Invitation{}, fmt.Errorf("cluster %q %w, and its agent is connected: stop that agent before you replace it", name, ca.ErrJoined)
+	if c, known := view.ClusterByName(name); known && replace {
+		if err := h.replaceable(c); err != nil {
+			return admin.Invitation{}, err
+		}
 	}
 	inv, err := h.members.Invite(ctx, who, name, replace)
 	if err != nil {
@@ -331,7 +347,7 @@ func (h *Hub) serve(ctx context.Context) error {
 	tasks := []run.Task{
 		{Name: "agents", Run: func(ctx context.Context) error { return serveAgents(ctx, h.agents, h.agentsPort, h.drain) }},
 		{Name: "moves", Run: h.moves},
-		{Name: "fleet", Run: h.fleet},
+		{Name: "fleet", Run: h.fleet.Run},
 		{Name: "garbage", Run: collect},
 		{Name: "admins", Run: func(ctx context.Context) error { return serveAdmins(ctx, h.people, h.peoplePort) }},
 	}

@@ -37,6 +37,20 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 // silentAfter is how long a connected agent must not have been heard of for its cluster to be taken for lost. It speaks more often.
 const silentAfter = 30 * time.Second
 
+// reconnectWithin is how long after the hub's start a healthy agent may need to connect: an attempt hangs for up to 30 s, and the
+// agent waits up to a minute before the next.
+const reconnectWithin = 90 * time.Second
+
+// CheckReconnect refuses to take a cluster for lost whose agent has not had the time to connect since the hub started.
+func (f *Fleet) CheckReconnect(c store.Cluster) error {
+	up := time.Since(f.began).Truncate(time.Second)
+	if c.State != store.ClusterJoined || up >= reconnectWithin || !f.Live(c.UID).LastSeen.IsZero() {
+		return nil
+	}
+	return &flink.Conflict{Field: "cluster " + c.Name, Want: "known to be down", Have: "still expected to reconnect", Remedy: fmt.Sprintf(
+		"the hub started %s ago, and a healthy agent needs up to %s to connect. If the cluster is down, try again in %s", up, reconnectWithin, reconnectWithin-up)}
+}
+
 // FailOver has the jobs of a cluster continue elsewhere, each from its newest complete snapshot. A person has confirmed that the
 // cluster is down; one whose agent is connected is not. The cluster gets no new jobs until somebody uncordons it.
 func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]place.Planned, error) {
@@ -48,7 +62,10 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 		if l := f.Live(c.UID); l.Up && time.Since(l.LastSeen) < silentAfter {
 			return &flink.Conflict{Field: "cluster " + name, Want: "down", Have: "connected", Remedy: fmt.Sprintf(
 				"its agent last reported %s ago. To move its jobs, use `waterwheel drain %s`. If it was lost just now, try again in %s",
-				time.Since(l.LastSeen).Round(time.Second), name, silentAfter)}
+				time.Since(l.LastSeen).Round(time.Second), name, silentAfter-time.Since(l.LastSeen).Truncate(time.Second))}
+		}
+		if err := f.CheckReconnect(*c); err != nil {
+			return err
 		}
 		c.Cordoned, c.Drain = true, nil
 		return nil
