@@ -131,6 +131,14 @@ func check(o flink.Order) error {
 	if faults := flink.ValidateTaken(o.Tenant, o.Name, o.Labels, o.Spec); len(faults) > 0 {
 		return errors.New(faults[0].String())
 	}
+	for _, v := range []*flink.Version{o.Fallback.Good, o.Fallback.Running} {
+		if v == nil {
+			continue
+		}
+		if faults := flink.ValidateTaken(o.Tenant, o.Name, nil, v.Spec); len(faults) > 0 {
+			return fmt.Errorf("generation %d: %s", v.Generation, faults[0])
+		}
+	}
 	return nil
 }
 

@@ -175,6 +175,7 @@ type Job struct {
 	Unsaved     bool         `json:",omitzero"` // the last restart takes no savepoint
 	Requests    []Request    `json:",omitempty"`
 	Overrides   []Override   `json:",omitempty"` // that applied when the job last left a cluster: the next one begins with them
+	Fallback    Fallback     `json:",omitzero"`
 	Deleting    bool         // a tombstone stands until the agent reports the job gone
 	Policy      DeletePolicy // of the deletion
 	CreatedAt   time.Time
@@ -217,6 +218,7 @@ type Order struct {
 	Requests    []Request
 	Overrides   []Override    `json:",omitempty"` // that applied in the job's last cluster: its first run here begins with them
 	TenantRules []HealingRule `json:",omitempty"` // healing rules of the job's tenant
+	Fallback    Fallback      `json:",omitzero"`  // see Fallback.For
 	Deleted     bool
 	Policy      DeletePolicy
 }
@@ -228,6 +230,7 @@ func OrderFor(j Job, a Assignment) Order {
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Labels: maps.Clone(j.Labels), Annotations: maps.Clone(j.Annotations),
 		Generation: j.Generation, Term: a.Term, Spec: j.Spec.Clone(), Restart: j.Restart, RestartFrom: j.RestartFrom, Unsaved: j.Unsaved,
 		Requests: slices.Clone(j.Requests), Overrides: slices.Clone(j.Overrides), Deleted: j.Deleting, Policy: j.Policy,
+		Fallback: j.Fallback.For(j.Spec).WithSpecs(func(s Spec) Spec { return s.At(j.Spec) }),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -149,6 +150,11 @@ func (h *Hub) wire(deps Deps) error {
 		if err := desired.TellRules(ctx); err != nil && ctx.Err() == nil {
 			h.log.Error("some jobs do not have the new rules of their tenant yet: set them again", telemetry.Err(err))
 		}
+		var saving sync.WaitGroup
+		defer saving.Wait()
+		saving.Go(func() {
+			desired.SaveFallbacks(ctx, func(err error) { h.log.Error("the last good version cannot be saved yet", telemetry.Err(err)) })
+		})
 		desired.Moves(ctx, func(err error) { h.log.Error("a move cannot continue yet", telemetry.Err(err)) })
 
 		return nil
@@ -165,7 +171,11 @@ func (h *Hub) wire(deps Deps) error {
 	})
 	registry.MustRegister(figures.Export{Keep: measured, Called: h.called})
 	h.sessions, err = session.New(session.Config{
-		Figures: measured.Put, Heard: h.traces.Heard,
+		Figures: measured.Put,
+		Heard: func(uid string) {
+			h.traces.Heard(uid)
+			desired.Heard(uid)
+		},
 		Store: h.store, Peer: sessionPeer, Gone: desired.Gone, Decode: wire.StatusFromProto,
 		Banned:  func(p session.Peer) bool { return h.members.Standing(p.ClusterUID) != nil },
 		Metrics: metrics, Logger: h.log,
@@ -175,6 +185,7 @@ func (h *Hub) wire(deps Deps) error {
 	}
 
 	h.live = h.sessions.Live
+	desired.Features = h.sessions.Features
 	domain := h.authority.TrustDomain()
 	handshakes, noMore := context.WithCancel(context.Background())
 	h.drain = func() {

@@ -342,6 +342,12 @@ func (r *Reconciler) effective(o flink.Order) flink.Order {
 	if o.Spec.StateStorage.Root == "" {
 		o.Spec.StateStorage.Root = r.cfg.StateRoot(o.Tenant)
 	}
+	o.Fallback = o.Fallback.WithSpecs(func(s flink.Spec) flink.Spec {
+		if s.StateStorage.Root == "" {
+			s.StateStorage.Root = r.cfg.StateRoot(o.Tenant)
+		}
+		return s
+	})
 	o.Requests = slices.Clone(o.Requests)
 	for i, q := range o.Requests {
 		if q.Spec != nil && q.Spec.StateStorage.Root == "" {

@@ -37,7 +37,7 @@ type Job struct {
 
 // JobOf is a job as it is placed. Nobody holds it.
 func JobOf(j flink.Job, at string) Job {
-	s := j.Spec
+	s := j.RunningSpec()
 	out := Job{
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, At: at, Pinned: !s.Placed(), Placement: s.Placement, Priority: s.Priority,
 		Version: s.FlinkVersion, Storage: s.StateStorage.Root,

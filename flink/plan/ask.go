@@ -59,7 +59,7 @@ func Ask(o flink.Order, m Memory) Questions {
 		q.SnapshotPath = o.RestartFrom
 		return q
 	}
-	from := o.Spec.StartFrom.Snapshot
+	from := m.Resume.inForce(o).Spec.StartFrom.Snapshot
 	if from != "" && (c == nil || !m.HadSnapshot || c.Spec.StartFrom.Snapshot != from) {
 		q.SnapshotPath = from
 	}

@@ -69,7 +69,7 @@ func Next(o flink.Order, ob flink.Observed, m Memory, now time.Time) Plan {
 	if ob.Hold != nil {
 		return *p.held()
 	}
-	return *p.decide()
+	return *p.decideWithFallback()
 }
 
 // unseen says that what is known is too old, or that nothing can be seen. Nothing is concluded from that, and nothing but the

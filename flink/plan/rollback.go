@@ -25,12 +25,16 @@ const (
 type StableRecord struct {
 	Version
 	Snapshot flink.Snapshot // its newest when a later version took over, which may have started without state
+	Untried  bool           `json:",omitzero"` // it settled in another cluster, and nothing of the job has run here yet
 }
 
-// settleVersion records that the version which runs has settled, also while a newer one is refused.
+// settleVersion records that the version which runs has settled, also while a newer one is checked or refused.
 func settleVersion(p *pass, c *RunRecord) *Plan {
 	lasts := c.Spec.SettleTime()
 	j := p.look(c).REST.Job
+	if j == nil {
+		return nil
+	}
 	calm := p.now.Sub(c.PhaseSince) >= lasts && (j.Cause == nil || p.now.Sub(j.Cause.At) >= lasts)
 	saved := c.Checkpoint.Run == c.Run || c.Progress.Every <= 0
 	if calm && saved && j.AllRunning() {
@@ -49,8 +53,24 @@ func (p *ledger) hasSettled(c *RunRecord) {
 	}
 }
 
-// unsettled reports whether a run is of the wanted version, which has not settled, while there is one to return to.
+// unsettled reports whether the job returns from a run that is on trial if the order is refused: the run is of that order, or
+// has failed too.
 func (p *facts) unsettled(c *RunRecord) bool {
+	return p.onTrial(c) && (!p.differs(c) || p.refused() && p.m.Refused.Run == c.Run)
+}
+
+// standsIn reports whether a run that is on trial itself goes on in place of a refused order.
+func (p *facts) standsIn(c *RunRecord) bool {
+	return p.refused() && p.differs(c) && p.onTrial(c) && p.m.Refused.Run != c.Run && p.m.Stable.Generation < c.Generation
+}
+
+// standInFailed records that the job returns from such a run.
+func (p *ledger) standInFailed(c *RunRecord) {
+	c.Good, p.m.Refused.Run, p.m.Refused.At = false, c.Run, p.now
+}
+
+// onTrial reports whether a run's version has not settled, while there is one to return to.
+func (p *facts) onTrial(c *RunRecord) bool {
 	s, until := p.m.Stable, p.now
 	if c.End != nil {
 		until = c.End.At
@@ -59,14 +79,14 @@ func (p *facts) unsettled(c *RunRecord) bool {
 		until = f.At // it may take long to end after that
 	}
 	young := until.Sub(c.PhaseSince) < returnWithin*c.Spec.SettleTime()
-	return s != nil && young && !p.differs(c) && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+	return s != nil && young && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }
 
 // returns reports whether the last good version is to run, since the wanted one failed. Not so where a person has to say from
 // which state the job continues.
 func (p *facts) returns() bool {
 	c, f := p.m.Current, p.m.Refused
-	if c == nil || c.End == nil || !p.refused() || f.Reason == "RestoredWrong" || f.Reason == "SnapshotMissing" {
+	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() {
 		return false
 	}
 	return p.unsettled(c) || p.namedFailed(c)
@@ -92,10 +112,16 @@ func (p *facts) before() Version {
 // giveUpFailing ends a run whose tasks fail again and again before its version has settled.
 func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	j := p.look(c).REST.Job
-	if j == nil || j.Restarts <= mayFail || j.Cause == nil || !p.unsettled(c) || p.refused() {
+	switch {
+	case j == nil || j.Restarts <= mayFail || j.Cause == nil:
 		return nil
+	case p.standsIn(c):
+		p.standInFailed(c)
+	case !p.unsettled(c) || p.refused():
+		return nil
+	default:
+		p.refuse(c, rolledBack, failedUnsettled, times(int(j.Restarts)), age(p.now.Sub(c.PhaseSince)), p.remedy(*j.Cause))
 	}
-	p.refuse(c, rolledBack, failedUnsettled, times(int(j.Restarts)), age(p.now.Sub(c.PhaseSince)), p.remedy(*j.Cause))
 	if p.m.Stable.Generation == c.Generation {
 		return p.cancel(c, endsTuned, c.Run)
 	}
@@ -119,7 +145,11 @@ func (p *ledger) stableLeft(s flink.Snapshot) {
 // refuseFailing refuses a version whose runs ended more than once before it had settled.
 func refuseFailing(p *pass, c *RunRecord) *Plan {
 	unasked := c.End.Kind == EndFailed || c.End.Kind == EndLost
-	if unasked && p.m.Failures > mayFail && p.unsettled(c) && !p.refused() {
+	switch {
+	case !unasked || p.m.Failures <= mayFail:
+	case p.standsIn(c):
+		p.standInFailed(c)
+	case p.unsettled(c) && !p.refused():
 		p.refuse(c, rolledBack, startsFailed, p.m.Failures, p.why(c))
 	}
 	return nil

@@ -104,6 +104,7 @@ var verbs = map[string]func(s *script, rest string) error{
 	"tune":  (*script).tune,
 
 	"hopeless": (*script).hopeless,
+	"fallback": (*script).fallback,
 	"stand-by": func(s *script, rest string) error { // for a job that has so far run in another cluster
 		s.w.order.Spec.State = flink.StateSuspended
 		if s.w.mem.LastRun > 0 {

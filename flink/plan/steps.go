@@ -133,6 +133,7 @@ var running = []step{
 	heal,
 	waitForJobManager,
 	waitForCancel,
+	settleVersion, // before whatever replaces the run: that may take longer than it needs to settle
 	waitForSavepoint,
 	giveUpFailing,       // a new version that keeps failing makes room for the one before
 	stopHopeless,        // no restart helps, and each may do harm
@@ -147,7 +148,6 @@ var running = []step{
 	waitForTaskManagers,
 	putBackDrifted,
 	waitForListing,
-	settleVersion,
 	tellRefused,
 	tellSeveralJobs,
 	waitForTasks,

@@ -14,6 +14,7 @@ type Versions struct {
 	Refused *RefusedRecord // one that cannot start; nothing is tried until it changes or a restart is asked
 	Stable  *StableRecord  `json:",omitempty"` // the last one that settled
 	Settled []int32        `json:",omitempty"` // generations that ever did, at most flink.MaxSettled
+	Resume  Resume         `json:",omitzero"`
 }
 
 // Wanted names what a person asked for last: a new one is tried at once.
@@ -109,7 +110,7 @@ func (p *ledger) newRun() *RunRecord {
 	p.m.LastRun++
 	p.m.Place = p.seen.Room.Place
 	v, c := p.wanted(), p.m.Current
-	good := c != nil && c.Good && flink.SameRun(c.Spec, v.Spec) || p.returns()
+	good := c != nil && c.Good && flink.SameRun(c.Spec, v.Spec) || p.returns() && (p.m.Stable == nil || !p.m.Stable.Untried)
 	unasked := good && (p.returns() || c.Restart == v.Restart && (c.Phase == PhaseProven || c.Unasked))
 	var progress Progress
 	if unasked {
@@ -149,6 +150,11 @@ func (f *RefusedRecord) ofPlace() bool {
 		return false
 	}
 	return true
+}
+
+// needsSnapshot reports whether no other version helps: a person has to say from which state the job continues.
+func (f *RefusedRecord) needsSnapshot() bool {
+	return f.Reason == "RestoredWrong" || f.Reason == "SnapshotMissing"
 }
 
 // resetForOrder drops what was held against an older order, or against a place that

@@ -151,7 +151,7 @@ func (f *Fleet) census(r reader) (*place.World, []place.Job) {
 
 // jobOf is a job as it is placed, and why it cannot leave.
 func (f *Fleet) jobOf(j store.Job, at string) place.Job {
-	p := place.JobOf(j.Job, at)
+	p := place.JobOf(f.Store.Reported(j, at).Job, at)
 	row, _ := f.Store.Status(j.UID)
 	held := row.Status.Condition(flink.ConditionHeld)
 	switch {

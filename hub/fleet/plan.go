@@ -23,6 +23,7 @@ const usualTimeout = 15 * time.Minute
 // planned is a step of a plan for people. lost: the cluster that it leaves is down.
 func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 	j, _ := r.Job(s.Job.UID)
+	j = f.Store.Reported(j, s.Job.At)
 	from, _ := r.Cluster(s.Job.At)
 	to, _ := r.Cluster(s.To)
 	row, _ := f.Store.Status(j.UID)
@@ -37,13 +38,16 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 		return p
 	}
 	switch {
-	case !j.Spec.Stateful():
+	case !j.RunningSpec().Stateful():
 		p.Effects = []string{"The job starts without state there."}
 	case !lost:
 		p.Effects = []string{"Nothing is lost or written twice: the job stops with a savepoint before it starts there."}
 	default:
 		p.Outage = 0
 		p.Effects = rescued(from.Name, p.SnapshotAt, time.Now())
+	}
+	if f := j.Fallback; f.IsRefused() {
+		p.Effects = append(p.Effects, fmt.Sprintf("Generation %d continues there; generation %d stays refused.", f.Running.Generation, j.Generation))
 	}
 	return p
 }

@@ -149,6 +149,7 @@ func (s *Service) create(t *store.Txn, uid string, want flink.Job, c store.Clust
 func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard flink.Status) (store.Job, error) {
 	what := "labels and annotations"
 	if diff := flink.Diff(j.Spec, want.Spec); !flink.SpecEqual(j.Spec, want.Spec) {
+		j.Fallback = s.edited(j, want.Spec, heard)
 		j.Generation = after(j.Generation, heard.RecordedGeneration)
 		what = fmt.Sprintf("generation %d: %v", j.Generation, diff)
 	}

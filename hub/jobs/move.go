@@ -231,7 +231,7 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 	row, _ := s.store.StatusOf(a.ClusterUID, j.UID)
 	said := row.LastWords()
 	restart := after(j.Restart, row.Status.RecordedRestart)
-	j.Overrides = slices.Clone(row.Status.Overrides)
+	*j = s.store.Reported(*j, a.ClusterUID)
 	m := move.Move{
 		ID: freshID(*j, t.Now()), Kind: d.kind, From: a.ClusterUID, To: d.to.UID, Term: a.Term, Arrival: nextTerm(j, a), By: d.by, Spec: d.spec,
 		Snapshot: said.Snapshot.Path, SourceRestart: restart, TargetRestart: restart + 1,

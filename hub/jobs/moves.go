@@ -121,6 +121,7 @@ func (s *Service) step(ctx context.Context, uid string, of func(*store.Job) **mo
 		moved = j
 		return err
 	})
+	s.Heard(uid) // reports during the move were passed over
 	if err == nil && s.Moved != nil && moved.Move != nil && moved.Move.Over() {
 		s.Moved(moved)
 	}
@@ -144,9 +145,13 @@ func (s *Service) facts(r reader, j store.Job, m move.Move) move.Facts {
 	if n := target.Nack; n != nil && target.Status.Check.ID != m.Request() {
 		target.Status.Check.ID, target.Status.Check.Done, target.Status.Check.Message = m.Request(), true, n.Text
 	}
+	source := s.said(m.From, j.UID, m.Term).Status
+	if _, known := s.takesFallback(m.To, j.UID); !known && m.Phase == move.Releasing && j.Fallback.For(j.Spec) != (flink.Fallback{}) {
+		source = flink.Status{} // the next order depends on the target's release: wait until it has reconnected
+	}
 	return move.Facts{
-		Source: s.said(m.From, j.UID, m.Term).Status, Target: target.Status, SourceGone: gone(m.From), TargetGone: gone(m.To),
-		Stateful: j.Spec.Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: time.Now(),
+		Source: source, Target: target.Status, SourceGone: gone(m.From), TargetGone: gone(m.To),
+		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: time.Now(),
 	}
 }
 

@@ -18,11 +18,15 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	m := j.Move
 	source := flink.Assignment{JobUID: j.UID, ClusterUID: m.From, Term: m.Term}
 	target := flink.Assignment{JobUID: j.UID, ClusterUID: m.To, Term: m.ArrivalTerm()}
+	if m.Phase != move.Tidying && !m.Over() { // these write no order for the cluster that holds the job
+		j.Fallback = s.store.Reported(*j, a.ClusterUID).Fallback // an edit may have taken over, or failed, since the last phase
+	}
 	switch m.Phase {
 	case move.Preparing:
 		s.put(t, *j)
 		return s.tell(t, standby(t, *j, *m), target)
 	case move.Releasing:
+		j.Fallback = interrupted(*j)
 		j.Restart, j.RestartFrom, j.Unsaved = m.SourceRestart, "", false
 		s.put(t, *j)
 		return s.tell(t, paused(*j), source)
@@ -49,6 +53,7 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	case move.Undoing:
 		return s.undo(t, j, a, source, target)
 	case move.Moved, move.Failed:
+		j.SourceFallback = flink.Fallback{}
 		s.put(t, *j)
 	}
 	return nil
@@ -60,7 +65,7 @@ func (s *Service) arrive(t *store.Txn, j *store.Job, target flink.Assignment) er
 	j.Generation++
 	s.change(t, j, m.To)
 	j.Restart, j.RestartFrom, j.Unsaved, j.Requests = m.TargetRestart, m.Snapshot, false, pauses(j.Requests)
-	if !j.Spec.Stateful() {
+	if !j.RunningSpec().Stateful() {
 		j.RestartFrom = ""
 	}
 	return s.hand(t, j, target, "moved here")
@@ -68,7 +73,13 @@ func (s *Service) arrive(t *store.Txn, j *store.Job, target flink.Assignment) er
 
 // change gives a job the spec that it has at the other end.
 func (s *Service) change(t *store.Txn, j *store.Job, cluster string) {
+	j.Fallback = interrupted(*j)
 	if other := j.Move.Spec; other != nil {
+		if cluster == j.Move.To {
+			j.SourceFallback, j.Fallback = j.Fallback, atTarget(*j, *other)
+		} else {
+			j.Fallback = j.SourceFallback
+		}
 		j.Move = new(*j.Move)
 		j.Move.Spec, j.Spec = new(j.Spec), *other
 		return
@@ -140,7 +151,7 @@ func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
 	}
-	body, err := s.encode(order)
+	body, err := s.encodeFor(a.ClusterUID, &order, j.Fallback.Resume)
 	if err != nil {
 		return fmt.Errorf("encode the order: %w", err)
 	}
@@ -165,11 +176,13 @@ func tombstone(j store.Job) flink.Job {
 
 // standby is the job as its target gets it: nothing runs, and a run is to be ready.
 func standby(t *store.Txn, j store.Job, m move.Move) flink.Job {
+	j.Fallback = interrupted(j)
 	if m.Spec != nil {
+		j.Fallback = atTarget(j, *m.Spec)
 		j.Spec = *m.Spec
 	}
 	from := m.Snapshot
-	if m.Kind == move.Rescue || !j.Spec.Stateful() {
+	if m.Kind == move.Rescue || !j.RunningSpec().Stateful() {
 		from = "" // the target is to find it, or there is none
 	}
 	j.Generation++ // as it has when it comes

@@ -40,9 +40,12 @@ type Service struct {
 	Next func(move.Move, move.Facts) (next move.Move, changed bool)
 	// Moved is told of each job whose move is over; nil: nobody is. It must not block. Set it before Moves.
 	Moved func(store.Job)
+	// Features tells what the agent of a cluster offers; nil: everything. Set it before the first call.
+	Features func(clusterUID string) (features uint64, known bool)
 
-	mu     sync.Mutex           // guards moving
-	moving map[string]time.Time // jobs whose move is under way, and when to look at each again
+	mu       sync.Mutex           // guards those below
+	reported map[string]bool      // jobs with a report that SaveFallbacks has not seen
+	moving   map[string]time.Time // jobs whose move is under way, and when to look at each again
 }
 
 // New makes a Service. encode gives an order's bytes as they are shipped: the same order, the same bytes. random is
@@ -51,7 +54,7 @@ func New(s *store.Store, encode func(flink.Order) ([]byte, error), random io.Rea
 	if random == nil {
 		random = rand.Reader
 	}
-	return &Service{store: s, encode: encode, random: random, moving: map[string]time.Time{}, Next: move.Next}
+	return &Service{store: s, encode: encode, random: random, moving: map[string]time.Time{}, reported: map[string]bool{}, Next: move.Next}
 }
 
 // maxLost bounds how many changes a hub believes to have lost.
@@ -121,7 +124,7 @@ func policyFor(j store.Job, asked flink.DeletePolicy) flink.DeletePolicy {
 		return asked
 	case j.Deleting:
 		return j.Policy
-	case !j.Spec.Stateful():
+	case !j.RunningSpec().Stateful():
 		return flink.DeleteCancel
 	}
 	return flink.DeleteSavepoint
@@ -174,6 +177,7 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 		if from == "" && leftNothing(j, heard) {
 			return finishedConflict(name, heard.State)
 		}
+		j.Fallback = s.restarted(j, from, heard)
 		j.Restart = after(j.Restart, heard.RecordedRestart)
 		j.RestartFrom, j.Unsaved = from, unsaved
 		j.UpdatedAt = t.Now()

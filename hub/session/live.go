@@ -20,6 +20,7 @@ type Live struct {
 	LastSeen     time.Time // last frame of the agent; zero: none in this life of the hub
 	LastTick     time.Time
 	AgentVersion string
+	Features     uint64
 	SiteUID      string
 	Serial       string    // of the certificate that the stream stands on
 	NotAfter     time.Time // of that certificate
@@ -57,7 +58,7 @@ func (st *site) begun(sn *session, now time.Time) {
 	l.Since, l.LastSeen = now, now
 	l.AgentVersion, l.SiteUID = bounded(sn.hello.GetAgentVersion(), versionText), sn.hello.GetSiteUid()
 	l.Serial, l.NotAfter = sn.peer.Serial, sn.peer.NotAfter
-	l.Cursor = sn.cursor
+	l.Cursor, l.Features = sn.cursor, sn.hello.GetFeatures()
 	l.Resumes++
 	l.Message, l.Flagged = "", false
 	sn.repaired = l.Apart != nil && bytes.Equal(l.Apart, sn.hello.GetRoot())
@@ -94,6 +95,18 @@ func (s *Server) Live(clusterUID string) Live {
 	})
 
 	return l
+}
+
+// Features are those that a cluster's agent offered last. They are not known before it has connected in this life of the hub.
+func (s *Server) Features(clusterUID string) (features uint64, known bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st, ok := s.sites[clusterUID]
+	if !ok {
+		return 0, false
+	}
+
+	return st.live.Features, st.live.Resumes > 0
 }
 
 // maxFeed asks the feed for everything.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
 )
 
 // observed is the newest that agents said of jobs. It has no revisions. What concerns one job is in one of many shards, and is
@@ -82,6 +83,10 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		kept = &StatusRow{}
 	} else if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
 		r.Before = new(kept.LastWords())
+		r.Status.Overrides = kept.Status.RunningOverrides()
+	}
+	if w.newest != nil {
+		r.Status.Settled = fallback.Settled(w.newest.Status.Settled, r.Status.Settled)
 	}
 	if r.Nack == nil {
 		r.Nack = kept.Nack

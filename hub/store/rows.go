@@ -128,6 +128,8 @@ type Job struct {
 	Trial     *move.Move  `json:",omitempty"` // the last check whether another cluster can take the job over
 	LastTerm  int32       `json:",omitzero"`  // highest term that any cluster ever got; 0: that of the assignment
 	Homes     []Home      `json:",omitempty"` // what came of the last check in each cluster, newest last
+	// SourceFallback is what the job gets back if a move that came with an edit is undone.
+	SourceFallback flink.Fallback `json:",omitzero"`
 }
 
 // FeedRow is an order as it is shipped, keyed by (ClusterUID, UID). Body is exactly the bytes that were written.
@@ -168,7 +170,8 @@ type StatusRow struct {
 	Term       int32
 	Status     flink.Status
 	ReceivedAt time.Time
-	Nack       *Nack // the agent's refusal of the newest order, nil: none
+	Features   uint64 `json:",omitzero"` // that the agent offered
+	Nack       *Nack  // the agent's refusal of the newest order, nil: none
 	// Before is what was known until the agent said that it has no record of the job; nil: it did not say so.
 	Before *LastWords `json:",omitempty"`
 	// Away are the numbers of the decisions that the agent made while the hub had no connection to it. In memory only.

@@ -9,6 +9,8 @@ const (
 
 	// LooksAgain is the feature of an agent that looks again at a row which it refused, and of a hub that sends it once more.
 	LooksAgain uint64 = 1
+	// Fallbacks is the feature of an agent that takes earlier versions of a job from its order.
+	Fallbacks uint64 = 2
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

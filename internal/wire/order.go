@@ -49,6 +49,7 @@ func OrderBytes(o flink.Order) ([]byte, error) {
 		Overrides:      overridesToProto(o.Overrides),
 		TenantRules:    RulesToProto(o.TenantRules),
 		Annotations:    o.Annotations,
+		Fallback:       fallbackToProto(o.Fallback),
 	}.Build())
 	if err != nil {
 		return nil, fmt.Errorf("encoding order of job %s: %w", o.UID, err)
@@ -81,6 +82,7 @@ func OrderFromBytes(body []byte) (flink.Order, error) {
 		Overrides:   overridesFromProto(p.GetOverrides()),
 		TenantRules: RulesFromProto(p.GetTenantRules()),
 		Annotations: table(p.GetAnnotations()),
+		Fallback:    fallbackFromProto(p.GetFallback()),
 	}
 	if unknown := unknownFields(p.ProtoReflect(), "order"); len(unknown) > 0 {
 		return o, fmt.Errorf("order of job %q: %s: %w", p.GetUid(), strings.Join(unknown, ", "), ErrUnknown)

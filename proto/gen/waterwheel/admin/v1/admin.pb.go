@@ -2809,6 +2809,7 @@ type ApplyJobResponse struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Job    *v1.Job                `protobuf:"bytes,1,opt,name=job"`
 	xxx_hidden_Result string                 `protobuf:"bytes,2,opt,name=result"`
+	xxx_hidden_Notes  []string               `protobuf:"bytes,3,rep,name=notes"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -2852,12 +2853,23 @@ func (x *ApplyJobResponse) GetResult() string {
 	return ""
 }
 
+func (x *ApplyJobResponse) GetNotes() []string {
+	if x != nil {
+		return x.xxx_hidden_Notes
+	}
+	return nil
+}
+
 func (x *ApplyJobResponse) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
 }
 
 func (x *ApplyJobResponse) SetResult(v string) {
 	x.xxx_hidden_Result = v
+}
+
+func (x *ApplyJobResponse) SetNotes(v []string) {
+	x.xxx_hidden_Notes = v
 }
 
 func (x *ApplyJobResponse) HasJob() bool {
@@ -2877,6 +2889,8 @@ type ApplyJobResponse_builder struct {
 	Job *v1.Job
 	// created, configured or unchanged.
 	Result string
+	// Sentences about where the job runs: that it moves, or why it does not.
+	Notes []string
 }
 
 func (b0 ApplyJobResponse_builder) Build() *ApplyJobResponse {
@@ -2885,6 +2899,7 @@ func (b0 ApplyJobResponse_builder) Build() *ApplyJobResponse {
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
 	x.xxx_hidden_Result = b.Result
+	x.xxx_hidden_Notes = b.Notes
 	return m0
 }
 
@@ -6259,10 +6274,11 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x05force\x18\x02 \x01(\bR\x05force\"\x17\n" +
 	"\x15RemoveClusterResponse\"=\n" +
 	"\x0fApplyJobRequest\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"V\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"l\n" +
 	"\x10ApplyJobResponse\x12*\n" +
 	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x16\n" +
-	"\x06result\x18\x02 \x01(\tR\x06result\"@\n" +
+	"\x06result\x18\x02 \x01(\tR\x06result\x12\x14\n" +
+	"\x05notes\x18\x03 \x03(\tR\x05notes\"@\n" +
 	"\x10ApplyJobsRequest\x12,\n" +
 	"\x04jobs\x18\x01 \x03(\v2\x18.waterwheel.flink.v1.JobR\x04jobs\"S\n" +
 	"\x11ApplyJobsResponse\x12>\n" +

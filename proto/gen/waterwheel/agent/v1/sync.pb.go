@@ -1372,6 +1372,7 @@ type Order struct {
 	xxx_hidden_Overrides      *[]*v1.Override        `protobuf:"bytes,12,rep,name=overrides"`
 	xxx_hidden_TenantRules    *[]*v1.HealingRule     `protobuf:"bytes,13,rep,name=tenant_rules,json=tenantRules"`
 	xxx_hidden_Annotations    map[string]string      `protobuf:"bytes,14,rep,name=annotations" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_Fallback       *Fallback              `protobuf:"bytes,15,opt,name=fallback"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -1505,6 +1506,13 @@ func (x *Order) GetAnnotations() map[string]string {
 	return nil
 }
 
+func (x *Order) GetFallback() *Fallback {
+	if x != nil {
+		return x.xxx_hidden_Fallback
+	}
+	return nil
+}
+
 func (x *Order) SetUid(v string) {
 	x.xxx_hidden_Uid = v
 }
@@ -1561,6 +1569,10 @@ func (x *Order) SetAnnotations(v map[string]string) {
 	x.xxx_hidden_Annotations = v
 }
 
+func (x *Order) SetFallback(v *Fallback) {
+	x.xxx_hidden_Fallback = v
+}
+
 func (x *Order) HasSpec() bool {
 	if x == nil {
 		return false
@@ -1568,8 +1580,19 @@ func (x *Order) HasSpec() bool {
 	return x.xxx_hidden_Spec != nil
 }
 
+func (x *Order) HasFallback() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Fallback != nil
+}
+
 func (x *Order) ClearSpec() {
 	x.xxx_hidden_Spec = nil
+}
+
+func (x *Order) ClearFallback() {
+	x.xxx_hidden_Fallback = nil
 }
 
 type Order_builder struct {
@@ -1602,6 +1625,8 @@ type Order_builder struct {
 	TenantRules []*v1.HealingRule
 	// Older agents refuse an order with annotations, and the job runs on.
 	Annotations map[string]string
+	// Sent only to agents that offer the feature.
+	Fallback *Fallback
 }
 
 func (b0 Order_builder) Build() *Order {
@@ -1622,6 +1647,231 @@ func (b0 Order_builder) Build() *Order {
 	x.xxx_hidden_Overrides = &b.Overrides
 	x.xxx_hidden_TenantRules = &b.TenantRules
 	x.xxx_hidden_Annotations = b.Annotations
+	x.xxx_hidden_Fallback = b.Fallback
+	return m0
+}
+
+// Fallback has the earlier versions that a job needs until its spec has settled.
+type Fallback struct {
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Good           *EarlierVersion        `protobuf:"bytes,1,opt,name=good"`
+	xxx_hidden_Running        *EarlierVersion        `protobuf:"bytes,2,opt,name=running"`
+	xxx_hidden_RefusedReason  string                 `protobuf:"bytes,3,opt,name=refused_reason,json=refusedReason"`
+	xxx_hidden_RefusedMessage string                 `protobuf:"bytes,4,opt,name=refused_message,json=refusedMessage"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
+}
+
+func (x *Fallback) Reset() {
+	*x = Fallback{}
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Fallback) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Fallback) ProtoMessage() {}
+
+func (x *Fallback) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Fallback) GetGood() *EarlierVersion {
+	if x != nil {
+		return x.xxx_hidden_Good
+	}
+	return nil
+}
+
+func (x *Fallback) GetRunning() *EarlierVersion {
+	if x != nil {
+		return x.xxx_hidden_Running
+	}
+	return nil
+}
+
+func (x *Fallback) GetRefusedReason() string {
+	if x != nil {
+		return x.xxx_hidden_RefusedReason
+	}
+	return ""
+}
+
+func (x *Fallback) GetRefusedMessage() string {
+	if x != nil {
+		return x.xxx_hidden_RefusedMessage
+	}
+	return ""
+}
+
+func (x *Fallback) SetGood(v *EarlierVersion) {
+	x.xxx_hidden_Good = v
+}
+
+func (x *Fallback) SetRunning(v *EarlierVersion) {
+	x.xxx_hidden_Running = v
+}
+
+func (x *Fallback) SetRefusedReason(v string) {
+	x.xxx_hidden_RefusedReason = v
+}
+
+func (x *Fallback) SetRefusedMessage(v string) {
+	x.xxx_hidden_RefusedMessage = v
+}
+
+func (x *Fallback) HasGood() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Good != nil
+}
+
+func (x *Fallback) HasRunning() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Running != nil
+}
+
+func (x *Fallback) ClearGood() {
+	x.xxx_hidden_Good = nil
+}
+
+func (x *Fallback) ClearRunning() {
+	x.xxx_hidden_Running = nil
+}
+
+type Fallback_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The last version that settled. The job returns to it if the spec fails.
+	Good *EarlierVersion
+	// The version that has the job's state. It starts first, and the spec follows
+	// as an edit. Without a spec it is the same as good.
+	Running *EarlierVersion
+	// Why the order's spec is refused. Empty: it is not.
+	RefusedReason  string
+	RefusedMessage string
+}
+
+func (b0 Fallback_builder) Build() *Fallback {
+	m0 := &Fallback{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Good = b.Good
+	x.xxx_hidden_Running = b.Running
+	x.xxx_hidden_RefusedReason = b.RefusedReason
+	x.xxx_hidden_RefusedMessage = b.RefusedMessage
+	return m0
+}
+
+type EarlierVersion struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Generation int32                  `protobuf:"varint,1,opt,name=generation"`
+	xxx_hidden_Spec       *v1.JobSpec            `protobuf:"bytes,2,opt,name=spec"`
+	xxx_hidden_Overrides  *[]*v1.Override        `protobuf:"bytes,3,rep,name=overrides"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *EarlierVersion) Reset() {
+	*x = EarlierVersion{}
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EarlierVersion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EarlierVersion) ProtoMessage() {}
+
+func (x *EarlierVersion) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *EarlierVersion) GetGeneration() int32 {
+	if x != nil {
+		return x.xxx_hidden_Generation
+	}
+	return 0
+}
+
+func (x *EarlierVersion) GetSpec() *v1.JobSpec {
+	if x != nil {
+		return x.xxx_hidden_Spec
+	}
+	return nil
+}
+
+func (x *EarlierVersion) GetOverrides() []*v1.Override {
+	if x != nil {
+		if x.xxx_hidden_Overrides != nil {
+			return *x.xxx_hidden_Overrides
+		}
+	}
+	return nil
+}
+
+func (x *EarlierVersion) SetGeneration(v int32) {
+	x.xxx_hidden_Generation = v
+}
+
+func (x *EarlierVersion) SetSpec(v *v1.JobSpec) {
+	x.xxx_hidden_Spec = v
+}
+
+func (x *EarlierVersion) SetOverrides(v []*v1.Override) {
+	x.xxx_hidden_Overrides = &v
+}
+
+func (x *EarlierVersion) HasSpec() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Spec != nil
+}
+
+func (x *EarlierVersion) ClearSpec() {
+	x.xxx_hidden_Spec = nil
+}
+
+type EarlierVersion_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Generation int32
+	Spec       *v1.JobSpec
+	Overrides  []*v1.Override
+}
+
+func (b0 EarlierVersion_builder) Build() *EarlierVersion {
+	m0 := &EarlierVersion{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Generation = b.Generation
+	x.xxx_hidden_Spec = b.Spec
+	x.xxx_hidden_Overrides = &b.Overrides
 	return m0
 }
 
@@ -1641,7 +1891,7 @@ type Request struct {
 
 func (x *Request) Reset() {
 	*x = Request{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[7]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1653,7 +1903,7 @@ func (x *Request) String() string {
 func (*Request) ProtoMessage() {}
 
 func (x *Request) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[7]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1814,7 +2064,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[8]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1826,7 +2076,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[8]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2021,7 +2271,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[9]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2033,7 +2283,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[9]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2109,7 +2359,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[10]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2121,7 +2371,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[10]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2236,7 +2486,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2248,7 +2498,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2393,7 +2643,7 @@ type JobFigures struct {
 
 func (x *JobFigures) Reset() {
 	*x = JobFigures{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2405,7 +2655,7 @@ func (x *JobFigures) String() string {
 func (*JobFigures) ProtoMessage() {}
 
 func (x *JobFigures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2481,7 +2731,7 @@ type JobReport struct {
 
 func (x *JobReport) Reset() {
 	*x = JobReport{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2493,7 +2743,7 @@ func (x *JobReport) String() string {
 func (*JobReport) ProtoMessage() {}
 
 func (x *JobReport) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2578,7 +2828,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2590,7 +2840,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2676,7 +2926,7 @@ type ClusterReport struct {
 
 func (x *ClusterReport) Reset() {
 	*x = ClusterReport{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2688,7 +2938,7 @@ func (x *ClusterReport) String() string {
 func (*ClusterReport) ProtoMessage() {}
 
 func (x *ClusterReport) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2788,7 +3038,7 @@ type LeaseAsk struct {
 
 func (x *LeaseAsk) Reset() {
 	*x = LeaseAsk{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2800,7 +3050,7 @@ func (x *LeaseAsk) String() string {
 func (*LeaseAsk) ProtoMessage() {}
 
 func (x *LeaseAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2861,7 +3111,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2873,7 +3123,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2974,7 +3224,7 @@ type Buckets struct {
 
 func (x *Buckets) Reset() {
 	*x = Buckets{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2986,7 +3236,7 @@ func (x *Buckets) String() string {
 func (*Buckets) ProtoMessage() {}
 
 func (x *Buckets) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3033,7 +3283,7 @@ type ListEntry struct {
 
 func (x *ListEntry) Reset() {
 	*x = ListEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3045,7 +3295,7 @@ func (x *ListEntry) String() string {
 func (*ListEntry) ProtoMessage() {}
 
 func (x *ListEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3131,7 +3381,7 @@ type List struct {
 
 func (x *List) Reset() {
 	*x = List{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3143,7 +3393,7 @@ func (x *List) String() string {
 func (*List) ProtoMessage() {}
 
 func (x *List) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3206,7 +3456,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3218,7 +3468,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3308,7 +3558,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3320,7 +3570,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3470,7 +3720,7 @@ type Delta struct {
 
 func (x *Delta) Reset() {
 	*x = Delta{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3482,7 +3732,7 @@ func (x *Delta) String() string {
 func (*Delta) ProtoMessage() {}
 
 func (x *Delta) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3584,7 +3834,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3596,7 +3846,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3672,7 +3922,7 @@ type Tock struct {
 
 func (x *Tock) Reset() {
 	*x = Tock{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3684,7 +3934,7 @@ func (x *Tock) String() string {
 func (*Tock) ProtoMessage() {}
 
 func (x *Tock) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3812,7 +4062,7 @@ type Compare struct {
 
 func (x *Compare) Reset() {
 	*x = Compare{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3824,7 +4074,7 @@ func (x *Compare) String() string {
 func (*Compare) ProtoMessage() {}
 
 func (x *Compare) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3870,7 +4120,7 @@ type VerdictEntry struct {
 
 func (x *VerdictEntry) Reset() {
 	*x = VerdictEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3882,7 +4132,7 @@ func (x *VerdictEntry) String() string {
 func (*VerdictEntry) ProtoMessage() {}
 
 func (x *VerdictEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3941,7 +4191,7 @@ type Verdicts struct {
 
 func (x *Verdicts) Reset() {
 	*x = Verdicts{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3953,7 +4203,7 @@ func (x *Verdicts) String() string {
 func (*Verdicts) ProtoMessage() {}
 
 func (x *Verdicts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4002,7 +4252,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4014,7 +4264,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4109,7 +4359,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	" \x01(\fR\x04body\x12\x10\n" +
 	"\x03mac\x18\v \x01(\fR\x03mac\x12\x16\n" +
 	"\x06schema\x18\f \x01(\x05R\x06schema\x12\x10\n" +
-	"\x03ran\x18\r \x01(\bR\x03ran\"\xd7\x05\n" +
+	"\x03ran\x18\r \x01(\bR\x03ran\"\x92\x06\n" +
 	"\x05Order\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x12\n" +
@@ -4127,13 +4377,25 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x0frestart_unsaved\x18\v \x01(\bR\x0erestartUnsaved\x12;\n" +
 	"\toverrides\x18\f \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\x12C\n" +
 	"\ftenant_rules\x18\r \x03(\v2 .waterwheel.flink.v1.HealingRuleR\vtenantRules\x12M\n" +
-	"\vannotations\x18\x0e \x03(\v2+.waterwheel.agent.v1.Order.AnnotationsEntryR\vannotations\x1a9\n" +
+	"\vannotations\x18\x0e \x03(\v2+.waterwheel.agent.v1.Order.AnnotationsEntryR\vannotations\x129\n" +
+	"\bfallback\x18\x0f \x01(\v2\x1d.waterwheel.agent.v1.FallbackR\bfallback\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd6\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd2\x01\n" +
+	"\bFallback\x127\n" +
+	"\x04good\x18\x01 \x01(\v2#.waterwheel.agent.v1.EarlierVersionR\x04good\x12=\n" +
+	"\arunning\x18\x02 \x01(\v2#.waterwheel.agent.v1.EarlierVersionR\arunning\x12%\n" +
+	"\x0erefused_reason\x18\x03 \x01(\tR\rrefusedReason\x12'\n" +
+	"\x0frefused_message\x18\x04 \x01(\tR\x0erefusedMessage\"\x9f\x01\n" +
+	"\x0eEarlierVersion\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x01 \x01(\x05R\n" +
+	"generation\x120\n" +
+	"\x04spec\x18\x02 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\x12;\n" +
+	"\toverrides\x18\x03 \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\"\xd6\x01\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04verb\x18\x02 \x01(\tR\x04verb\x127\n" +
@@ -4287,7 +4549,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\tSyncProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_sync_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(RowKind)(0),                  // 0: waterwheel.agent.v1.RowKind
 	(Mode)(0),                     // 1: waterwheel.agent.v1.Mode
@@ -4300,92 +4562,99 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*Version)(nil),               // 8: waterwheel.agent.v1.Version
 	(*Row)(nil),                   // 9: waterwheel.agent.v1.Row
 	(*Order)(nil),                 // 10: waterwheel.agent.v1.Order
-	(*Request)(nil),               // 11: waterwheel.agent.v1.Request
-	(*Hello)(nil),                 // 12: waterwheel.agent.v1.Hello
-	(*Ack)(nil),                   // 13: waterwheel.agent.v1.Ack
-	(*Nack)(nil),                  // 14: waterwheel.agent.v1.Nack
-	(*Report)(nil),                // 15: waterwheel.agent.v1.Report
-	(*JobFigures)(nil),            // 16: waterwheel.agent.v1.JobFigures
-	(*JobReport)(nil),             // 17: waterwheel.agent.v1.JobReport
-	(*Decision)(nil),              // 18: waterwheel.agent.v1.Decision
-	(*ClusterReport)(nil),         // 19: waterwheel.agent.v1.ClusterReport
-	(*LeaseAsk)(nil),              // 20: waterwheel.agent.v1.LeaseAsk
-	(*Tick)(nil),                  // 21: waterwheel.agent.v1.Tick
-	(*Buckets)(nil),               // 22: waterwheel.agent.v1.Buckets
-	(*ListEntry)(nil),             // 23: waterwheel.agent.v1.ListEntry
-	(*List)(nil),                  // 24: waterwheel.agent.v1.List
-	(*Limits)(nil),                // 25: waterwheel.agent.v1.Limits
-	(*Welcome)(nil),               // 26: waterwheel.agent.v1.Welcome
-	(*Delta)(nil),                 // 27: waterwheel.agent.v1.Delta
-	(*Lease)(nil),                 // 28: waterwheel.agent.v1.Lease
-	(*Tock)(nil),                  // 29: waterwheel.agent.v1.Tock
-	(*Compare)(nil),               // 30: waterwheel.agent.v1.Compare
-	(*VerdictEntry)(nil),          // 31: waterwheel.agent.v1.VerdictEntry
-	(*Verdicts)(nil),              // 32: waterwheel.agent.v1.Verdicts
-	(*Refusal)(nil),               // 33: waterwheel.agent.v1.Refusal
-	nil,                           // 34: waterwheel.agent.v1.Order.LabelsEntry
-	nil,                           // 35: waterwheel.agent.v1.Order.AnnotationsEntry
-	(*v1.JobSpec)(nil),            // 36: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 37: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 38: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 39: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 40: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 41: waterwheel.flink.v1.JobStatus
+	(*Fallback)(nil),              // 11: waterwheel.agent.v1.Fallback
+	(*EarlierVersion)(nil),        // 12: waterwheel.agent.v1.EarlierVersion
+	(*Request)(nil),               // 13: waterwheel.agent.v1.Request
+	(*Hello)(nil),                 // 14: waterwheel.agent.v1.Hello
+	(*Ack)(nil),                   // 15: waterwheel.agent.v1.Ack
+	(*Nack)(nil),                  // 16: waterwheel.agent.v1.Nack
+	(*Report)(nil),                // 17: waterwheel.agent.v1.Report
+	(*JobFigures)(nil),            // 18: waterwheel.agent.v1.JobFigures
+	(*JobReport)(nil),             // 19: waterwheel.agent.v1.JobReport
+	(*Decision)(nil),              // 20: waterwheel.agent.v1.Decision
+	(*ClusterReport)(nil),         // 21: waterwheel.agent.v1.ClusterReport
+	(*LeaseAsk)(nil),              // 22: waterwheel.agent.v1.LeaseAsk
+	(*Tick)(nil),                  // 23: waterwheel.agent.v1.Tick
+	(*Buckets)(nil),               // 24: waterwheel.agent.v1.Buckets
+	(*ListEntry)(nil),             // 25: waterwheel.agent.v1.ListEntry
+	(*List)(nil),                  // 26: waterwheel.agent.v1.List
+	(*Limits)(nil),                // 27: waterwheel.agent.v1.Limits
+	(*Welcome)(nil),               // 28: waterwheel.agent.v1.Welcome
+	(*Delta)(nil),                 // 29: waterwheel.agent.v1.Delta
+	(*Lease)(nil),                 // 30: waterwheel.agent.v1.Lease
+	(*Tock)(nil),                  // 31: waterwheel.agent.v1.Tock
+	(*Compare)(nil),               // 32: waterwheel.agent.v1.Compare
+	(*VerdictEntry)(nil),          // 33: waterwheel.agent.v1.VerdictEntry
+	(*Verdicts)(nil),              // 34: waterwheel.agent.v1.Verdicts
+	(*Refusal)(nil),               // 35: waterwheel.agent.v1.Refusal
+	nil,                           // 36: waterwheel.agent.v1.Order.LabelsEntry
+	nil,                           // 37: waterwheel.agent.v1.Order.AnnotationsEntry
+	(*v1.JobSpec)(nil),            // 38: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 39: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 40: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 41: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 42: waterwheel.flink.v1.Figures
+	(*v1.JobStatus)(nil),          // 43: waterwheel.flink.v1.JobStatus
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
-	12, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
-	13, // 1: waterwheel.agent.v1.SyncRequest.ack:type_name -> waterwheel.agent.v1.Ack
-	15, // 2: waterwheel.agent.v1.SyncRequest.report:type_name -> waterwheel.agent.v1.Report
-	21, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
-	22, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
-	24, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
-	26, // 6: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
-	27, // 7: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
-	29, // 8: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
-	30, // 9: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
-	32, // 10: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
+	14, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
+	15, // 1: waterwheel.agent.v1.SyncRequest.ack:type_name -> waterwheel.agent.v1.Ack
+	17, // 2: waterwheel.agent.v1.SyncRequest.report:type_name -> waterwheel.agent.v1.Report
+	23, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
+	24, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
+	26, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
+	28, // 6: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
+	29, // 7: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
+	31, // 8: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
+	32, // 9: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
+	34, // 10: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
 	8,  // 11: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
 	0,  // 12: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
-	34, // 13: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	36, // 14: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
-	11, // 15: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	37, // 16: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	38, // 17: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
-	35, // 18: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
-	39, // 19: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	36, // 20: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
-	7,  // 21: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
-	7,  // 22: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
-	14, // 23: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
-	8,  // 24: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
-	17, // 25: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
-	18, // 26: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
-	19, // 27: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
-	16, // 28: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	40, // 29: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	41, // 30: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	39, // 31: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	7,  // 32: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	20, // 33: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 34: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	23, // 35: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 36: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 37: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	25, // 38: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 39: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 40: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	28, // 41: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 42: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 43: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	31, // 44: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 45: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 46: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 47: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	47, // [47:48] is the sub-list for method output_type
-	46, // [46:47] is the sub-list for method input_type
-	46, // [46:46] is the sub-list for extension type_name
-	46, // [46:46] is the sub-list for extension extendee
-	0,  // [0:46] is the sub-list for field type_name
+	36, // 13: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
+	38, // 14: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	13, // 15: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
+	39, // 16: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	40, // 17: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	37, // 18: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
+	11, // 19: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
+	12, // 20: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
+	12, // 21: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
+	38, // 22: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	39, // 23: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	41, // 24: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	38, // 25: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	7,  // 26: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
+	7,  // 27: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
+	16, // 28: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
+	8,  // 29: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
+	19, // 30: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
+	20, // 31: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
+	21, // 32: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
+	18, // 33: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
+	42, // 34: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	43, // 35: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	41, // 36: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	7,  // 37: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	22, // 38: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 39: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	25, // 40: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 41: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 42: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	27, // 43: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 44: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 45: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	30, // 46: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 47: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 48: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	33, // 49: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 50: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 51: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 52: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	52, // [52:53] is the sub-list for method output_type
+	51, // [51:52] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -4414,7 +4683,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_sync_proto_rawDesc), len(file_waterwheel_agent_v1_sync_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   32,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,72 @@
+package fallback
+
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
+)
+
+// History finds the spec of a generation of a job.
+type History func(generation int32) (flink.Spec, bool)
+
+// Next is a job's fallback after a report of the cluster that holds it. A report that knows less, such as that of an agent
+// without records, takes nothing away.
+func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
+	f := j.Fallback
+	if n := len(st.Settled); n > 0 && (f.Good == nil || f.Good.Generation <= st.Settled[n-1]) {
+		if v := version(j, st.Settled[n-1], st, st.ProvenOverrides(), history); v != nil {
+			f.Good = v
+		}
+	}
+	switch ran := st.ObservedGeneration; {
+	case st.Run == 0:
+	case ran >= j.Generation:
+		f.Running = nil
+	case st.Restored.Proven && st.State != flink.Failed, slices.Contains(st.Settled, ran):
+		f.Running = version(j, ran, st, st.RunningOverrides(), history)
+	case f.Running != nil && f.Running.Generation != ran:
+		f.Running = nil
+	}
+	if f.Running == nil || f.Good != nil && f.Good.Generation > f.Running.Generation {
+		return flink.Fallback{Good: f.Good}
+	}
+	if st.RecordedRestart < j.Restart {
+		return f
+	}
+	if refusal, ok := plan.RefusalIn(st); ok && st.RecordedGeneration == j.Generation {
+		f.Refused = refusal
+	}
+	if st.State == flink.Running && !f.IsRefused() {
+		f.Resume = false
+	}
+	return f
+}
+
+// version is a generation with its overrides; nil: its spec is not known. An edit ends the overrides of the fields that it
+// changes, even if it is refused, so only a report from before the edit replaces the saved ones.
+func version(j flink.Job, generation int32, st flink.Status, overrides []flink.Override, history History) *flink.Version {
+	for _, v := range []*flink.Version{j.Fallback.Running, j.Fallback.Good} {
+		switch {
+		case v == nil || v.Generation != generation:
+		case st.RecordedGeneration == generation && st.Run > 0:
+			return &flink.Version{Generation: generation, Spec: v.Spec, Overrides: overrides}
+		default:
+			return v
+		}
+	}
+	spec, ok := history(generation)
+	if !ok {
+		return nil
+	}
+	return &flink.Version{Generation: generation, Spec: spec, Overrides: overrides}
+}
+
+// Settled adds to the settled generations in a report the earlier ones that its agent does not know.
+func Settled(known, reported []int32) []int32 {
+	if len(known) == 0 || len(reported) > 0 && slices.Equal(known, reported) {
+		return reported
+	}
+	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(known, reported))))
+	return all[max(0, len(all)-flink.MaxSettled):]
+}

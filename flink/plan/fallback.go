@@ -1,0 +1,160 @@
+package plan
+
+import (
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Resume is how far a job has come with the versions in the fallback of one order. Until one of them runs, the planner sees that
+// version in place of the order's spec. Afterwards the spec is an edit like any other, or stays refused.
+type Resume struct {
+	Term, Generation, Restart int32  // of the order
+	Request                   string `json:",omitzero"` // to stand by; each one begins with the first version
+	Failover                  bool   `json:",omitzero"` // the job runs nowhere else
+	Failed                    int    `json:",omitzero"` // versions that could not start
+	Done                      bool   `json:",omitzero"`
+}
+
+// of is the progress with an order: none, if r is about another one.
+func (r Resume) of(o flink.Order) Resume {
+	switch {
+	case o.Fallback == (flink.Fallback{}):
+		return Resume{}
+	case r.Term != o.Term || r.Generation != o.Generation || r.Restart != o.Restart:
+		return Resume{Term: o.Term, Generation: o.Generation, Restart: o.Restart}
+	}
+	return r
+}
+
+// candidates are the versions that are still to be tried, the next one first.
+func (r Resume) candidates(o flink.Order) []flink.Version {
+	if r.Done {
+		return nil
+	}
+	f := o.Fallback
+	var all []flink.Version
+	if f.Running != nil {
+		all = append(all, *f.Running)
+	}
+	// A move can be called off. A failover cannot, and the lost cluster may have changed versions unseen.
+	if f.Running == nil || !f.IsRefused() && (r.Failover || r.Request == "") {
+		all = append(all, flink.Version{Generation: o.Generation, Spec: o.Spec})
+	}
+	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() {
+		all = append(all, *f.Good)
+	}
+	return all[min(r.Failed, len(all)-1):]
+}
+
+// inForce is an order with the version that is to start now.
+func (r Resume) inForce(o flink.Order) flink.Order {
+	if o.Fallback == (flink.Fallback{}) {
+		return o
+	}
+	if all := r.of(o).candidates(o); len(all) > 0 {
+		o.Generation, o.Spec = all[0].Generation, all[0].At(o.Spec)
+	}
+	if good := o.Fallback.Good; good != nil && good.Generation == o.Generation {
+		o.Spec.AllowNonRestoredState = false // that consent was for the state before it, not for that of a later version
+	}
+	return o
+}
+
+// decideWithFallback decides for the first version of the order that can start.
+func (p *pass) decideWithFallback() *Plan {
+	own := p.order
+	p.followFallback()
+	if p.m.Resume == (Resume{}) || own.Deleted {
+		return p.decide()
+	}
+	p.resumed(own)
+	for {
+		p.putInForce(own)
+		pl := p.decide()
+		if !p.resumed(own) && !p.skipFailed(own, pl) {
+			pl.Status.RecordedGeneration = own.Generation
+			return pl
+		}
+	}
+}
+
+// followFallback takes from the order what this agent does not know itself.
+func (p *ledger) followFallback() {
+	r := p.m.Resume.of(p.order)
+	if r != p.m.Resume && r != (Resume{}) {
+		r.Done = p.refused() // by this agent, which knows what runs instead
+	}
+	if q := p.toStandBy(); q != nil && r != (Resume{}) && q.ID != r.Request {
+		r.Request, r.Failover, r.Failed = q.ID, q.Below != "", 0
+	}
+	p.m.Resume = r
+	if good, s := p.order.Fallback.Good, p.m.Stable; good != nil && (s == nil || s.Generation < good.Generation) {
+		v := Version{Wanted{Generation: good.Generation, Restart: p.order.Restart}, good.At(p.order.Spec)}
+		p.m.Stable = &StableRecord{Version: v, Untried: true}
+	}
+	if c, s := p.m.Current, p.m.Stable; s != nil && s.Untried && c != nil && c.Phase == PhaseProven {
+		p.m.Stable = new(*s)
+		p.m.Stable.Untried = false
+	}
+}
+
+func (p *ledger) putInForce(own flink.Order) {
+	p.order = p.m.Resume.inForce(own)
+	p.keepRoot()
+	p.learnSlots()
+}
+
+// resumed records that a version runs, and that the order's spec stays refused. It reports whether that is new.
+func (p *ledger) resumed(own flink.Order) bool {
+	c, f := p.m.Current, own.Fallback
+	if p.m.Resume.Done || !live(c) || c.Phase != PhaseProven || c.Run.Term != own.Term || c.leaves() || p.suspend() {
+		return false
+	}
+	p.m.Resume.Done, p.order = true, own
+	if f.IsRefused() && !flink.SameRun(c.Spec, own.Spec) && p.m.Retried != p.asked() {
+		c.Good = true // also if it was found without a record
+		p.refuse(nil, f.Refused.Reason, "%s", f.Refused.Message)
+	}
+	return true
+}
+
+// skipFailed turns to the next version if a plan shows that this one cannot start. It reports whether it did.
+func (p *ledger) skipFailed(own flink.Order, pl *Plan) bool {
+	if len(p.m.Resume.candidates(own)) < 2 {
+		return false
+	}
+	if q, t := p.toStandBy(), p.m.Trial; q != nil && t != nil && t.ID == q.ID && t.Done && !t.Passed {
+		p.m.Trial = nil
+	} else if p.order.Generation == own.Generation || !p.startFails(pl) { // the order's own spec is rolled back as usual
+		return false
+	}
+	p.m.Resume.Failed++
+	return true
+}
+
+// startFails reports whether the version in force does not come up, for a reason that another version may not have.
+func (p *facts) startFails(pl *Plan) bool {
+	if p.refused() {
+		return pl.Status.State == flink.Failed && !p.m.Refused.needsSnapshot()
+	}
+	c := p.m.Current
+	j := p.look(c).REST.Job
+	return !p.suspend() && (p.m.Failures > mayFail || j != nil && j.Restarts > mayFail && !p.differs(c))
+}
+
+// RefusalIn reads from a status why its recorded generation is refused while an earlier one runs. Agents of all releases report
+// that in the sentence editRefused.
+func RefusalIn(st flink.Status) (r flink.SpecRefusal, refused bool) {
+	if st.Situation != string(PreflightRefused) || st.ObservedGeneration >= st.RecordedGeneration {
+		return r, false
+	}
+	why := st.Message
+	if _, rest, ok := strings.Cut(why, " was refused: "); ok {
+		why = rest
+	}
+	if end := strings.LastIndex(why, ". Generation "); end >= 0 {
+		why = why[:end]
+	}
+	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why}, true
+}

@@ -1,0 +1,184 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
+)
+
+// Heard notes a report about a job for SaveFallbacks. It does not block.
+func (s *Service) Heard(uid string) {
+	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 {
+		return // it has no earlier version
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reported[uid] = true
+}
+
+// SaveFallbacks saves, until ctx ends, that a spec was refused or has settled. An agent that loses its records then learns it from
+// its order. failed is told of a write that failed; it is tried again.
+func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
+	timer := time.NewTimer(time.Second)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-timer.C:
+		}
+		timer.Reset(time.Second)
+		s.mu.Lock()
+		uids := s.reported
+		s.reported = map[string]bool{}
+		s.mu.Unlock()
+		for _, uid := range slices.Sorted(maps.Keys(uids)) {
+			if err := s.saveFallback(ctx, uid); err != nil && ctx.Err() == nil {
+				failed(err)
+				s.Heard(uid)
+				timer.Reset(movesRetry)
+			}
+		}
+	}
+}
+
+func (s *Service) saveFallback(ctx context.Context, uid string) error {
+	view := s.store.View()
+	j, changed := s.newFallback(&view, uid)
+	if !changed {
+		return nil
+	}
+	audit := store.Audit{Who: "hub", Verb: "job.fallback", Object: object(j.Tenant, j.Name)}
+	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
+		j, changed := s.newFallback(t, uid)
+		if !changed {
+			return nil
+		}
+		t.Note(fallbackText(j))
+		_, err := s.rewrite(t, j)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("job %s: %w", audit.Object, err)
+	}
+	return nil
+}
+
+// jobReader is a view, or a write under way.
+type jobReader interface {
+	Job(uid string) (store.Job, bool)
+	Assignment(uid string) (flink.Assignment, bool)
+}
+
+// newFallback is a job with the fallback that its last report shows, and whether its order changes by that.
+func (s *Service) newFallback(r jobReader, uid string) (j store.Job, changed bool) {
+	j, ok := r.Job(uid)
+	if !ok || j.Deleting || j.Moving() { // the phases of a move write its orders
+		return j, false
+	}
+	a, _ := r.Assignment(uid)
+	before := fallbackText(j)
+	j.Fallback = s.store.Reported(j, a.ClusterUID).Fallback
+	return j, fallbackText(j) != before
+}
+
+// fallbackText names what the order of a job says of its versions.
+func fallbackText(j store.Job) string {
+	f, text := j.Fallback.For(j.Spec), fmt.Sprintf("generation %d", j.Generation)
+	switch {
+	case f == flink.Fallback{}:
+		return text + " needs no fallback"
+	case f.IsRefused():
+		text += " is refused: " + f.Refused.Reason
+	}
+	if f.Running != nil {
+		text += fmt.Sprintf("; %d runs", f.Running.Generation)
+	}
+	if f.Good != nil {
+		text += fmt.Sprintf("; %d is the last good one", f.Good.Generation)
+	}
+	return text
+}
+
+// edited is the fallback of a job that gets another spec. A refused spec stays refused if only where or whether it runs changes.
+func (s *Service) edited(j store.Job, spec flink.Spec, heard flink.Status) flink.Fallback {
+	history := s.store.History(j)
+	j.Fallback = fallback.Next(j.Job, heard, history)
+	if !sameVersion(j.Spec, spec) {
+		j.Fallback = j.Fallback.Retry()
+	}
+	j.Generation = after(j.Generation, heard.RecordedGeneration)
+	return fallback.Next(j.Job, heard, history)
+}
+
+func sameVersion(a, b flink.Spec) bool { return flink.SpecEqual(a.At(b), b) }
+
+// restarted is the fallback of a job after a restart, which tries a refused spec again. Not so if the restart only tells an
+// interrupted job where its state is.
+func (s *Service) restarted(j store.Job, from string, heard flink.Status) flink.Fallback {
+	f := fallback.Next(j.Job, heard, s.store.History(j))
+	lost := heard.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
+	if lost || f.Resume && from != "" && !flink.IsNothing(from) && !heard.Restored.Proven {
+		f.Resume = true
+		return f
+	}
+	return f.Retry()
+}
+
+// interrupted is the fallback of a job that a move stops and starts.
+func interrupted(j store.Job) flink.Fallback {
+	j.Fallback.Resume = j.Spec.State != flink.StateSuspended || j.Fallback.IsRefused()
+	return j.Fallback
+}
+
+// atTarget is the fallback of a job that has a spec in the cluster that it moves to. If that is an edit, the target starts it.
+func atTarget(j store.Job, spec flink.Spec) flink.Fallback {
+	if sameVersion(j.Spec, spec) {
+		return interrupted(j)
+	}
+	return flink.Fallback{Good: j.Fallback.Good}.WithSpecs(func(s flink.Spec) flink.Spec {
+		s.StateStorage = spec.StateStorage
+		return s
+	})
+}
+
+// maxWithFallback bounds an order that has several specs, so that it fits a frame beside others.
+const maxWithFallback = store.MaxFrameBytes - rulesAtOnce
+
+// encodeFor encodes an order for the agent of a cluster. If that cannot get the fallback, an interrupted job is ordered as the
+// version that ran.
+func (s *Service) encodeFor(cluster string, o *flink.Order, resume bool) ([]byte, error) {
+	f := o.Fallback
+	if takes, _ := s.takesFallback(cluster, o.UID); takes && !o.Deleted {
+		if body, err := s.encode(*o); err != nil || len(body) <= maxWithFallback {
+			return body, err
+		}
+	}
+	o.Fallback = flink.Fallback{}
+	if v := f.Running; v != nil && resume && !o.Deleted {
+		o.Generation, o.Spec, o.Overrides = v.Generation, v.Spec, v.Overrides
+	}
+	return s.encode(*o)
+}
+
+// takesFallback reports whether a cluster's agent knows fallbacks; older ones refuse such an order. Without a connection since the
+// hub's start, the agent's saved report of the job tells.
+func (s *Service) takesFallback(cluster, uid string) (takes, known bool) {
+	if s.Features == nil {
+		return true, true
+	}
+	features, known := s.Features(cluster)
+	if !known {
+		var row store.StatusRow
+		row, known = s.store.StatusOf(cluster, uid)
+		features = row.Features
+	}
+	return !known || features&feed.Fallbacks != 0, known
+}

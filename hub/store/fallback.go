@@ -1,0 +1,32 @@
+package store
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
+)
+
+// Reported is a job with the fallback and the overrides that follow from the last report of the cluster that holds it.
+func (s *Store) Reported(j Job, clusterUID string) Job {
+	row, _ := s.StatusOf(clusterUID, j.UID)
+	j.Fallback = fallback.Next(j.Job, row.Status, s.History(j))
+	if row.Status.Run > 0 || row.Before != nil {
+		j.Overrides = row.Status.RunningOverrides()
+	}
+	return j
+}
+
+// History finds the specs of a job. It reads the disk only for an earlier generation that may still be there.
+func (s *Store) History(j Job) fallback.History {
+	return func(generation int32) (flink.Spec, bool) {
+		if generation >= j.Generation || generation <= j.Generation-maxSpecs {
+			return j.Spec, generation == j.Generation
+		}
+		all, _ := s.SpecHistory(j.UID) // the job's next report has an unreadable one read again
+		for _, v := range all {
+			if v.Generation == generation {
+				return v.Spec, true
+			}
+		}
+		return flink.Spec{}, false
+	}
+}
