@@ -243,6 +243,7 @@ func (a *Agent) wire(p place) error {
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
 		k := snapshots.New(f, jobs{a.records}.orders, a.log)
+		k.CutOff = func() time.Time { return a.session.State().CutOff(time.Now()) }
 		others := left
 		keeper, left = k, func(uid string) {
 			others(uid)

@@ -213,7 +213,7 @@ type JobObserved struct {
 	StartTime    time.Time
 	Unread       bool      // its checkpoints could not be read this time: the next three say nothing
 	Restored     *Restored // latest.restored, nil while none
-	Latest       Snapshot  // newest completed checkpoint or savepoint, zero while none
+	Latest       Snapshot  // newest completed checkpoint or savepoint of a stop, zero while none
 	Completed    int64     // checkpoints completed in this JobManager's life
 	// CheckpointEvery is the interval of its checkpoints, and CheckpointTimeout how long one may take; 0: not asked, or not
 	// known; negative: it takes none.

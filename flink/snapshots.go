@@ -57,18 +57,20 @@ type Stored struct {
 	Kind   string    // of that: KindSavepoint or KindCheckpoint
 	At     time.Time // when that was completed; without it, when something was last written
 	Bytes  int64
-	InUse  bool // the job may still need it: it stays, whatever is asked for
-	Asked  bool // a person had it taken: it stays until a person has it deleted
-	Partly bool // there is more of it than was counted
+	InUse  bool  // the job may still need it: it stays, whatever is asked for
+	Asked  bool  // a person had it taken: it stays until a person has it deleted
+	Partly bool  // there is more of it than was counted
+	Number int64 `json:",omitzero"` // of a stop's savepoint, among the checkpoints of its run; 0: not read
 }
 
 // Inventory is what lies in a job's state storage.
 type Inventory struct {
-	At      time.Time // when it was read; zero: never
-	Stored  []Stored  // newest first, at most MaxStored
-	More    int32     // that are not in the list
-	Copied  []string  // requests that are done and leave no trace here otherwise, the last ones: copies, and looks for a lost cluster
-	Trouble string    // what could not be done for the snapshots, in one sentence; empty: nothing
+	At      time.Time        // when it was read; zero: never
+	Stored  []Stored         // newest first, at most MaxStored
+	More    int32            // that are not in the list
+	Copied  []string         // requests that are done and leave no trace here otherwise, the last ones: copies, and looks for a lost cluster
+	Trouble string           // what could not be done for the snapshots, in one sentence; empty: nothing
+	Results []SnapshotResult `json:",omitzero"` // of requests that are still in the order
 }
 
 // MaxStored is how many parts an Inventory lists.
@@ -76,7 +78,8 @@ const MaxStored = 50
 
 // Equal reports whether two inventories say the same.
 func (i Inventory) Equal(o Inventory) bool {
-	return i.At.Equal(o.At) && i.More == o.More && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored)
+	return i.At.Equal(o.At) && i.More == o.More && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored) &&
+		slices.EqualFunc(i.Results, o.Results, SnapshotResult.equal)
 }
 
 // storedName is the form of Stored.Name.
@@ -93,10 +96,13 @@ func (s Stored) RunOf(uid string) (r Run, ok bool) {
 }
 
 // Term is the term whose runs wrote a part of the state storage; 0: it is not known.
-func (s Stored) Term() int32 {
-	var term, run int32
-	if n, _ := fmt.Sscanf(strings.TrimPrefix(s.Name, "savepoints/"), "t%d/r%d", &term, &run); n >= 1 {
-		return term
+func (s Stored) Term() int32 { return s.Writer("").Term }
+
+// Writer is the run that wrote a part of the state storage. Its numbers are 0 if the name does not tell them.
+func (s Stored) Writer(uid string) Run {
+	r, ok := Stored{Name: strings.Replace(strings.TrimPrefix(s.Name, "savepoints/"), "-", "/", 1)}.RunOf(uid)
+	if !ok {
+		return Run{UID: uid}
 	}
-	return 0
+	return r
 }

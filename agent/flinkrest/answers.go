@@ -118,6 +118,7 @@ func (a checkpointingAnswer) rhythm() (every, timeout time.Duration) {
 type checkpointAnswer struct {
 	ID          int64  `json:"id"`
 	IsSavepoint bool   `json:"is_savepoint"`
+	Type        string `json:"checkpoint_type"` // of a stop's savepoint: SYNC_SAVEPOINT
 	AckedAt     int64  `json:"latest_ack_timestamp"`
 	Path        string `json:"external_path"`
 	Discarded   bool   `json:"discarded"`
@@ -139,11 +140,12 @@ func (a *checkpointAnswer) snapshot() (flink.Snapshot, bool) {
 	return s, true
 }
 
-// latest is the newest of checkpoint and savepoint; both draw their ids from one counter.
+// latest is the newest checkpoint or savepoint of a stop; both draw their ids from one counter. Any other savepoint commits
+// nothing, and Flink aborts its transactions when it recovers: a start from it can lose output.
 func (a checkpointsAnswer) latest() flink.Snapshot {
 	c, haveC := a.Latest.Completed.snapshot()
 	s, haveS := a.Latest.Savepoint.snapshot()
-	if haveS && (!haveC || a.Latest.Savepoint.ID > a.Latest.Completed.ID) {
+	if haveS && a.Latest.Savepoint.Type != "SAVEPOINT" && (!haveC || a.Latest.Savepoint.ID > a.Latest.Completed.ID) {
 		return s
 	}
 	return c

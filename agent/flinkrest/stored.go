@@ -47,6 +47,7 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 			At        int64  `json:"at"`
 			Bytes     int64  `json:"bytes"`
 			Partly    bool   `json:"partly"`
+			Number    int64  `json:"number"`
 		} `json:"stored"`
 		More int32 `json:"more"`
 	}
@@ -57,7 +58,7 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 		if !flink.IsStoredName(p.Name) {
 			continue // it is none of ours
 		}
-		s := flink.Stored{Name: p.Name, Kind: flink.KindCheckpoint, At: millis(p.At), Bytes: p.Bytes, Partly: p.Partly}
+		s := flink.Stored{Name: p.Name, Kind: flink.KindCheckpoint, At: millis(p.At), Bytes: p.Bytes, Partly: p.Partly, Number: p.Number}
 		if p.Savepoint {
 			s.Kind = flink.KindSavepoint
 		}

@@ -31,6 +31,7 @@ type State struct {
 	State     string
 	Since     time.Time // of State
 	LastHeard time.Time // last frame of the hub; zero: none in this life of the agent
+	Down      time.Time // when the last stream ended, or the agent started
 	Reason    string    // why the last stream ended, one word
 	Err       string    // the same in a sentence; empty while connected
 	RetryAt   time.Time
@@ -72,7 +73,7 @@ func New(cfg Config) (*Client, error) {
 		cfg: cfg, log: cfg.Logger, instance: nonce(), kick: make(chan struct{}, 1), local: make(chan struct{}, 1),
 		latest: map[string]flink.Status{}, dirty: map[string]urgency{},
 	}
-	c.state.State, c.state.Since = Connecting, time.Now()
+	c.state.State, c.state.Since, c.state.Down = Connecting, time.Now(), time.Now()
 
 	return c, nil
 }
@@ -213,6 +214,9 @@ func (c *Client) ended(err error, e ending, attempts int, wait time.Duration) {
 func (c *Client) become(state string) {
 	c.mu.Lock()
 	if c.state.State != state {
+		if c.state.State == Connected {
+			c.state.Down = time.Now()
+		}
 		c.state.State, c.state.Since = state, time.Now()
 	}
 	c.mu.Unlock()

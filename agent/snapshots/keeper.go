@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -43,6 +44,9 @@ type Flink interface {
 
 // Keeper looks after the snapshots of all jobs. Its methods may be called from many goroutines, for one job by one at a time.
 type Keeper struct {
+	// CutOff says since when the orders may be out of date; zero: they are up to date. Set it before the first call.
+	CutOff func() time.Time
+
 	flink  Flink
 	orders func(context.Context) ([]flink.Order, error)
 	log    *slog.Logger
@@ -53,7 +57,7 @@ type Keeper struct {
 
 // New makes a Keeper. orders are those of all jobs here: one may start from a snapshot of another.
 func New(f Flink, orders func(context.Context) ([]flink.Order, error), log *slog.Logger) *Keeper {
-	return &Keeper{flink: f, orders: orders, log: log, jobs: map[string]*job{}}
+	return &Keeper{CutOff: func() time.Time { return time.Time{} }, flink: f, orders: orders, log: log, jobs: map[string]*job{}}
 }
 
 // job is what is known of one job's snapshots.
@@ -66,7 +70,8 @@ type job struct {
 	saving   *saving
 	taken    []string // the last that were asked for: their storage may be another one by now
 	copied   []string // requests for a copy that are done
-	failures int      // in a row
+	results  results
+	failures int // in a row
 
 	mu        sync.Mutex // guards inventory
 	inventory flink.Inventory
@@ -128,7 +133,7 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 	}
 	j, when, now := k.job(o.UID), situationOf(o, m), time.Now()
 	if j.when != when {
-		if j.when.run != when.run {
+		if j.when.run != when.run || j.when.requests != when.requests {
 			j.readAt = time.Time{}
 		}
 		j.when, j.nextAt, j.failures = when, now, 0
@@ -167,70 +172,63 @@ func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory,
 			return "", err
 		}
 	}
-	if now.Sub(j.readAt) >= readEvery {
+	j.results.retain(o.Requests, now)
+	o.Requests = slices.DeleteFunc(slices.Clone(o.Requests), j.over)
+	s, err := k.decide(ctx, j, o, m, now)
+	if err != nil {
+		return "", err
+	}
+	if now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 { // never delete by an old list: another cluster may have the job now
 		stored, more, err := k.flink.Stored(ctx, endpoint, directory)
 		if err != nil {
 			return "", fmt.Errorf("the state storage cannot be read: %w", err)
 		}
 		j.readAt, j.stored, j.more = now, stored, more
-	}
-	o.Requests = slices.DeleteFunc(slices.Clone(o.Requests), func(r flink.Request) bool {
-		return slices.ContainsFunc(j.taken, func(name string) bool { return strings.HasSuffix(name, "-"+r.ID) })
-	})
-	facts := retain.Facts{
-		Order: o, Run: c.Run, Runs: remembered(m), Since: c.PhaseSince, Own: j.when.own, Stored: j.stored, Now: now,
-	}
-	if facts.Names, err = names(m, o); err != nil {
-		return "", err
-	}
-	s := retain.Next(facts)
-	if len(s.Delete) > 0 { // other jobs are asked only then
-		others, err := k.orders(ctx)
-		if err != nil {
-			return "", fmt.Errorf("read the orders of all jobs: %w", err)
-		}
-		if facts.Names, err = names(m, o, others...); err != nil {
+		if s, err = k.decide(ctx, j, o, m, now); err != nil {
 			return "", err
 		}
-		s = retain.Next(facts)
 	}
 	j.stored = s.Stored
+	j.results.note(o.Requests, s.Results)
 	switch {
-	case len(s.Delete) > 0 && c.Entropy != "":
-		return "Snapshots are not deleted: with s3.entropy.key, their files have no directory of their own", nil
 	case len(s.Delete) > 0:
 		return s.Denied, k.delete(ctx, j, o, endpoint, directory, s.Delete[:min(len(s.Delete), atOnce)])
 	case k.toCopy(j, o, now) != nil:
-		return s.Denied, k.copy(ctx, j, *k.toCopy(j, o, now), endpoint)
+		return s.Denied, k.copy(ctx, j, *k.toCopy(j, o, now), c, endpoint)
 	case s.Take != "":
 		return s.Denied, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run})
 	}
 	return s.Denied, nil
 }
 
-// toCopy is the request for a copy that is to be done next; nil: none is.
-func (k *Keeper) toCopy(j *job, o flink.Order, now time.Time) *flink.Request {
-	for i, r := range o.Requests {
-		if r.Verb == flink.CopySnapshot && now.Before(r.NotAfter) && !slices.Contains(j.copied, r.ID) {
-			return &o.Requests[i]
-		}
+// decide gathers the facts for retain.Next.
+func (k *Keeper) decide(ctx context.Context, j *job, o flink.Order, m plan.Memory, now time.Time) (s retain.Step, err error) {
+	c := m.Current
+	facts := retain.Facts{
+		Order: o, Run: c.Run, Runs: remembered(m), Since: c.PhaseSince, Own: j.when.own, Stored: j.stored, More: j.more,
+		Scattered: c.Entropy != "", Now: now,
 	}
-	return nil
+	if facts.Names, err = names(m, o); err != nil {
+		return s, err
+	}
+	if s = retain.Next(facts); len(s.Delete) == 0 { // the rest only spares more
+		return s, nil
+	}
+	facts.CutOff = k.CutOff()
+	others, err := k.orders(ctx)
+	if err != nil {
+		return s, fmt.Errorf("read the orders of all jobs: %w", err)
+	}
+	if facts.Names, err = names(m, o, others...); err != nil {
+		return s, err
+	}
+	return retain.Next(facts), nil
 }
 
-func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, endpoint string) error {
-	i := slices.IndexFunc(j.stored, func(s flink.Stored) bool { return s.Name == r.Target && s.Path != "" })
-	if i < 0 {
-		return fmt.Errorf("snapshot %s cannot be copied: it is not there any more", r.Target)
-	}
-	done, err := k.flink.Copy(ctx, endpoint, j.stored[i].Path, r.To)
-	if err != nil {
-		return fmt.Errorf("snapshot %s cannot be copied: %w", r.Target, err)
-	}
-	if done {
-		j.done(r.ID)
-	}
-	return nil
+// over reports whether a request must not be carried out again.
+func (j *job) over(r flink.Request) bool {
+	return slices.Contains(j.copied, r.ID) || j.results.final(r.ID) ||
+		slices.ContainsFunc(j.taken, func(name string) bool { return strings.HasSuffix(name, "-"+r.ID) })
 }
 
 func (k *Keeper) delete(ctx context.Context, j *job, o flink.Order, endpoint, directory string, names []string) error {
@@ -239,6 +237,7 @@ func (k *Keeper) delete(ctx context.Context, j *job, o flink.Order, endpoint, di
 	if err := k.flink.Delete(ctx, endpoint, directory, names); err != nil {
 		return fmt.Errorf("snapshot %s cannot be deleted: %w", names[0], err)
 	}
+	j.results.deleted(o.Requests, names)
 	return nil
 }
 
@@ -283,6 +282,7 @@ func (j *job) tell(trouble string) {
 		most := min(len(j.stored), flink.MaxStored)
 		more := min(int64(j.more)+int64(len(j.stored)-most), math.MaxInt32)
 		j.inventory = flink.Inventory{At: j.readAt.UTC().Round(0), Stored: slices.Clone(j.stored[:most]), More: int32(more), Copied: slices.Clone(j.copied)}
+		j.inventory.Results = j.results.all()
 	}
 	j.inventory.Trouble = trouble
 }
@@ -298,6 +298,8 @@ func names(m plan.Memory, o flink.Order, others ...flink.Order) (func(string) bo
 	text.WriteString(m.Text())
 	for _, order := range append(others, o) {
 		order.Requests = nil // what is to be deleted is named there
+		order.Annotations = maps.Clone(order.Annotations)
+		delete(order.Annotations, flink.OldStateAnnotation) // the memory has it for as long as it is needed
 		b, err := json.Marshal(order)
 		if err != nil {
 			return nil, fmt.Errorf("read the order of job %s: %w", order.Name, err)

@@ -79,6 +79,9 @@ func (s *storage) Delete(_ context.Context, _, _ string, names []string) error {
 }
 
 func (s *storage) Copy(_ context.Context, _, from, to string) (done bool, err error) {
+	if have := s.copies[to]; have != "" && have != from {
+		return false, flink.ErrOccupied
+	}
 	err = s.call(func() {
 		done = s.copies[to] == from // the second call comes to the end
 		s.copies[to] = from

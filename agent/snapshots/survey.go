@@ -1,11 +1,14 @@
 package snapshots
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -34,11 +37,18 @@ func (k *Keeper) survey(ctx context.Context, o flink.Order, run flink.Run, seen 
 		j.tell("The state storage of the lost cluster cannot be read: " + err.Error())
 		return j.nextAt
 	}
-	j.readAt, j.stored, j.more, j.failures, j.nextAt = now, stored, more, 0, time.Time{}
+	j.readAt, j.stored, j.more, j.failures, j.nextAt = now, newestFirst(stored), more, 0, time.Time{}
 	j.done(r.ID)
 	j.tell("")
 	j.readAt = time.Time{} // the next run reads it again
 	return now             // the hub waits for it
+}
+
+// newestFirst puts the snapshots that a job can continue from before the others, since the hub gets only the first ones.
+func newestFirst(stored []flink.Stored) []flink.Stored {
+	newest := retain.Newest(stored)
+	first := slices.SortedFunc(maps.Values(newest), func(a, b flink.Stored) int { return cmp.Compare(b.Term(), a.Term()) })
+	return append(first, slices.DeleteFunc(stored, func(s flink.Stored) bool { return s.Name == newest[s.Term()].Name })...)
 }
 
 // done notes a request whose result is not to be seen in the storage.

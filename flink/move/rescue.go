@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 )
 
 // found waits until the target can run a job whose cluster is lost, and has told what is in its state storage. A target that
@@ -19,7 +20,7 @@ func (m Move) found(f Facts) Move {
 	case m.Canceled:
 		return m.to(Undoing, f, canceled)
 	case told && c.Passed && (listed || !f.Stateful):
-		path, at, found := m.newest(have.Stored, f)
+		path, at, found := m.newest(have, f)
 		if !found {
 			return m.askAgain(f, "its storage does not have the job's newest snapshot "+m.Snapshot)
 		}
@@ -56,22 +57,18 @@ func (m Move) askAgain(f Facts, why string) Move {
 	return m
 }
 
-// newest is what a job continues from whose cluster is lost: the newest complete snapshot of its last term there. If it had none
+// newest is what a job continues from whose cluster is lost: the newest committed snapshot of its last term there. If it had none
 // in that term yet, it is what the term began with. Not found: that is not in this storage, which is another one then.
-func (m Move) newest(stored []flink.Stored, f Facts) (path string, at time.Time, found bool) {
+func (m Move) newest(have flink.Inventory, f Facts) (path string, at time.Time, found bool) {
 	if !f.Stateful {
 		return "", time.Time{}, true
 	}
-	var best flink.Stored
-	for _, s := range stored {
-		if s.Path != "" && s.At.After(best.At) && s.Term() == m.Term {
-			best = s
-		}
-	}
-	if best.Path != "" {
+	if best, ok := retain.Newest(have.Stored)[m.Term]; ok {
 		return best.Path, best.At, true
 	}
 	ours := m.Below != "" && strings.HasPrefix(m.Snapshot, m.Below+"/")
-	there := slices.ContainsFunc(stored, func(s flink.Stored) bool { return strings.HasPrefix(m.Snapshot, m.Below+"/"+s.Name+"/") })
-	return m.Snapshot, m.SnapshotAt, !ours || there
+	there := slices.ContainsFunc(have.Stored, func(s flink.Stored) bool { return strings.HasPrefix(m.Snapshot, m.Below+"/"+s.Name+"/") })
+	_, part, _ := flink.PartOf(m.Snapshot)
+	unlisted := have.More > 0 && flink.Stored{Name: part}.Term() < m.Term // an old one that the term began with
+	return m.Snapshot, m.SnapshotAt, !ours || there || unlisted
 }

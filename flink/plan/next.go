@@ -96,6 +96,7 @@ func (p *pass) unseen() *Plan {
 
 // learn takes what was seen into the memory. It has an answer while it cannot be told which run has the job.
 func (p *pass) learn() *Plan {
+	p.inheritOld()
 	p.noteLeft()
 	if waits := p.adopt(); len(waits) > 0 {
 		return p.wait(Unheard, flink.Unknown, time.Second, runsUnknown, strings.Join(waits, " and "))

@@ -2,16 +2,18 @@ package plan
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // OldState is the last snapshot that an earlier major version of Flink wrote, before the job was given to a later one.
-type OldState struct {
-	Version string // of Flink
-	Path    string
-	At      time.Time // when the job was given to the later one
+type OldState = flink.OldState
+
+// inheritOld takes over the state of an earlier Flink from the job's last cluster. Once the job has a run here, the memory counts.
+func (p *ledger) inheritOld() {
+	if p.m.Current == nil {
+		p.m.Old = p.order.OldState()
+	}
 }
 
 // noteReads remembers which Flink wrote the snapshot that a run starts from. It is called while the run before is the current one.
@@ -50,14 +52,4 @@ func (p *facts) setBack(c *RunRecord) string {
 	}
 	return fmt.Sprintf(setFlinkBack,
 		c.Spec.FlinkVersion, c.Reads, c.Reads, c.Intended)
-}
-
-// oldCondition names the state of an earlier Flink for as long as the job may have to go back to it.
-func (p *facts) oldCondition() flink.Condition {
-	old := p.m.Old
-	return flink.Condition{
-		Type: flink.ConditionMajorUpgrade, Status: flink.True, Reason: "StateOfOlderFlink", LastTransitionTime: old.At,
-		Message: fmt.Sprintf(olderFlinkState,
-			old.Version, old.Path, old.Version, p.order.Name, old.Path),
-	}
 }

@@ -70,7 +70,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		status.Conditions = append(status.Conditions, p.heldCondition())
 	}
 	if p.m.Old != nil {
-		status.Conditions = append(status.Conditions, p.oldCondition())
+		status.Conditions = append(status.Conditions, p.m.Old.Condition(p.order.Name))
 	}
 	if p.m.Loss != nil {
 		status.Conditions = append(status.Conditions, p.lossCondition())

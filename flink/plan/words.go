@@ -71,7 +71,6 @@ const (
 	savepointStays       = ", and the savepoint is kept"
 	nextStartsNamed      = "; the next one starts %s, as the restart asks%s"
 	setFlinkBack         = ". Flink %s may be unable to read the state of Flink %s: set flinkVersion back to %q, then the job continues from %s"
-	olderFlinkState      = "The last snapshot of Flink %s is %s. To return to it, set flinkVersion to %q and run `waterwheel restart %s --from %s`"
 )
 
 // Why a job cannot start, and memory.

@@ -14,22 +14,26 @@ const leftAfter = time.Hour
 
 // Facts are what is known of a job that runs, and of what lies in its state storage.
 type Facts struct {
-	Order  flink.Order
-	Run    flink.Run         // that works
-	Runs   []flink.Run       // that are remembered, Run too
-	Since  time.Time         // Run works
-	Own    bool              // Run has completed a snapshot: it needs none that is older
-	Names  func(string) bool // whether anything on record names a part
-	Stored []flink.Stored    // newest first
-	Now    time.Time
+	Order     flink.Order
+	Run       flink.Run         // that works
+	Runs      []flink.Run       // that are remembered, Run too
+	Since     time.Time         // Run works
+	Own       bool              // Run has completed a snapshot: it needs none that is older
+	Names     func(string) bool // whether anything on record names a part
+	Stored    []flink.Stored    // newest first
+	More      int32             // older parts that Stored lacks
+	CutOff    time.Time         // since when the order may be out of date; zero: it is up to date
+	Scattered bool              // by s3.entropy.key: the files of a snapshot have no directory of their own
+	Now       time.Time
 }
 
 // Step is what to do next; the zero Step: nothing.
 type Step struct {
-	Take   string // name of a savepoint that is due
-	Delete []string
-	Stored []flink.Stored // what there is, and whether it is in use
-	Denied string         // why something that a person asked for is not done
+	Take    string // name of a savepoint that is due
+	Delete  []string
+	Stored  []flink.Stored         // what there is, and whether it is in use
+	Denied  string                 // why something that a person asked for is not done
+	Results []flink.SnapshotResult // of the deletions and prunes that are over
 }
 
 // Next decides. The state storage itself shows what was done, so the same step can be taken again after a crash.
@@ -43,52 +47,39 @@ func Next(f Facts) Step {
 		}
 	}
 	f.Stored = s.Stored
-	s.Delete, s.Denied = f.unwanted()
+	s.Delete, s.Denied = f.deletions()
+	s.Results = f.results()
 	s.Take = f.due()
 	return s
 }
 
 // inUse reports whether a part stays whatever is asked for.
 func (f Facts) inUse(s flink.Stored) bool {
-	run, ok := s.RunOf(f.Order.UID)
-	switch {
-	case f.Names(s.Name):
+	run := s.Writer(f.Order.UID)
+	alive := slices.Contains(f.Runs, run) || !run.Before(f.Run)
+	switch _, checkpoints := s.RunOf(f.Order.UID); {
+	case f.Names(s.Name), run.Term > f.Run.Term, f.asks(flink.CopySnapshot, s.Name):
 		return true
-	case ok:
-		return slices.Contains(f.Runs, run) || !run.Before(f.Run)
+	case checkpoints:
+		return alive
+	case s.Path != "":
+		return false
+	case s.At.IsZero():
+		return alive // object storage lists no file before its upload ends
 	}
-	return s.Path == "" && f.Now.Sub(s.At) < leftAfter // it may be being written
+	return f.Now.Sub(s.At) < leftAfter // it may be being written
 }
 
-// unwanted is what is to be deleted, the oldest first.
-func (f Facts) unwanted() (names []string, denied string) {
-	if !f.Own {
-		return nil, ""
-	}
-	kept := 0
-	most, all := f.Order.Spec.Snapshots.Kept()
-	for _, s := range f.Stored {
-		switch {
-		case f.asks(s.Name) && s.InUse:
-			denied = fmt.Sprintf("Snapshot %s is not deleted: the job may still need it", s.Name)
-		case s.InUse:
-		case f.asks(s.Name):
-			names = append(names, s.Name)
-		case all || s.Asked:
-		case s.Path != "" && kept < most:
-			kept++
-		default:
-			names = append(names, s.Name)
-		}
-	}
-	slices.Reverse(names)
-	return names, denied
+// superseded reports whether the job has run in a later term. Checks and failed moves get later terms too, and leave
+// directories, but no snapshot.
+func (f Facts) superseded() bool {
+	return slices.ContainsFunc(f.Stored, func(s flink.Stored) bool { return s.Path != "" && s.Term() > f.Run.Term })
 }
 
-// asks reports whether a person wants a part to be deleted.
-func (f Facts) asks(name string) bool {
+// asks reports whether a person wants something done with a part.
+func (f Facts) asks(verb, name string) bool {
 	return slices.ContainsFunc(f.Order.Requests, func(r flink.Request) bool {
-		return r.Verb == flink.DeleteSnapshot && r.Target == name && f.Now.Before(r.NotAfter)
+		return r.Verb == verb && r.Target == name && f.Now.Before(r.NotAfter)
 	})
 }
 
@@ -107,10 +98,13 @@ func (f Facts) due() string {
 	}
 	every := f.Order.Spec.Snapshots.Interval()
 	last := f.Since
-	if all := f.savepoints(); len(all) > 0 {
-		last = all[0].At
+	for _, s := range f.savepoints() {
+		if s.Term() == f.Run.Term || s.At.Before(f.Since) { // not those that a cut-off cluster still takes
+			last = s.At
+			break
+		}
 	}
-	if every <= 0 || f.Now.Sub(last) < every {
+	if every <= 0 || f.Now.Sub(last) < every || f.superseded() {
 		return ""
 	}
 	return f.name(timed + Stamp(last.Add(every)))

@@ -56,6 +56,7 @@ var access = map[string]Caller{
 	"/waterwheel.admin.v1.JobService/CreateSnapshot":        Admin,
 	"/waterwheel.admin.v1.JobService/ExportSnapshot":        Admin,
 	"/waterwheel.admin.v1.JobService/DeleteSnapshots":       Admin,
+	"/waterwheel.admin.v1.JobService/PruneSnapshots":        Admin,
 }
 
 // Authorize says whether a caller may call a method, named /package.Service/Method as it was registered. The zero ID is

@@ -48,6 +48,8 @@ type Config struct {
 	ExportSnapshot func(ctx context.Context, who, tenant, name, snapshot, to string, notAfter time.Time) (id string, err error)
 	// DeleteSnapshots has a job's agent delete snapshots from its storage.
 	DeleteSnapshots func(ctx context.Context, who, tenant, name string, snapshots []string) error
+	// PruneSnapshots has a job's agent delete its old snapshots.
+	PruneSnapshots func(ctx context.Context, who, tenant, name string, p flink.Prune, notAfter time.Time) (id string, err error)
 
 	// CreateTenant makes a tenant, unless there is one of that name.
 	CreateTenant func(ctx context.Context, who, name string) (created bool, err error)

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -55,6 +56,17 @@ func (s *service) DeleteSnapshots(ctx context.Context, req *adminv1.DeleteSnapsh
 	}
 
 	return &adminv1.DeleteSnapshotsResponse{}, nil
+}
+
+// PruneSnapshots implements JobService.
+func (s *service) PruneSnapshots(ctx context.Context, req *adminv1.PruneSnapshotsRequest) (*adminv1.PruneSnapshotsResponse, error) {
+	tenant, prune := orDefault(req.GetTenant()), flink.Prune{Keep: req.GetKeep(), DryRun: req.GetDryRun()}
+	id, err := s.cfg.PruneSnapshots(ctx, whoIs(ctx), tenant, req.GetName(), prune, moment(req.GetNotAfter()))
+	if err != nil {
+		return nil, s.withNear(err, tenant, req.GetName())
+	}
+
+	return adminv1.PruneSnapshotsResponse_builder{Id: id}.Build(), nil
 }
 
 // moment is a time that may be left out.

@@ -5987,6 +5987,190 @@ func (b0 DeleteSnapshotsResponse_builder) Build() *DeleteSnapshotsResponse {
 	return m0
 }
 
+type PruneSnapshotsRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant   string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Name     string                 `protobuf:"bytes,2,opt,name=name"`
+	xxx_hidden_Keep     int32                  `protobuf:"varint,3,opt,name=keep"`
+	xxx_hidden_DryRun   bool                   `protobuf:"varint,4,opt,name=dry_run,json=dryRun"`
+	xxx_hidden_NotAfter *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=not_after,json=notAfter"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *PruneSnapshotsRequest) Reset() {
+	*x = PruneSnapshotsRequest{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PruneSnapshotsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PruneSnapshotsRequest) ProtoMessage() {}
+
+func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PruneSnapshotsRequest) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *PruneSnapshotsRequest) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *PruneSnapshotsRequest) GetKeep() int32 {
+	if x != nil {
+		return x.xxx_hidden_Keep
+	}
+	return 0
+}
+
+func (x *PruneSnapshotsRequest) GetDryRun() bool {
+	if x != nil {
+		return x.xxx_hidden_DryRun
+	}
+	return false
+}
+
+func (x *PruneSnapshotsRequest) GetNotAfter() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_NotAfter
+	}
+	return nil
+}
+
+func (x *PruneSnapshotsRequest) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *PruneSnapshotsRequest) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *PruneSnapshotsRequest) SetKeep(v int32) {
+	x.xxx_hidden_Keep = v
+}
+
+func (x *PruneSnapshotsRequest) SetDryRun(v bool) {
+	x.xxx_hidden_DryRun = v
+}
+
+func (x *PruneSnapshotsRequest) SetNotAfter(v *timestamppb.Timestamp) {
+	x.xxx_hidden_NotAfter = v
+}
+
+func (x *PruneSnapshotsRequest) HasNotAfter() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_NotAfter != nil
+}
+
+func (x *PruneSnapshotsRequest) ClearNotAfter() {
+	x.xxx_hidden_NotAfter = nil
+}
+
+type PruneSnapshotsRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Tenant string
+	Name   string
+	// How many snapshots stay besides those in use and those taken by request.
+	Keep int32
+	// Delete nothing, and report what would be deleted.
+	DryRun bool
+	// Then it is given up. Default: after 15 minutes.
+	NotAfter *timestamppb.Timestamp
+}
+
+func (b0 PruneSnapshotsRequest_builder) Build() *PruneSnapshotsRequest {
+	m0 := &PruneSnapshotsRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Keep = b.Keep
+	x.xxx_hidden_DryRun = b.DryRun
+	x.xxx_hidden_NotAfter = b.NotAfter
+	return m0
+}
+
+type PruneSnapshotsResponse struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id string                 `protobuf:"bytes,1,opt,name=id"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PruneSnapshotsResponse) Reset() {
+	*x = PruneSnapshotsResponse{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PruneSnapshotsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PruneSnapshotsResponse) ProtoMessage() {}
+
+func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PruneSnapshotsResponse) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *PruneSnapshotsResponse) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+type PruneSnapshotsResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Id string
+}
+
+func (b0 PruneSnapshotsResponse_builder) Build() *PruneSnapshotsResponse {
+	m0 := &PruneSnapshotsResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	return m0
+}
+
 // BadField is the error detail of an invalid manifest, one per fault.
 type BadFields struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
@@ -5997,7 +6181,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6009,7 +6193,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6058,7 +6242,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6070,7 +6254,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6410,7 +6594,15 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
 	"\tsnapshots\x18\x03 \x03(\tR\tsnapshots\"\x19\n" +
-	"\x17DeleteSnapshotsResponse\"B\n" +
+	"\x17DeleteSnapshotsResponse\"\xa9\x01\n" +
+	"\x15PruneSnapshotsRequest\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
+	"\x04keep\x18\x03 \x01(\x05R\x04keep\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x127\n" +
+	"\tnot_after\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\"(\n" +
+	"\x16PruneSnapshotsResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"B\n" +
 	"\tBadFields\x125\n" +
 	"\x06fields\x18\x01 \x03(\v2\x1d.waterwheel.admin.v1.BadFieldR\x06fields\"N\n" +
 	"\bBadField\x12\x14\n" +
@@ -6433,7 +6625,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\rUpdateCluster\x12).waterwheel.admin.v1.UpdateClusterRequest\x1a*.waterwheel.admin.v1.UpdateClusterResponse\x12c\n" +
 	"\fDrainCluster\x12(.waterwheel.admin.v1.DrainClusterRequest\x1a).waterwheel.admin.v1.DrainClusterResponse\x12l\n" +
 	"\x0fFailOverCluster\x12+.waterwheel.admin.v1.FailOverClusterRequest\x1a,.waterwheel.admin.v1.FailOverClusterResponse\x12r\n" +
-	"\x11RebalanceClusters\x12-.waterwheel.admin.v1.RebalanceClustersRequest\x1a..waterwheel.admin.v1.RebalanceClustersResponse2\xb7\r\n" +
+	"\x11RebalanceClusters\x12-.waterwheel.admin.v1.RebalanceClustersRequest\x1a..waterwheel.admin.v1.RebalanceClustersResponse2\xa2\x0e\n" +
 	"\n" +
 	"JobService\x12W\n" +
 	"\bApplyJob\x12$.waterwheel.admin.v1.ApplyJobRequest\x1a%.waterwheel.admin.v1.ApplyJobResponse\x12Z\n" +
@@ -6454,11 +6646,12 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\rListSnapshots\x12).waterwheel.admin.v1.ListSnapshotsRequest\x1a*.waterwheel.admin.v1.ListSnapshotsResponse\"\x03\x90\x02\x01\x12i\n" +
 	"\x0eCreateSnapshot\x12*.waterwheel.admin.v1.CreateSnapshotRequest\x1a+.waterwheel.admin.v1.CreateSnapshotResponse\x12i\n" +
 	"\x0eExportSnapshot\x12*.waterwheel.admin.v1.ExportSnapshotRequest\x1a+.waterwheel.admin.v1.ExportSnapshotResponse\x12l\n" +
-	"\x0fDeleteSnapshots\x12+.waterwheel.admin.v1.DeleteSnapshotsRequest\x1a,.waterwheel.admin.v1.DeleteSnapshotsResponseB\xe3\x01\n" +
+	"\x0fDeleteSnapshots\x12+.waterwheel.admin.v1.DeleteSnapshotsRequest\x1a,.waterwheel.admin.v1.DeleteSnapshotsResponse\x12i\n" +
+	"\x0ePruneSnapshots\x12*.waterwheel.admin.v1.PruneSnapshotsRequest\x1a+.waterwheel.admin.v1.PruneSnapshotsResponseB\xe3\x01\n" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -6527,137 +6720,142 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*ExportSnapshotResponse)(nil),    // 64: waterwheel.admin.v1.ExportSnapshotResponse
 	(*DeleteSnapshotsRequest)(nil),    // 65: waterwheel.admin.v1.DeleteSnapshotsRequest
 	(*DeleteSnapshotsResponse)(nil),   // 66: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*BadFields)(nil),                 // 67: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 68: waterwheel.admin.v1.BadField
-	nil,                               // 69: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 70: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	(*v1.HealingRule)(nil),            // 71: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 72: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),       // 73: google.protobuf.Duration
-	(*v1.Job)(nil),                    // 74: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 75: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 76: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 77: waterwheel.flink.v1.Inventory
+	(*PruneSnapshotsRequest)(nil),     // 67: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 68: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 69: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 70: waterwheel.admin.v1.BadField
+	nil,                               // 71: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 72: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	(*v1.HealingRule)(nil),            // 73: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 74: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),       // 75: google.protobuf.Duration
+	(*v1.Job)(nil),                    // 76: waterwheel.flink.v1.Job
+	(*v1.JobSpec)(nil),                // 77: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 78: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 79: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,  // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
 	4,  // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	71, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	71, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	72, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
-	72, // 5: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	72, // 6: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	72, // 7: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	72, // 8: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	69, // 9: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	73, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	73, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	74, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	74, // 5: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	74, // 6: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	74, // 7: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	74, // 8: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	71, // 9: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
 	10, // 10: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	72, // 11: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	73, // 12: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	72, // 13: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	70, // 14: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	74, // 11: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	75, // 12: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	74, // 13: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	72, // 14: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
 	9,  // 15: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
 	11, // 16: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	9,  // 17: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
 	11, // 18: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	11, // 19: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	9,  // 20: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	72, // 21: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	74, // 21: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
 	9,  // 22: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
 	9,  // 23: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	74, // 24: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	74, // 25: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	74, // 26: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	76, // 24: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	76, // 25: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	76, // 26: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
 	32, // 27: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
 	29, // 28: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
 	33, // 29: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	68, // 30: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	74, // 31: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	70, // 30: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	76, // 31: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
 	38, // 32: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	74, // 33: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	72, // 34: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	74, // 35: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	74, // 36: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	76, // 33: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	74, // 34: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	76, // 35: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	76, // 36: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
 	45, // 37: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	72, // 38: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	74, // 38: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
 	38, // 39: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	75, // 40: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	74, // 41: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	74, // 42: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	72, // 43: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	74, // 44: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	77, // 40: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	76, // 41: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	76, // 42: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	74, // 43: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	76, // 44: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
 	38, // 45: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	74, // 46: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	76, // 46: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
 	11, // 47: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
 	56, // 48: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	76, // 49: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	76, // 50: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	77, // 51: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	72, // 52: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	72, // 53: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	68, // 54: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,  // 55: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,  // 56: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,  // 57: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,  // 58: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	20, // 59: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	22, // 60: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	24, // 61: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	26, // 62: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	12, // 63: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	14, // 64: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	16, // 65: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	18, // 66: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	28, // 67: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	30, // 68: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	34, // 69: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	36, // 70: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	39, // 71: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	41, // 72: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	43, // 73: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	46, // 74: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	48, // 75: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	50, // 76: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	52, // 77: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	54, // 78: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	57, // 79: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	59, // 80: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	61, // 81: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	63, // 82: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	65, // 83: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	1,  // 84: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,  // 85: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,  // 86: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,  // 87: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	21, // 88: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	23, // 89: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	25, // 90: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	27, // 91: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	13, // 92: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	15, // 93: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	17, // 94: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	19, // 95: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	29, // 96: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	31, // 97: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	35, // 98: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	37, // 99: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	40, // 100: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	42, // 101: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	44, // 102: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	47, // 103: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	49, // 104: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	51, // 105: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	53, // 106: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	55, // 107: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	58, // 108: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	60, // 109: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	62, // 110: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	64, // 111: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	66, // 112: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	84, // [84:113] is the sub-list for method output_type
-	55, // [55:84] is the sub-list for method input_type
-	55, // [55:55] is the sub-list for extension type_name
-	55, // [55:55] is the sub-list for extension extendee
-	0,  // [0:55] is the sub-list for field type_name
+	78, // 49: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	78, // 50: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	79, // 51: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	74, // 52: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	74, // 53: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	74, // 54: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	70, // 55: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,  // 56: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,  // 57: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,  // 58: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,  // 59: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	20, // 60: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	22, // 61: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	24, // 62: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	26, // 63: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	12, // 64: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	14, // 65: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	16, // 66: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	18, // 67: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	28, // 68: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	30, // 69: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	34, // 70: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	36, // 71: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	39, // 72: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	41, // 73: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	43, // 74: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	46, // 75: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	48, // 76: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	50, // 77: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	52, // 78: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	54, // 79: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	57, // 80: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	59, // 81: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	61, // 82: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	63, // 83: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	65, // 84: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	67, // 85: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,  // 86: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,  // 87: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,  // 88: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,  // 89: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	21, // 90: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	23, // 91: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	25, // 92: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	27, // 93: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	13, // 94: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	15, // 95: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	17, // 96: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	19, // 97: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	29, // 98: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	31, // 99: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	35, // 100: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	37, // 101: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	40, // 102: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	42, // 103: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	44, // 104: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	47, // 105: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	49, // 106: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	51, // 107: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	53, // 108: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	55, // 109: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	58, // 110: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	60, // 111: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	62, // 112: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	64, // 113: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	66, // 114: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	68, // 115: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	86, // [86:116] is the sub-list for method output_type
+	56, // [56:86] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -6671,7 +6869,7 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   71,
+			NumMessages:   73,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

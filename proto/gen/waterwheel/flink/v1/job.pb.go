@@ -4756,6 +4756,7 @@ type Inventory struct {
 	xxx_hidden_More    int32                  `protobuf:"varint,3,opt,name=more"`
 	xxx_hidden_Trouble string                 `protobuf:"bytes,4,opt,name=trouble"`
 	xxx_hidden_Copied  []string               `protobuf:"bytes,5,rep,name=copied"`
+	xxx_hidden_Results *[]*SnapshotResult     `protobuf:"bytes,6,rep,name=results"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -4822,6 +4823,15 @@ func (x *Inventory) GetCopied() []string {
 	return nil
 }
 
+func (x *Inventory) GetResults() []*SnapshotResult {
+	if x != nil {
+		if x.xxx_hidden_Results != nil {
+			return *x.xxx_hidden_Results
+		}
+	}
+	return nil
+}
+
 func (x *Inventory) SetReadAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ReadAt = v
 }
@@ -4840,6 +4850,10 @@ func (x *Inventory) SetTrouble(v string) {
 
 func (x *Inventory) SetCopied(v []string) {
 	x.xxx_hidden_Copied = v
+}
+
+func (x *Inventory) SetResults(v []*SnapshotResult) {
+	x.xxx_hidden_Results = &v
 }
 
 func (x *Inventory) HasReadAt() bool {
@@ -4865,6 +4879,8 @@ type Inventory_builder struct {
 	Trouble string
 	// Ids of copies that are complete, as ExportSnapshot gave them.
 	Copied []string
+	// Deletions and prunes that are over, and refused exports.
+	Results []*SnapshotResult
 }
 
 func (b0 Inventory_builder) Build() *Inventory {
@@ -4876,6 +4892,126 @@ func (b0 Inventory_builder) Build() *Inventory {
 	x.xxx_hidden_More = b.More
 	x.xxx_hidden_Trouble = b.Trouble
 	x.xxx_hidden_Copied = b.Copied
+	x.xxx_hidden_Results = &b.Results
+	return m0
+}
+
+// SnapshotResult is the end of a request about snapshots.
+type SnapshotResult struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Refused string                 `protobuf:"bytes,2,opt,name=refused"`
+	xxx_hidden_Count   int32                  `protobuf:"varint,3,opt,name=count"`
+	xxx_hidden_Bytes   int64                  `protobuf:"varint,4,opt,name=bytes"`
+	xxx_hidden_Names   []string               `protobuf:"bytes,5,rep,name=names"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *SnapshotResult) Reset() {
+	*x = SnapshotResult{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SnapshotResult) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SnapshotResult) ProtoMessage() {}
+
+func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SnapshotResult) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *SnapshotResult) GetRefused() string {
+	if x != nil {
+		return x.xxx_hidden_Refused
+	}
+	return ""
+}
+
+func (x *SnapshotResult) GetCount() int32 {
+	if x != nil {
+		return x.xxx_hidden_Count
+	}
+	return 0
+}
+
+func (x *SnapshotResult) GetBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_Bytes
+	}
+	return 0
+}
+
+func (x *SnapshotResult) GetNames() []string {
+	if x != nil {
+		return x.xxx_hidden_Names
+	}
+	return nil
+}
+
+func (x *SnapshotResult) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *SnapshotResult) SetRefused(v string) {
+	x.xxx_hidden_Refused = v
+}
+
+func (x *SnapshotResult) SetCount(v int32) {
+	x.xxx_hidden_Count = v
+}
+
+func (x *SnapshotResult) SetBytes(v int64) {
+	x.xxx_hidden_Bytes = v
+}
+
+func (x *SnapshotResult) SetNames(v []string) {
+	x.xxx_hidden_Names = v
+}
+
+type SnapshotResult_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// As PruneSnapshots or ExportSnapshot gave it. Of DeleteSnapshots: "delete " and the snapshot's name.
+	Id string
+	// Why it was not done. Empty: it was done.
+	Refused string
+	// How many snapshots a prune deleted, or would delete.
+	Count int32
+	// Of a dry run: their size.
+	Bytes int64
+	// Of a dry run: the names of at most 500 of them.
+	Names []string
+}
+
+func (b0 SnapshotResult_builder) Build() *SnapshotResult {
+	m0 := &SnapshotResult{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Refused = b.Refused
+	x.xxx_hidden_Count = b.Count
+	x.xxx_hidden_Bytes = b.Bytes
+	x.xxx_hidden_Names = b.Names
 	return m0
 }
 
@@ -4890,13 +5026,14 @@ type StoredSnapshot struct {
 	xxx_hidden_InUse       bool                   `protobuf:"varint,6,opt,name=in_use,json=inUse"`
 	xxx_hidden_Asked       bool                   `protobuf:"varint,7,opt,name=asked"`
 	xxx_hidden_Partly      bool                   `protobuf:"varint,8,opt,name=partly"`
+	xxx_hidden_Number      int64                  `protobuf:"varint,9,opt,name=number"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4908,7 +5045,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4975,6 +5112,13 @@ func (x *StoredSnapshot) GetPartly() bool {
 	return false
 }
 
+func (x *StoredSnapshot) GetNumber() int64 {
+	if x != nil {
+		return x.xxx_hidden_Number
+	}
+	return 0
+}
+
 func (x *StoredSnapshot) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -5007,6 +5151,10 @@ func (x *StoredSnapshot) SetPartly(v bool) {
 	x.xxx_hidden_Partly = v
 }
 
+func (x *StoredSnapshot) SetNumber(v int64) {
+	x.xxx_hidden_Number = v
+}
+
 func (x *StoredSnapshot) HasCompletedAt() bool {
 	if x == nil {
 		return false
@@ -5035,6 +5183,8 @@ type StoredSnapshot_builder struct {
 	Asked bool
 	// It has more bytes than were counted.
 	Partly bool
+	// Of a stop's savepoint: its number among the checkpoints of its run. 0: not read.
+	Number int64
 }
 
 func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
@@ -5049,6 +5199,7 @@ func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
 	x.xxx_hidden_InUse = b.InUse
 	x.xxx_hidden_Asked = b.Asked
 	x.xxx_hidden_Partly = b.Partly
+	x.xxx_hidden_Number = b.Number
 	return m0
 }
 
@@ -5068,7 +5219,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5080,7 +5231,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5233,7 +5384,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5245,7 +5396,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5370,7 +5521,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5382,7 +5533,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5457,7 +5608,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5469,7 +5620,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5583,7 +5734,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5595,7 +5746,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5706,7 +5857,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5718,7 +5869,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5805,7 +5956,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5817,7 +5968,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6172,13 +6323,20 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
-	"\amessage\x18\x04 \x01(\tR\amessage\"\xc1\x01\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\"\x80\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\x05R\x04more\x12\x18\n" +
 	"\atrouble\x18\x04 \x01(\tR\atrouble\x12\x16\n" +
-	"\x06copied\x18\x05 \x03(\tR\x06copied\"\xe6\x01\n" +
+	"\x06copied\x18\x05 \x03(\tR\x06copied\x12=\n" +
+	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\"|\n" +
+	"\x0eSnapshotResult\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
+	"\arefused\x18\x02 \x01(\tR\arefused\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x05R\x05count\x12\x14\n" +
+	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12\x14\n" +
+	"\x05names\x18\x05 \x03(\tR\x05names\"\xfe\x01\n" +
 	"\x0eStoredSnapshot\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x12\n" +
@@ -6187,7 +6345,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05bytes\x18\x05 \x01(\x03R\x05bytes\x12\x15\n" +
 	"\x06in_use\x18\x06 \x01(\bR\x05inUse\x12\x14\n" +
 	"\x05asked\x18\a \x01(\bR\x05asked\x12\x16\n" +
-	"\x06partly\x18\b \x01(\bR\x06partly\"\x99\x02\n" +
+	"\x06partly\x18\b \x01(\bR\x06partly\x12\x16\n" +
+	"\x06number\x18\t \x01(\x03R\x06number\"\x99\x02\n" +
 	"\vFlinkStatus\x12\x15\n" +
 	"\x06job_id\x18\x01 \x01(\tR\x05jobId\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -6235,7 +6394,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -6270,47 +6429,48 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*MoveStep)(nil),              // 30: waterwheel.flink.v1.MoveStep
 	(*SpecCheck)(nil),             // 31: waterwheel.flink.v1.SpecCheck
 	(*Inventory)(nil),             // 32: waterwheel.flink.v1.Inventory
-	(*StoredSnapshot)(nil),        // 33: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 34: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 35: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 36: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 37: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 38: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 39: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 40: waterwheel.flink.v1.Nack
-	nil,                           // 41: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 42: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 43: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 44: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 45: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 46: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 47: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 48: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 49: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 50: google.protobuf.Duration
+	(*SnapshotResult)(nil),        // 33: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 34: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 35: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 36: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 37: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 38: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 39: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 40: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 41: waterwheel.flink.v1.Nack
+	nil,                           // 42: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 43: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 44: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 45: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 46: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 47: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 48: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 49: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 50: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 51: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	23, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	41, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	48, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	48, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	42, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	42, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	49, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	49, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	43, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	16, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	18, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	19, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	20, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	21, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	43, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	44, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	22, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	15, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	14, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	6,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	9,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	3,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	44, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	49, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	45, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	50, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	4,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	5,  // 22: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	5,  // 23: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
@@ -6322,22 +6482,22 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	11, // 29: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	12, // 30: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	12, // 31: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	45, // 32: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	46, // 32: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	10, // 33: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	46, // 34: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	47, // 35: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	47, // 34: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	48, // 35: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	17, // 36: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	34, // 37: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	35, // 38: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	36, // 39: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	48, // 40: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	37, // 41: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	38, // 42: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	39, // 43: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	40, // 44: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	35, // 37: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	36, // 38: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	37, // 39: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	49, // 40: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	38, // 41: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	39, // 42: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	40, // 43: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	41, // 44: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
 	32, // 45: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
 	31, // 46: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	50, // 47: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	51, // 47: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
 	29, // 48: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
 	29, // 49: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
 	28, // 50: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
@@ -6345,33 +6505,34 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	27, // 52: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
 	24, // 53: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
 	26, // 54: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	48, // 55: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	48, // 56: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	49, // 55: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	49, // 56: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
 	25, // 57: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	48, // 58: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	48, // 59: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	48, // 60: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	48, // 61: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	50, // 62: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	48, // 63: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	48, // 64: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	50, // 65: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	49, // 58: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	49, // 59: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	49, // 60: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	49, // 61: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	51, // 62: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	49, // 63: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	49, // 64: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	51, // 65: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
 	30, // 66: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	48, // 67: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	48, // 68: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	48, // 69: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	33, // 70: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	48, // 71: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	48, // 72: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	48, // 73: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	48, // 74: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	48, // 75: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	48, // 76: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	77, // [77:77] is the sub-list for method output_type
-	77, // [77:77] is the sub-list for method input_type
-	77, // [77:77] is the sub-list for extension type_name
-	77, // [77:77] is the sub-list for extension extendee
-	0,  // [0:77] is the sub-list for field type_name
+	49, // 67: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	49, // 68: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	49, // 69: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	34, // 70: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	33, // 71: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	49, // 72: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	49, // 73: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	49, // 74: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	49, // 75: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	49, // 76: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	49, // 77: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	78, // [78:78] is the sub-list for method output_type
+	78, // [78:78] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -6385,7 +6546,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   48,
+			NumMessages:   49,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -98,6 +98,8 @@ const (
 	JobServiceExportSnapshotProcedure = "/waterwheel.admin.v1.JobService/ExportSnapshot"
 	// JobServiceDeleteSnapshotsProcedure is the procedure name of the JobService's DeleteSnapshots RPC.
 	JobServiceDeleteSnapshotsProcedure = "/waterwheel.admin.v1.JobService/DeleteSnapshots"
+	// JobServicePruneSnapshotsProcedure is the procedure name of the JobService's PruneSnapshots RPC.
+	JobServicePruneSnapshotsProcedure = "/waterwheel.admin.v1.JobService/PruneSnapshots"
 )
 
 var (
@@ -762,6 +764,13 @@ var (
 			Procedure:  JobServiceDeleteSnapshotsProcedure,
 		}
 	})
+	jobServicePruneSnapshotsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_waterwheel_admin_v1_admin_proto.Services().ByName("JobService").Methods().ByName("PruneSnapshots"),
+			Procedure:  JobServicePruneSnapshotsProcedure,
+		}
+	})
 )
 
 // JobServiceClient is a client for the waterwheel.admin.v1.JobService service.
@@ -803,6 +812,8 @@ type JobServiceClient interface {
 	ExportSnapshot(context.Context, *v1.ExportSnapshotRequest) (*v1.ExportSnapshotResponse, error)
 	// DeleteSnapshots asks for snapshots to be deleted from the storage, which happens while the job runs.
 	DeleteSnapshots(context.Context, *v1.DeleteSnapshotsRequest) (*v1.DeleteSnapshotsResponse, error)
+	// PruneSnapshots asks for old snapshots to be deleted, also unlisted ones. ListSnapshots has the result under the id.
+	PruneSnapshots(context.Context, *v1.PruneSnapshotsRequest) (*v1.PruneSnapshotsResponse, error)
 }
 
 // NewJobServiceClient constructs a client for the waterwheel.admin.v1.JobService service. Multiple
@@ -850,6 +861,8 @@ type JobServiceHandler interface {
 	ExportSnapshot(context.Context, *v1.ExportSnapshotRequest) (*v1.ExportSnapshotResponse, error)
 	// DeleteSnapshots asks for snapshots to be deleted from the storage, which happens while the job runs.
 	DeleteSnapshots(context.Context, *v1.DeleteSnapshotsRequest) (*v1.DeleteSnapshotsResponse, error)
+	// PruneSnapshots asks for old snapshots to be deleted, also unlisted ones. ListSnapshots has the result under the id.
+	PruneSnapshots(context.Context, *v1.PruneSnapshotsRequest) (*v1.PruneSnapshotsResponse, error)
 }
 
 // RegisterJobServiceHandler registers svc as the waterwheel.admin.v1.JobService implementation on
@@ -874,6 +887,7 @@ func RegisterJobServiceHandler(server *connect.Server, svc JobServiceHandler) {
 		connect.Method{Spec: jobServiceCreateSnapshotSpec(), Handler: adapter.createSnapshot},
 		connect.Method{Spec: jobServiceExportSnapshotSpec(), Handler: adapter.exportSnapshot},
 		connect.Method{Spec: jobServiceDeleteSnapshotsSpec(), Handler: adapter.deleteSnapshots},
+		connect.Method{Spec: jobServicePruneSnapshotsSpec(), Handler: adapter.pruneSnapshots},
 	)
 }
 
@@ -946,6 +960,10 @@ func (UnimplementedJobServiceHandler) ExportSnapshot(context.Context, *v1.Export
 
 func (UnimplementedJobServiceHandler) DeleteSnapshots(context.Context, *v1.DeleteSnapshotsRequest) (*v1.DeleteSnapshotsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.JobService.DeleteSnapshots is not implemented")
+}
+
+func (UnimplementedJobServiceHandler) PruneSnapshots(context.Context, *v1.PruneSnapshotsRequest) (*v1.PruneSnapshotsResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.JobService.PruneSnapshots is not implemented")
 }
 
 type jobServiceClient struct {
@@ -1083,6 +1101,14 @@ func (c *jobServiceClient) ExportSnapshot(ctx context.Context, req *v1.ExportSna
 func (c *jobServiceClient) DeleteSnapshots(ctx context.Context, req *v1.DeleteSnapshotsRequest) (*v1.DeleteSnapshotsResponse, error) {
 	var res v1.DeleteSnapshotsResponse
 	if err := c.client.CallUnary(ctx, jobServiceDeleteSnapshotsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) PruneSnapshots(ctx context.Context, req *v1.PruneSnapshotsRequest) (*v1.PruneSnapshotsResponse, error) {
+	var res v1.PruneSnapshotsResponse
+	if err := c.client.CallUnary(ctx, jobServicePruneSnapshotsSpec(), req, &res); err != nil {
 		return nil, err
 	}
 	return &res, nil
@@ -1288,6 +1314,18 @@ func (h jobServiceHandler) deleteSnapshots(ctx context.Context, _ connect.Spec, 
 		return err
 	}
 	res, err := h.svc.DeleteSnapshots(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) pruneSnapshots(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.PruneSnapshotsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.PruneSnapshots(ctx, &req)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,66 @@
+package flink
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"time"
+)
+
+// Reserved annotations by which the hub tells an agent which snapshots must stay. They are no fields of the order because of
+// older agents: those refuse an unknown field, but spare every path that an order contains.
+const (
+	// PinnedAnnotation lists the parts of the job's state storage that other jobs start from, each as /UID/NAME/.
+	PinnedAnnotation = "waterwheel.dev/pinned-snapshots"
+	// OldStateAnnotation holds the OldState that the job brought from another cluster, as JSON.
+	OldStateAnnotation = "waterwheel.dev/older-flink-state"
+)
+
+var partPath = regexp.MustCompile(`^.*/([^/]+)/(savepoints/[^/]+|t\d+/r\d+)(?:/|$)`)
+
+// PartOf is the job and the part of its state storage that a snapshot lies in, judging by its path.
+func PartOf(path string) (uid, name string, ok bool) {
+	m := partPath.FindStringSubmatch(NormalizePath(path))
+	if m == nil || !IsStoredName(m[2]) {
+		return "", "", false
+	}
+	return m[1], m[2], true
+}
+
+// OldState is the last snapshot that an earlier major version of Flink wrote, before the job was given to a later one.
+type OldState struct {
+	Version string // of Flink
+	Path    string
+	At      time.Time // when the job was given to the later one
+}
+
+// Condition tells users of a job how to return to the snapshot. The hub reads the message too, from agents of every version:
+// see Status.OldState.
+func (s OldState) Condition(job string) Condition {
+	return Condition{
+		Type: ConditionMajorUpgrade, Status: True, Reason: "StateOfOlderFlink", LastTransitionTime: s.At,
+		Message: fmt.Sprintf("The last snapshot of Flink %s is %s. To return to it, set flinkVersion to %q and run `waterwheel restart %s --from %s`",
+			s.Version, s.Path, s.Version, job, s.Path),
+	}
+}
+
+var oldStateMessage = regexp.MustCompile(`^The last snapshot of Flink (\S+) is (.+?)\. To return to it`)
+
+// OldState is the snapshot that the condition MajorUpgrade names; nil: there is none.
+func (s Status) OldState() *OldState {
+	c := s.Condition(ConditionMajorUpgrade)
+	m := oldStateMessage.FindStringSubmatch(c.Message)
+	if m == nil {
+		return nil
+	}
+	return &OldState{Version: m[1], Path: m[2], At: c.LastTransitionTime}
+}
+
+// OldState is the snapshot that OldStateAnnotation names; nil: there is none.
+func (o Order) OldState() *OldState {
+	var s OldState
+	if err := json.Unmarshal([]byte(o.Annotations[OldStateAnnotation]), &s); err != nil {
+		return nil
+	}
+	return &s
+}

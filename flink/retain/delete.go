@@ -1,0 +1,135 @@
+package retain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+const stillNeeded = "Snapshot %s is not deleted: a job may still need it"
+
+// deletions are the parts to delete now, the oldest first. The spec's rules and people's requests pass the same guards.
+func (f Facts) deletions() (names []string, denied string) {
+	if !f.Own {
+		return nil, ""
+	}
+	old := map[string]bool{}
+	if keep, all := f.kept(); !all {
+		for _, s := range f.beyond(keep) {
+			old[s.Name] = true
+		}
+	}
+	forbidden := f.forbidden()
+	for _, s := range slices.Backward(f.Stored) {
+		switch {
+		case !old[s.Name] && !f.asks(flink.DeleteSnapshot, s.Name):
+		case s.InUse:
+			denied = fmt.Sprintf(stillNeeded, s.Name)
+		case forbidden != "":
+			denied = forbidden
+		case !f.mayBePinned(s):
+			names = append(names, s.Name)
+		}
+	}
+	return names, denied
+}
+
+// forbidden says why nothing may be deleted; empty: no such reason exists.
+func (f Facts) forbidden() string {
+	switch {
+	case f.Scattered:
+		return "Snapshots are not deleted: with s3.entropy.key, their files have no directory of their own"
+	case f.superseded():
+		return "Snapshots are not deleted: the state storage shows that the job has continued in another cluster"
+	}
+	return ""
+}
+
+// mayBePinned reports whether a failover or another job may need a part without this agent knowing. Timed savepoints taken
+// since the cut are safe to delete: the hub never listed them, and no failover starts from one.
+func (f Facts) mayBePinned(s flink.Stored) bool {
+	return !f.CutOff.IsZero() && (!strings.Contains(s.Name, timed) || !s.At.After(f.CutOff))
+}
+
+// kept is how many snapshots stay by the spec and by the prunes that are asked for.
+func (f Facts) kept() (keep int, all bool) {
+	keep, all = f.Order.Spec.Snapshots.Kept()
+	for _, r := range f.Order.Requests {
+		if p, ok := r.Prune(); ok && !p.DryRun && f.Now.Before(r.NotAfter) && (all || int(p.Keep) < keep) {
+			keep, all = int(p.Keep), false
+		}
+	}
+	return keep, all
+}
+
+// beyond are the parts that go if the newest so many stay. Terms count before times: a cut-off cluster goes on writing.
+func (f Facts) beyond(keep int) (old []flink.Stored) {
+	byTerm := func(a, b flink.Stored) int { return cmp.Compare(b.Term(), a.Term()) }
+	for _, s := range slices.SortedStableFunc(slices.Values(f.Stored), byTerm) {
+		switch {
+		case s.InUse || s.Asked:
+		case s.Path != "" && keep > 0:
+			keep--
+		default:
+			old = append(old, s)
+		}
+	}
+	return old
+}
+
+// results are those of the deletions and prunes that are done or cannot be done.
+func (f Facts) results() (all []flink.SnapshotResult) {
+	for _, r := range f.Order.Requests {
+		if r.Verb != flink.DeleteSnapshot || !f.Now.Before(r.NotAfter) {
+			continue
+		}
+		result, over := f.deleted(r.Target)
+		if p, ok := r.Prune(); ok {
+			result, over = f.pruned(p)
+		}
+		if result.ID = r.ID; over {
+			all = append(all, result)
+		}
+	}
+	return all
+}
+
+func (f Facts) deleted(name string) (r flink.SnapshotResult, over bool) {
+	switch i := slices.IndexFunc(f.Stored, func(s flink.Stored) bool { return s.Name == name }); {
+	case i < 0:
+		return flink.SnapshotResult{Refused: f.unread()}, true
+	case f.Stored[i].InUse:
+		r.Refused = fmt.Sprintf(stillNeeded, name)
+	default:
+		r.Refused = f.forbidden()
+	}
+	return r, r.Refused != ""
+}
+
+func (f Facts) pruned(p flink.Prune) (r flink.SnapshotResult, over bool) {
+	old := f.beyond(int(p.Keep))
+	switch {
+	case f.forbidden() != "":
+		return flink.SnapshotResult{Refused: f.forbidden()}, true
+	case len(old) > 0 && !p.DryRun:
+		return r, false
+	}
+	r.Refused = f.unread()
+	for _, s := range old {
+		if r.Count, r.Bytes = r.Count+1, r.Bytes+s.Bytes; r.Count <= flink.MaxResultNames {
+			r.Names = append(r.Names, s.Name)
+		}
+	}
+	return r, true
+}
+
+// unread says that an answer would be incomplete; empty: the whole storage was read.
+func (f Facts) unread() string {
+	if f.More == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The oldest %d snapshots cannot be read until some of the newest %d are deleted", f.More, len(f.Stored))
+}
