@@ -53,6 +53,7 @@ type Hub struct {
 	members   *ca.Members
 	sessions  *session.Server
 	live      func(string) session.Live   // of sessions, by cluster uid; tests play the agents
+	pins      func(context.Context) error // releases snapshots that other jobs no longer need
 	moves     func(context.Context) error // has the jobs that move between clusters go on
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
@@ -146,6 +147,13 @@ func (h *Hub) wire(deps Deps) error {
 	if deps.NextMove != nil {
 		desired.Next = deps.NextMove
 	}
+	h.pins = func(ctx context.Context) error {
+		desired.Pins(ctx, func(err error) {
+			h.log.Error("the list of snapshots that other jobs need is out of date", telemetry.Err(err))
+		})
+
+		return nil
+	}
 	h.moves = func(ctx context.Context) error {
 		if err := desired.TellRules(ctx); err != nil && ctx.Err() == nil {
 			h.log.Error("some jobs do not have the new rules of their tenant yet: set them again", telemetry.Err(err))
@@ -219,7 +227,8 @@ func (h *Hub) wire(deps Deps) error {
 		},
 		Check: desired.Check, Delete: changes.Delete, Restart: changes.Restart, RestartUnsaved: changes.RestartUnsaved,
 		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired,
-		TakeSnapshot: desired.TakeSnapshot, ExportSnapshot: desired.ExportSnapshot, DeleteSnapshots: desired.DeleteSnapshots, CreateTenant: desired.CreateTenant, SetTenantRules: desired.SetTenantRules,
+		TakeSnapshot: desired.TakeSnapshot, ExportSnapshot: desired.ExportSnapshot, DeleteSnapshots: desired.DeleteSnapshots, PruneSnapshots: desired.PruneSnapshots,
+		CreateTenant: desired.CreateTenant, SetTenantRules: desired.SetTenantRules,
 		Invite: h.invite,
 		Remove: func(ctx context.Context, who, name string, force bool) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
@@ -358,6 +367,7 @@ func (h *Hub) serve(ctx context.Context) error {
 	tasks := []run.Task{
 		{Name: "agents", Run: func(ctx context.Context) error { return serveAgents(ctx, h.agents, h.agentsPort, h.drain) }},
 		{Name: "moves", Run: h.moves},
+		{Name: "pins", Run: h.pins},
 		{Name: "fleet", Run: h.fleet.Run},
 		{Name: "garbage", Run: collect},
 		{Name: "admins", Run: func(ctx context.Context) error { return serveAdmins(ctx, h.people, h.peoplePort) }},

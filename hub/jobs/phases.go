@@ -21,6 +21,9 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	if m.Phase != move.Tidying && !m.Over() { // these write no order for the cluster that holds the job
 		j.Fallback = s.store.Reported(*j, a.ClusterUID).Fallback // an edit may have taken over, or failed, since the last phase
 	}
+	if m.Phase == move.Preparing || m.Phase == move.Starting {
+		s.noteOldState(t, j)
+	}
 	switch m.Phase {
 	case move.Preparing:
 		s.put(t, *j)
@@ -150,6 +153,9 @@ func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
 	order := flink.OrderFor(j, a)
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
+	}
+	if err := s.annotatePins(t, &order); err != nil {
+		return err
 	}
 	body, err := s.encodeFor(a.ClusterUID, &order, j.Fallback.Resume)
 	if err != nil {

@@ -117,7 +117,13 @@ func open(old, more []flink.Request, heard flink.Status, now time.Time) []flink.
 		again := slices.ContainsFunc(more, func(m flink.Request) bool {
 			return m.ID == r.ID || (m.Verb == flink.TrySpec || m.Verb == flink.StandBy || m.Verb == flink.HoldTuning) && r.Verb == m.Verb || r.Verb == flink.TakeSnapshot && strings.HasSuffix(m.Target, "-"+r.ID)
 		})
+		if p, ok := r.Prune(); ok {
+			return have.Ended(r.ID) || slices.ContainsFunc(more, func(m flink.Request) bool {
+				next, ok := m.Prune()
+				return ok && next.DryRun == p.DryRun
+			})
+		}
 		listed := slices.ContainsFunc(have.Stored, func(s flink.Stored) bool { return s.Name == r.Target })
-		return again || settled(r, heard.Decisions) || r.Verb == flink.DeleteSnapshot && !listed && have.More == 0
+		return again || settled(r, heard.Decisions) || r.Verb == flink.DeleteSnapshot && (have.Ended(r.ID) || !listed && have.More == 0)
 	})
 }

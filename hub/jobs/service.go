@@ -43,6 +43,8 @@ type Service struct {
 	// Features tells what the agent of a cluster offers; nil: everything. Set it before the first call.
 	Features func(clusterUID string) (features uint64, known bool)
 
+	pinned sync.Map // its keys are the uids of the jobs that may have pins
+
 	mu       sync.Mutex           // guards those below
 	reported map[string]bool      // jobs with a report that SaveFallbacks has not seen
 	moving   map[string]time.Time // jobs whose move is under way, and when to look at each again
@@ -289,7 +291,7 @@ func (s *Service) write(t *store.Txn, j store.Job, a flink.Assignment) (store.Jo
 		return store.Job{}, err
 	}
 	j, _ = t.Job(j.UID)
-	return j, nil
+	return j, s.pin(t, j)
 }
 
 func (s *Service) newUID() (string, error) {

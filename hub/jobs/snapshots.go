@@ -36,16 +36,34 @@ func (s *Service) DeleteSnapshots(ctx context.Context, who, tenant, name string,
 	audit := store.Audit{Who: who, Verb: "job.delete-snapshots", Object: object(tenant, name)}
 	return s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		row, _ := s.store.Status(j.UID)
-		if faults := deletable(names, row.Status.Inventory); len(faults) > 0 {
+		if faults := deletable(names, row.Status.Inventory, pinnedBy(t, j)); len(faults) > 0 {
 			return nil, &Invalid{Faults: faults}
 		}
 		var asked []flink.Request
 		for _, n := range slices.Compact(slices.Sorted(slices.Values(names))) {
-			asked = append(asked, flink.Request{ID: "delete " + n, Verb: flink.DeleteSnapshot, Target: n, NotAfter: t.Now().Add(deleteWithin)})
+			asked = append(asked, flink.Request{ID: flink.DeletionID(n), Verb: flink.DeleteSnapshot, Target: n, NotAfter: t.Now().Add(deleteWithin)})
 		}
 		t.Note(strings.Join(names, ", "))
 		return asked, nil
 	})
+}
+
+// PruneSnapshots asks for the old snapshots of a job to be deleted, also those that its inventory does not list. It replaces an
+// earlier prune, and is given up at notAfter; zero: after 15 minutes. The inventory has the result by the id.
+func (s *Service) PruneSnapshots(ctx context.Context, who, tenant, name string, p flink.Prune, notAfter time.Time) (id string, err error) {
+	audit := store.Audit{Who: who, Verb: "job.prune-snapshots", Object: object(tenant, name)}
+	err = s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
+		switch {
+		case p.Keep < 0:
+			return nil, &Invalid{Faults: []flink.Fault{{Field: "keep", Value: fmt.Sprint(p.Keep), Remedy: "must be at least 0"}}}
+		case j.Spec.State == flink.StateSuspended:
+			return nil, &Conflict{Field: "spec.state", Want: flink.StateRunning, Have: j.Spec.State, Remedy: "only a running job can read its state storage"}
+		}
+		id = fmt.Sprintf("prune-%d-%d", t.Epoch().Number, t.Revision())
+		t.Note(p.Target())
+		return []flink.Request{{ID: id, Verb: flink.DeleteSnapshot, Target: p.Target(), NotAfter: orSoon(notAfter, t.Now())}}, nil
+	})
+	return id, err
 }
 
 // ExportSnapshot asks for a copy of a savepoint in another directory. It is given up at notAfter; zero: after 15 minutes.
@@ -57,8 +75,13 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 	err = s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		row, _ := s.store.Status(j.UID)
 		i := slices.IndexFunc(row.Status.Inventory.Stored, func(p flink.Stored) bool { return p.Name == snapshot })
+		uid, _, _ := flink.PartOf(to)
+		if _, managed := t.Job(uid); managed {
+			return nil, &Invalid{Faults: []flink.Fault{{Field: "to", Value: to, Remedy: "must be outside the state directory of any job: old snapshots are deleted there"}}}
+		}
 		remedy := ""
 		switch {
+		case i < 0 && row.Status.Inventory.More > 0 && flink.IsStoredName(snapshot): // the agent knows the older ones
 		case i < 0:
 			remedy = "is not in the job's state storage: see `waterwheel snapshot list`"
 		case row.Status.Inventory.Stored[i].Kind != flink.KindSavepoint || row.Status.Inventory.Stored[i].Path == "":
@@ -74,8 +97,21 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 	return id, err
 }
 
+// pinnedBy says for each pinned snapshot of a job which job starts from it.
+func pinnedBy(t *store.Txn, owner store.Job) map[string]string {
+	by := map[string]string{}
+	for _, pin := range owner.Pins {
+		if j, ok := t.Job(pin.For); ok && j.Tenant == owner.Tenant {
+			by[pin.Name] = "job " + j.Name
+		} else if ok {
+			by[pin.Name] = "a job of another tenant"
+		}
+	}
+	return by
+}
+
 // deletable says what stands against deleting snapshots, by what is known of them.
-func deletable(names []string, have flink.Inventory) []flink.Fault {
+func deletable(names []string, have flink.Inventory, pinned map[string]string) []flink.Fault {
 	if n := len(names); n == 0 || n > flink.MaxStored {
 		return []flink.Fault{{Field: "snapshots", Value: fmt.Sprint(n), Remedy: fmt.Sprintf("must name 1 to %d snapshots", flink.MaxStored)}}
 	}
@@ -87,6 +123,8 @@ func deletable(names []string, have flink.Inventory) []flink.Fault {
 			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "must be a name as `waterwheel snapshot list` shows it, such as savepoints/t1-r3-0"})
 		case i < 0 && have.More == 0:
 			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "is not in the job's state storage: see `waterwheel snapshot list`"})
+		case pinned[n] != "":
+			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "cannot be deleted: " + pinned[n] + " starts from it"})
 		case i >= 0 && have.Stored[i].InUse:
 			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "cannot be deleted: the job may still need it"})
 		}

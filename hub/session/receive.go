@@ -305,15 +305,7 @@ func trim(st *flink.Status) {
 		shorten(&st.Links.Logs[i])
 	}
 	st.Settled = st.Settled[max(0, len(st.Settled)-flink.MaxSettled):]
-	st.Inventory.Stored = st.Inventory.Stored[:min(len(st.Inventory.Stored), flink.MaxStored)]
-	for i := range st.Inventory.Stored {
-		s := &st.Inventory.Stored[i]
-		shorten(&s.Name, &s.Path, &s.Kind)
-	}
-	st.Inventory.Copied = st.Inventory.Copied[:min(len(st.Inventory.Copied), flink.MaxStored)]
-	for i := range st.Inventory.Copied {
-		shorten(&st.Inventory.Copied[i])
-	}
+	trimInventory(&st.Inventory)
 	st.Overrides = st.Overrides[:min(len(st.Overrides), maxOverrides)]
 	for i := range st.Overrides {
 		o := &st.Overrides[i]

@@ -83,6 +83,9 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		kept = &StatusRow{}
 	} else if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
 		r.Before = new(kept.LastWords())
+		if kept.Status.OldState() != nil && r.Status.OldState() == nil {
+			r.Status.Conditions = append([]flink.Condition{kept.Status.Condition(flink.ConditionMajorUpgrade)}, r.Status.Conditions...)
+		}
 		r.Status.Overrides = kept.Status.RunningOverrides()
 	}
 	if w.newest != nil {

@@ -128,6 +128,9 @@ type Job struct {
 	Trial     *move.Move  `json:",omitempty"` // the last check whether another cluster can take the job over
 	LastTerm  int32       `json:",omitzero"`  // highest term that any cluster ever got; 0: that of the assignment
 	Homes     []Home      `json:",omitempty"` // what came of the last check in each cluster, newest last
+
+	Pins     []Pin           `json:",omitempty"` // its snapshots that other jobs start from
+	OldState *flink.OldState `json:",omitempty"` // as of its last change of cluster; nil: it had none
 	// SourceFallback is what the job gets back if a move that came with an edit is undone.
 	SourceFallback flink.Fallback `json:",omitzero"`
 }

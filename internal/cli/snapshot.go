@@ -34,7 +34,7 @@ func (a *app) snapshotListCmd() *cobra.Command {
 		Long: `List what is in a job's state storage, newest first: savepoints, and the checkpoints of each run.
 
 USE says what happens to a snapshot:
-  in use   the job may still need it, so it cannot be deleted
+  in use   this job or another may still need it, so it cannot be deleted
   kept     taken with "snapshot create": it stays until you delete it
   partial  incomplete, so no job can start from it`,
 		Example: "  waterwheel snapshot list clicks\n  waterwheel restart clicks --from \"$(waterwheel snapshot list clicks -o json | jq -r '.items[1].path')\"",
@@ -223,7 +223,7 @@ func (a *app) snapshotExportCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "export JOB SNAPSHOT --to URI", Short: "Copy a savepoint to another directory, for example in another bucket", Args: args(2, 2),
 		Long: `Copy a savepoint to another directory. A job can start from the copy. Only savepoints can be copied, not checkpoints.
-The job's own Flink copies it, so it needs access to both places.`,
+The job's own Flink copies it, so it needs access to both places. A directory that holds another snapshot is refused.`,
 		Example: "  waterwheel snapshot export clicks savepoints/t1-r3-0 --to s3://archive/clicks-december",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
@@ -244,11 +244,16 @@ The job's own Flink copies it, so it needs access to both places.`,
 			if err != nil {
 				return err
 			}
+			var refused string
 			err = h.awaitSnapshots(cmd.Context(), name, "the copy", timeout, func(have *flinkv1.Inventory) bool {
-				return slices.Contains(have.GetCopied(), resp.GetId())
+				refused = snapshotResult(have, resp.GetId()).GetRefused()
+				return refused != "" || slices.Contains(have.GetCopied(), resp.GetId())
 			})
 			if err != nil {
 				return err
+			}
+			if refused != "" {
+				return exitf(ExitConflict, "%s", oneLine(refused))
 			}
 			say(cmd, "%s copied to %s", args[1], to)
 			return nil
@@ -259,111 +264,12 @@ The job's own Flink copies it, so it needs access to both places.`,
 	return cmd
 }
 
-func (a *app) snapshotDeleteCmd() *cobra.Command {
-	var wait bool
-	var timeout time.Duration
-	cmd := &cobra.Command{
-		Use: "delete JOB SNAPSHOT...", Short: "Delete snapshots of a job from the storage", Args: args(2, flink.MaxStored+1),
-		Long: `Delete snapshots of a job from the storage, by the names that "waterwheel snapshot list" shows.
-A snapshot that the job may still need is not deleted.`,
-		Example: "  waterwheel snapshot delete clicks savepoints/t1-r3-0 t1/r2",
-		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
-			name, err := jobName(args[0])
-			if err != nil {
-				return err
-			}
-			return h.deleteSnapshots(cmd, name, args[1:], wait, timeout)
-		}),
-	}
-	deletionFlags(cmd, &wait, &timeout)
-	return cmd
-}
-
-func deletionFlags(cmd *cobra.Command, wait *bool, timeout *time.Duration) {
-	cmd.Flags().BoolVar(wait, "wait", true, "wait until they are deleted")
-	cmd.Flags().DurationVar(timeout, "timeout", 5*time.Minute, "how long to wait; they are deleted later too, within 7 days")
-}
-
-func (h *hub) deleteSnapshots(cmd *cobra.Command, name string, names []string, wait bool, timeout time.Duration) error {
-	_, err := h.jobs.DeleteSnapshots(cmd.Context(), adminv1.DeleteSnapshotsRequest_builder{Tenant: h.tenant, Name: name, Snapshots: names}.Build())
-	switch {
-	case unknownCall(err):
-		return exitf(ExitError, "the hub at %s is too old to delete snapshots: upgrade it", h.server)
-	case err != nil:
-		return err
-	case !wait:
-		say(cmd, "job/%s deletes %s", name, snapshotCount(len(names)))
-		return nil
-	}
-	err = h.awaitSnapshots(cmd.Context(), name, "the deletion of "+snapshotCount(len(names)), timeout, func(have *flinkv1.Inventory) bool {
-		return !slices.ContainsFunc(have.GetItems(), func(s *flinkv1.StoredSnapshot) bool { return slices.Contains(names, s.GetName()) })
-	})
-	if err != nil {
-		return err
-	}
-	say(cmd, "job/%s deleted %s", name, snapshotCount(len(names)))
-	return nil
-}
-
-func snapshotCount(n int) string {
-	if n == 1 {
-		return "1 snapshot"
-	}
-	return fmt.Sprintf("%d snapshots", n)
-}
-
-func (a *app) snapshotPruneCmd() *cobra.Command {
-	var keep int
-	var dry, wait bool
-	var timeout time.Duration
-	cmd := &cobra.Command{
-		Use: "prune JOB", Short: "Delete old snapshots of a job from the storage", Args: args(1, 1),
-		Long: `Delete old snapshots of a job from the storage. Those stay that the job may still need, the newest --keep others, and
-those taken with "waterwheel snapshot create".`,
-		Example: "  waterwheel snapshot prune clicks --keep 3 --dry-run",
-		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
-			name, err := jobName(args[0])
-			switch {
-			case err != nil:
-				return err
-			case keep < 0:
-				return usagef("--keep %d: must be at least 0", keep)
-			}
-			have, err := h.snapshots(cmd.Context(), name)
-			if err != nil {
-				return err
-			}
-			old, bytes := prunable(have, keep)
-			switch {
-			case len(old) == 0:
-				say(cmd, "job/%s has nothing to delete", name)
-				return nil
-			case dry:
-				for _, n := range old {
-					say(cmd, "%s", n)
-				}
-				cmd.PrintErrf("%s with %s would be deleted. Nothing was changed.\n", snapshotCount(len(old)), flink.SizeText(bytes))
-				return nil
-			}
-			return h.deleteSnapshots(cmd, name, old, wait, timeout)
-		}),
-	}
-	cmd.Flags().IntVar(&keep, "keep", 5, "how many snapshots stay besides those in use")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; list what would be deleted, and how much it is")
-	deletionFlags(cmd, &wait, &timeout)
-	return cmd
-}
-
-// prunable are the snapshots that go when the newest so many stay, and their size.
-func prunable(have *flinkv1.Inventory, keep int) (names []string, bytes int64) {
-	for _, s := range have.GetItems() {
-		switch {
-		case s.GetInUse() || s.GetAsked():
-		case s.GetPath() != "" && keep > 0:
-			keep--
-		default:
-			names, bytes = append(names, s.GetName()), bytes+s.GetBytes()
+// snapshotResult is the result of a request; nil: it has none yet.
+func snapshotResult(have *flinkv1.Inventory, id string) *flinkv1.SnapshotResult {
+	for _, r := range have.GetResults() {
+		if r.GetId() == id {
+			return r
 		}
 	}
-	return names, bytes
+	return nil
 }

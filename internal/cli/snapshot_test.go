@@ -34,6 +34,20 @@ func (f *fakeHub) DeleteSnapshots(_ context.Context, req *adminv1.DeleteSnapshot
 	return &adminv1.DeleteSnapshotsResponse{}, f.called("DeleteSnapshots")
 }
 
+func (f *fakeHub) PruneSnapshots(context.Context, *adminv1.PruneSnapshotsRequest) (*adminv1.PruneSnapshotsResponse, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.inventory.SetResults([]*flinkv1.SnapshotResult{flinkv1.SnapshotResult_builder{Id: "p", Count: 3, Names: []string{"t1/r1"}}.Build()})
+	return adminv1.PruneSnapshotsResponse_builder{Id: "p"}.Build(), f.called("PruneSnapshots")
+}
+
+func (f *fakeHub) ExportSnapshot(context.Context, *adminv1.ExportSnapshotRequest) (*adminv1.ExportSnapshotResponse, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.inventory.SetResults([]*flinkv1.SnapshotResult{flinkv1.SnapshotResult_builder{Id: "e", Refused: "It is occupied"}.Build()})
+	return adminv1.ExportSnapshotResponse_builder{Id: "e"}.Build(), f.called("ExportSnapshot")
+}
+
 func (f *fakeHub) CheckJob(_ context.Context, req *adminv1.CheckJobRequest) (*adminv1.CheckJobResponse, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -94,6 +108,7 @@ func TestSnapshotCreatePrintsThePath(t *testing.T) {
 
 func TestPruneLeavesWhatIsNeededAndTheNewest(t *testing.T) {
 	f := &fakeHub{inventory: storedParts()}
+	f.inventory.SetMore(0)
 	got := f.do(t.Context(), "", "snapshot", "prune", "clicks", "--keep", "1", "--dry-run")
 	want := "savepoints/t1-r2-1\nsavepoints/t1-r1-0\n"
 	if got.code != ExitOK || got.out != want || !strings.Contains(got.err, "2 snapshots with 90 GiB would be deleted") || f.deleted != nil {
@@ -105,6 +120,25 @@ func TestPruneLeavesWhatIsNeededAndTheNewest(t *testing.T) {
 	}
 	if got := f.do(t.Context(), "", "snapshot", "delete", "clicks"); got.code != ExitUsage {
 		t.Errorf("without a name: exit %d\n%s%s", got.code, got.out, got.err)
+	}
+}
+
+func TestPruneCoversUnlistedSnapshots(t *testing.T) {
+	f := &fakeHub{inventory: storedParts()}
+	got := f.do(t.Context(), "", "snapshot", "prune", "clicks", "--keep", "1", "--dry-run")
+	if got.code != ExitOK || got.out != "t1/r1\n" || !strings.Contains(got.err, "2 older ones are not listed.\n3 snapshots") || f.deleted != nil {
+		t.Errorf("exit %d\n%s%s deleted %q", got.code, got.out, got.err, f.deleted)
+	}
+	if got := f.do(t.Context(), "", "snapshot", "prune", "clicks", "--keep", "1"); got.code != ExitOK || got.out != "job/clicks deleted 5 snapshots\n" {
+		t.Errorf("exit %d\n%s%s", got.code, got.out, got.err)
+	}
+}
+
+func TestARefusedExportFails(t *testing.T) {
+	f := &fakeHub{inventory: storedParts()}
+	got := f.do(t.Context(), "", "snapshot", "export", "clicks", "savepoints/t1-r2-0", "--to", "s3://archive/a")
+	if got.code != ExitConflict || got.out != "" || !strings.Contains(got.err, "It is occupied") {
+		t.Errorf("exit %d\n%s%s", got.code, got.out, got.err)
 	}
 }
 
