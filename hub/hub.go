@@ -215,11 +215,11 @@ func (h *Hub) wire(deps Deps) error {
 			}
 		},
 	})
-	desired.Choose, h.fleet = all.Choose, all
+	desired.Choose, desired.Away, h.fleet = all.Choose, all.Away, all
 	changes := traced{desired, h.traces}
 	api := admin.Handler(admin.Config{
 		Store: h.store,
-		Apply: changes.Apply,
+		Apply: changes.Apply, Notes: desired.Notes,
 		Preview: func(ctx context.Context, who string, want flink.Job, expect *int32) (admin.Preview, error) {
 			p, err := desired.Preview(ctx, who, want, expect)
 

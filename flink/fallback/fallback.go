@@ -20,7 +20,7 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 		}
 	}
 	switch ran := st.ObservedGeneration; {
-	case st.Run == 0:
+	case st.Run == 0, f.Resume && !st.Restored.Proven:
 	case ran >= j.Generation:
 		f.Running = nil
 	case st.Restored.Proven && st.State != flink.Failed, slices.Contains(st.Settled, ran):
@@ -60,6 +60,22 @@ func version(j flink.Job, generation int32, st flink.Status, overrides []flink.O
 		return nil
 	}
 	return &flink.Version{Generation: generation, Spec: spec, Overrides: overrides}
+}
+
+// Shown is a report as users see it. An agent that cannot get the fallback is ordered to run the earlier version, and knows nothing
+// of the refused one.
+func Shown(j flink.Job, st flink.Status) flink.Status {
+	f := j.Fallback
+	if !f.Resume || !f.IsRefused() || st.RecordedGeneration != f.Running.Generation {
+		return st
+	}
+	if st.Condition(flink.ConditionReady).Status == flink.True {
+		st = plan.WithRefusal(st, j.Generation, f.Refused)
+	}
+	if (st.State == flink.Suspended) == (j.Spec.State == flink.StateSuspended) {
+		st.RecordedGeneration = j.Generation
+	}
+	return st
 }
 
 // Settled adds to the settled generations in a report the earlier ones that its agent does not know.

@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"strings"
-
-	"github.com/waterwheel-io/waterwheel/flink"
-)
+import "github.com/waterwheel-io/waterwheel/flink"
 
 // Resume is how far a job has come with the versions in the fallback of one order. Until one of them runs, the planner sees that
 // version in place of the order's spec. Afterwards the spec is an edit like any other, or stays refused.
@@ -141,20 +137,4 @@ func (p *facts) startFails(pl *Plan) bool {
 	c := p.m.Current
 	j := p.look(c).REST.Job
 	return !p.suspend() && (p.m.Failures > mayFail || j != nil && j.Restarts > mayFail && !p.differs(c))
-}
-
-// RefusalIn reads from a status why its recorded generation is refused while an earlier one runs. Agents of all releases report
-// that in the sentence editRefused.
-func RefusalIn(st flink.Status) (r flink.SpecRefusal, refused bool) {
-	if st.Situation != string(PreflightRefused) || st.ObservedGeneration >= st.RecordedGeneration {
-		return r, false
-	}
-	why := st.Message
-	if _, rest, ok := strings.Cut(why, " was refused: "); ok {
-		why = rest
-	}
-	if end := strings.LastIndex(why, ". Generation "); end >= 0 {
-		why = why[:end]
-	}
-	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why}, true
 }

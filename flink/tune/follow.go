@@ -7,11 +7,17 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/heal"
 )
 
-// followMove has a job that comes from another cluster run with what was decided there.
+// followMove has a job that comes from another cluster run with what was decided there, and one whose record was lost
+// with what was decided before.
 func (b *book) followMove() {
 	o := b.c.Order
-	if b.t.Term == o.Term {
+	if b.t.Term == o.Term || b.waitsForRestart() {
 		return
+	}
+	who, there := "The agent of the last cluster had changed these settings", "the job ran with them there"
+	if l := b.unrecorded(); l != nil {
+		o.Overrides = overridesOf(*l, o.Spec)
+		who, there = "The agent had changed these settings before it lost its records", "the job runs with them"
 	}
 	began := b.run != nil && b.run.Run.Term == o.Term // before this was remembered
 	if b.t.Term = o.Term; began || len(o.Overrides) == 0 {
@@ -20,7 +26,7 @@ func (b *book) followMove() {
 	b.t.Overrides = nil
 	d := flink.Decision{
 		By: flink.ByMove, Rule: "moved", Outcome: flink.Proven, EndedAt: b.c.Now,
-		Symptom: "The agent of the last cluster had changed these settings", Why: "the job ran with them there",
+		Symptom: who, Why: there,
 	}
 	for _, have := range o.Overrides {
 		d.Changes = append(d.Changes, flink.Change{Field: have.Field, Before: have.Spec, After: have.Value})
@@ -31,6 +37,37 @@ func (b *book) followMove() {
 			b.override(have.Field, have.Value, id)
 		}
 	}
+}
+
+// waitsForRestart reports whether the agent lost the job's record and its runs. The order of the restart brings the overrides.
+func (b *book) waitsForRestart() bool {
+	m, o := b.c.Memory, b.c.Order
+	if f := m.Refused; f != nil && f.Reason == flink.ReasonRecordLost {
+		return f.Generation == o.Generation && f.Restart == o.Restart
+	}
+	return m.Lost && len(b.c.Seen.Runs) == 0
+}
+
+// unrecorded is the spec of the oldest living run of the order's generation that the agent has no record of; nil: there is none.
+func (b *book) unrecorded() *flink.Spec {
+	o := b.c.Order
+	for _, r := range b.c.Seen.Runs {
+		if l := r.Launch; b.c.Memory.LastRun == 0 && l != nil && r.Alive() && r.Run.Term == o.Term && l.Generation == o.Generation {
+			return &l.Spec
+		}
+	}
+	return nil
+}
+
+// overridesOf are the values that a run has in place of those of its spec.
+func overridesOf(run, spec flink.Spec) []flink.Override {
+	var all []flink.Override
+	for _, field := range flink.Diff(spec, run) {
+		if own, value := spec.Field(field), run.Field(field); own != value {
+			all = append(all, flink.Override{Field: field, Spec: own, Value: value})
+		}
+	}
+	return all
 }
 
 // followSpec ends what the user's spec has overtaken.

@@ -33,8 +33,12 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	if err != nil {
 		return nil, err
 	}
+	resp := adminv1.ApplyJobResponse_builder{Job: s.show(job), Result: result}
+	if s.cfg.Notes != nil {
+		resp.Notes = s.cfg.Notes(job, want.Spec)
+	}
 
-	return adminv1.ApplyJobResponse_builder{Job: s.show(job), Result: result}.Build(), nil
+	return resp.Build(), nil
 }
 
 // Preview is what an Apply would do.

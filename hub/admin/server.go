@@ -26,6 +26,8 @@ type Config struct {
 
 	// Apply creates or changes a job; result is created, configured or unchanged.
 	Apply func(ctx context.Context, who string, want flink.Job, expect *int32) (job store.Job, result string, err error)
+	// Notes say of a job that Apply returned for a spec that it moves, or why it does not; nil: there are none.
+	Notes func(job store.Job, want flink.Spec) []string
 	// Preview says what Apply would do.
 	Preview func(ctx context.Context, who string, want flink.Job, expect *int32) (Preview, error)
 	// Check has a job's cluster try what Apply would set; notAfter may be zero. An empty id: there is nothing to try.

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -59,7 +60,7 @@ func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
 	var p *flinkv1.JobStatus
 	if said && row.Status.State != "" {
 		row.Status.Inventory = flink.Inventory{} // ListSnapshots has it
-		p = wire.StatusToProto(row.Status)
+		p = wire.StatusToProto(fallback.Shown(job.Job, row.Status))
 	} else {
 		p = unheard(job, c)
 	}

@@ -2,8 +2,10 @@ package admin
 
 import (
 	"context"
+	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -18,6 +20,11 @@ func (s *service) ListJobVersions(_ context.Context, req *adminv1.ListJobVersion
 	versions, err := s.cfg.Store.SpecHistory(job.UID)
 	if err != nil {
 		return nil, err
+	}
+	for _, v := range []*flink.Version{job.Fallback.Running, job.Fallback.Good} { // the job keeps them when the history is trimmed
+		if v != nil && len(versions) > 0 && v.Generation < versions[0].Generation {
+			versions = slices.Insert(versions, 0, store.SpecVersion{Generation: v.Generation, Spec: v.Spec})
+		}
 	}
 	items := make([]*adminv1.JobVersion, len(versions))
 	for i, v := range versions {

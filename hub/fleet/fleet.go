@@ -115,19 +115,26 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 			UID: c.UID, Name: c.Name, Labels: c.Labels, Cordoned: c.Cordoned,
 			Versions: l.Versions, Total: l.Total, Used: l.Used, Largest: l.Largest, Storage: l.StateRoot,
 		}
-		silent := l.LastSeen
-		if silent.IsZero() {
-			silent = f.began
-		}
 		switch {
 		case c.State == store.ClusterInvited:
 			p.Away = "its agent has not joined yet"
-		case !l.Up && time.Since(silent) > awayAfter:
+		case f.away(l):
 			p.Away = "it is not connected"
 		}
 		out = append(out, p)
 	}
 	return out
+}
+
+// Away reports whether a cluster has been silent for too long to get jobs.
+func (f *Fleet) Away(clusterUID string) bool { return f.away(f.Live(clusterUID)) }
+
+func (f *Fleet) away(l Live) bool {
+	silent := l.LastSeen
+	if silent.IsZero() {
+		silent = f.began
+	}
+	return !l.Up && time.Since(silent) > awayAfter
 }
 
 // census is the world of now, and the jobs in it.

@@ -26,7 +26,7 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 	var result Result
 	audit := store.Audit{Who: who, Verb: "job.apply", Object: object(want.Tenant, want.Name)}
 	_, err = s.store.Write(ctx, audit, func(t *store.Txn) error {
-		did, err := s.check(t, c)
+		did, err := s.check(t, &c)
 		switch {
 		case err != nil:
 			return err
@@ -40,7 +40,7 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 			job, err = s.relocate(t, did, c, who)
 		case did.exists:
 			result = Configured
-			job, err = s.configure(t, did.have, want, c.heard)
+			job, err = s.configure(t, did.have, c.want, c.heard)
 		default:
 			result = Created
 			job, err = s.create(t, uid, want, did.home)
@@ -71,12 +71,17 @@ type outcome struct {
 	same   bool          // there is nothing to change
 	moves  bool          // the job goes to another cluster
 	home   store.Cluster // where it is then
+
+	displaced string // why it does not go where the spec says
 }
 
-// check says whether a job may be applied, and what that changes.
-func (s *Service) check(t *store.Txn, c change) (o outcome, err error) {
+// check says whether a job may be applied, and what that changes. If the job is displaced, it changes c to where the job is.
+func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	o.have, o.exists = t.JobByName(c.want.Tenant, c.want.Name)
 	have := o.have
+	if o.displaced = s.displaced(t, have, c.want.Spec); o.displaced != "" {
+		c.want.Spec.Cluster, c.want.Spec.Placement = have.Spec.Cluster, have.Spec.Placement
+	}
 	if have.Moving() {
 		// Whoever applies its old spec again does not know of a move that somebody else asked for. But where the move came
 		// with another spec, the old one is a change of mind.
@@ -102,7 +107,11 @@ func (s *Service) check(t *store.Txn, c change) (o outcome, err error) {
 		return o, deletingConflict()
 	}
 	if o.exists && mayHaveState(c.heard) {
-		place = slices.Concat(place, flink.NeedsConsent(have.Spec, c.want.Spec), flink.NeedsSavepoint(have.Spec, c.want.Spec))
+		wrote := have.Spec // the state
+		if f := s.store.Reported(have, holderOf(t, have).UID).Fallback; f.IsRefused() {
+			wrote = f.Running.Spec
+		}
+		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
 	}
 	if faults := slices.Concat(c.faults, place); len(faults) > 0 {
 		return o, &Invalid{Faults: faults}
@@ -171,7 +180,7 @@ func (s *Service) relocate(t *store.Txn, o outcome, c change, who string) (store
 	t.DropOrder(a.ClusterUID, j.UID)
 	j.Generation, j.Spec = j.Generation+1, c.want.Spec
 	t.Note(fmt.Sprintf("configured generation %d: now on cluster %s", j.Generation, o.home.Name))
-	err := s.hand(t, &j, flink.Assignment{JobUID: j.UID, ClusterUID: o.home.UID, Term: nextTerm(&j, a)}, "its first cluster never joined")
+	err := s.hand(t, &j, flink.Assignment{JobUID: j.UID, ClusterUID: o.home.UID, Term: nextTerm(&j, a)}, neverJoined)
 	return j, err
 }
 

@@ -122,8 +122,7 @@ func sameVersion(a, b flink.Spec) bool { return flink.SpecEqual(a.At(b), b) }
 
 // restarted is the fallback of a job after a restart, which tries a refused spec again. Not so if the restart only tells an
 // interrupted job where its state is.
-func (s *Service) restarted(j store.Job, from string, heard flink.Status) flink.Fallback {
-	f := fallback.Next(j.Job, heard, s.store.History(j))
+func restarted(f flink.Fallback, from string, heard flink.Status) flink.Fallback {
 	lost := heard.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
 	if lost || f.Resume && from != "" && !flink.IsNothing(from) && !heard.Restored.Proven {
 		f.Resume = true

@@ -48,14 +48,14 @@ func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expec
 	var p Preview
 	audit := store.Audit{Who: who, Verb: "job.preview", Object: object(want.Tenant, want.Name)}
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
-		o, err := s.check(t, c)
+		o, err := s.check(t, &c)
 		switch {
 		case err != nil:
 			return err
 		case o.same:
 			p.Result = Unchanged
 		case o.exists:
-			p = Preview{Result: Configured, Changes: flink.Changes(o.have.Spec, want.Spec), Effects: effects(t, o, c)}
+			p = Preview{Result: Configured, Changes: flink.Changes(o.have.Spec, c.want.Spec), Effects: effects(t, o, c)}
 			if took := c.heard.Outage; took > 0 && (o.moves || c.restarts(o.have.Spec)) {
 				p.Effects = append(p.Effects, fmt.Sprintf("The last change stopped the job for %s.", took.Round(100*time.Millisecond)))
 			}
@@ -64,6 +64,9 @@ func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expec
 			if want.Spec.Placed() {
 				p.Effects = []string{fmt.Sprintf("Cluster %s starts the job, by spec.placement.", o.home.Name)}
 			}
+		}
+		if o.displaced != "" {
+			p.Effects = append(p.Effects, o.displaced)
 		}
 		return errPreviewed
 	})

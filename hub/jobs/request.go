@@ -44,7 +44,7 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 	c := change{want: want, heard: s.heard(want.Tenant, want.Name), faults: faultsOf(want)}
 	audit := store.Audit{Who: who, Verb: "job.check", Object: object(want.Tenant, want.Name)}
 	err = s.ask(ctx, audit, want.Tenant, want.Name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
-		o, err := s.check(t, c)
+		o, err := s.check(t, &c)
 		if err != nil {
 			return nil, err
 		}

@@ -36,6 +36,8 @@ type Service struct {
 
 	// Choose finds clusters for jobs with spec.placement; nil: they are refused. Set it before the first call.
 	Choose Chooser
+	// Away reports whether a cluster has been silent for too long to get jobs; nil: none has. Set it before the first call.
+	Away func(clusterUID string) bool
 	// Next are the rules of moves.
 	Next func(move.Move, move.Facts) (next move.Move, changed bool)
 	// Moved is told of each job whose move is over; nil: nobody is. It must not block. Set it before Moves.
@@ -179,7 +181,8 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 		if from == "" && leftNothing(j, heard) {
 			return finishedConflict(name, heard.State)
 		}
-		j.Fallback = s.restarted(j, from, heard)
+		j = s.store.Reported(j, holderOf(t, j).UID)
+		j.Fallback = restarted(j.Fallback, from, heard)
 		j.Restart = after(j.Restart, heard.RecordedRestart)
 		j.RestartFrom, j.Unsaved = from, unsaved
 		j.UpdatedAt = t.Now()

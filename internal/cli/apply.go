@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"connectrpc.com/connect/v2"
 	"github.com/spf13/cobra"
@@ -27,8 +26,8 @@ func jobForm() manifest.Form[*flinkv1.Job] {
 
 func (a *app) applyCmd() *cobra.Command {
 	var files []string
-	var wait, dry, check bool
-	var timeout time.Duration
+	var dry, check bool
+	var wait rollout
 	cmd := &cobra.Command{
 		Use: "apply -f FILE", Short: "Create or update jobs from manifests", Args: args(0, 0),
 		Example: "  waterwheel apply -f job.yaml --wait\n  waterwheel get job clicks -o yaml | waterwheel apply -f -",
@@ -36,18 +35,17 @@ func (a *app) applyCmd() *cobra.Command {
 			return a.withManifests(cmd, args, files, func(h *hub, docs []document) error {
 				switch {
 				case dry:
-					return h.previewAll(cmd, docs, checking{check, timeout})
+					return h.previewAll(cmd, docs, checking{check, wait.timeout})
 				case check:
 					return usagef("--check needs --dry-run")
 				}
-				return h.applyAll(cmd, docs, wait, timeout)
+				return h.applyAll(cmd, docs, wait)
 			})
 		},
 	}
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file, directory, or - for stdin; can be repeated")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until each job is Ready (or Suspended, or Finished)")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait for each job")
+	wait.flags(cmd, "each job")
 	checkFlags(cmd, &check, nil)
 	return cmd
 }
@@ -102,7 +100,7 @@ func (h *hub) once(docs []document) error {
 
 // applyAll applies all manifests. A refused one does not keep back the others; a hub that does not answer does. All refusals are
 // told.
-func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait bool, timeout time.Duration) error {
+func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error {
 	var failed refusals
 	var applied []*flinkv1.Job
 	from := map[*flinkv1.Job]document{}
@@ -115,34 +113,21 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait bool, timeout t
 			continue
 		}
 		say(cmd, "job/%s %s", d.Value.GetMetadata().GetName(), a.GetResult())
+		for _, note := range a.GetNotes() {
+			say(cmd, "  %s", oneLine(note))
+		}
 		sayReplaced(cmd, a.ApplyJobResponse)
 		applied, from[a.GetJob()] = append(applied, a.GetJob()), d
 	}
 	for _, j := range applied {
-		if !wait || failed.fatal() {
+		if failed.fatal() {
 			break
 		}
-		if err := h.arrives(cmd, j, timeout); err != nil {
+		if err := h.followRollout(cmd, j, wait); err != nil {
 			failed.add(inFile(from[j], h.explain(cmd.Context(), err)))
-			continue
 		}
-		say(cmd, "job/%s %s", j.GetMetadata().GetName(), "is up to date")
 	}
 	return failed.err()
-}
-
-// arrives waits until a job is as it was applied. One that moves for that has another generation when it is there.
-func (h *hub) arrives(cmd *cobra.Command, j *flinkv1.Job, timeout time.Duration) error {
-	m, at := j.GetMetadata(), *h
-	at.tenant = m.GetTenant()
-	generation := m.GetGeneration()
-	if move := j.GetStatus().GetMove(); move != nil && !arrived(j) {
-		if err := at.followMove(cmd, m.GetName(), false, timeout); err != nil {
-			return err
-		}
-		generation = 0
-	}
-	return at.await(cmd.Context(), m.GetName(), settled(generation), timeout)
 }
 
 // apply sends one manifest. Without a generation in it, the one that the job

@@ -2,10 +2,8 @@ package cli
 
 import (
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -15,12 +13,12 @@ import (
 
 func (a *app) rollbackCmd() *cobra.Command {
 	var to int32
-	var dry, wait bool
-	var timeout time.Duration
+	var dry bool
+	var wait rollout
 	cmd := &cobra.Command{
 		Use: "rollback JOB", Short: "Go back to an earlier version of a job, with its state", Args: args(1, 1),
 		Long: `Go back to an earlier version of a job. The job keeps its state and changes as if you had applied the earlier spec.
-A suspended job stays suspended.
+The job stays where it is: its cluster, placement and priority do not change. A suspended job stays suspended.
 
 Without --to, it goes back to the version that runs, if the newest one was refused or failed, otherwise to the last version
 before that worked. "waterwheel history JOB" lists the versions.`,
@@ -44,7 +42,7 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 			case target == nil:
 				return exitf(ExitConflict, "job %s has no earlier version: see waterwheel history %[1]s", name)
 			}
-			j.SetSpec(atState(target.GetSpec(), j.GetSpec().GetState()))
+			j.SetSpec(wire.SpecToProto(restored(j, versions, target)))
 			if dry {
 				return h.previewAll(cmd, []document{{File: "rollback", Value: j}}, checking{})
 			}
@@ -58,30 +56,21 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 				say(cmd, "job/%s goes back to the spec of generation %d", name, target.GetGeneration())
 				sayReplaced(cmd, resp)
 			}
-			if !wait {
-				return nil
-			}
-			if err := h.await(cmd.Context(), name, settled(resp.GetJob().GetMetadata().GetGeneration()), timeout); err != nil {
-				return err
-			}
-			say(cmd, "job/%s is up to date", name)
-			return nil
+			return h.followRollout(cmd, resp.GetJob(), wait)
 		}),
 	}
 	cmd.Flags().Int32Var(&to, "to", 0, "generation to go back to")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is Ready (or Suspended, or Finished)")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait")
+	wait.flags(cmd, "the job")
 	return cmd
 }
 
 // before is the version that a job goes back to when no other is named: the one that runs, if that is not the newest,
-// else the last one that differs. nil: there is none. Whether the job runs or is suspended is no matter of versions.
+// else the last one that differs. nil: there is none. A move or a suspension makes no version to go back to.
 func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion {
-	spec := func(p *flinkv1.JobSpec) flink.Spec { return flink.Default(wire.SpecFromProto(p)) }
 	differs := func(v *adminv1.JobVersion) bool {
 		return v != nil && v.GetGeneration() < j.GetMetadata().GetGeneration() &&
-			!flink.SpecEqual(spec(atState(v.GetSpec(), j.GetSpec().GetState())), spec(j.GetSpec()))
+			!flink.SpecEqual(flink.Default(restored(j, versions, v)), flink.Default(wire.SpecFromProto(j.GetSpec())))
 	}
 	if running := version(versions, j.GetStatus().GetObservedGeneration()); differs(running) {
 		return running
@@ -95,10 +84,21 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 	return nil
 }
 
-// atState is a version's spec for a job that runs, or is suspended, and stays so.
-func atState(spec *flinkv1.JobSpec, state string) *flinkv1.JobSpec {
-	spec = proto.CloneOf(spec)
-	spec.SetState(state)
+// restored is the spec that runs the program of an earlier version where the job is now.
+func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
+	last := wire.SpecFromProto(to.GetSpec())
+	spec := last.At(wire.SpecFromProto(j.GetSpec()))
+	for _, v := range versions[slices.Index(versions, to)+1:] {
+		next := wire.SpecFromProto(v.GetSpec())
+		moved := next.Cluster != last.Cluster || !next.Placement.Equal(last.Placement)
+		if moved && next.StateStorage != last.StateStorage {
+			spec.StateStorage = next.StateStorage // it belongs to the new cluster
+		}
+		if s := j.GetStatus(); v.GetGeneration() == s.GetObservedGeneration() && s.HasSnapshot() {
+			spec.StartFrom = next.StartFrom // the first start is over, and an earlier path may no longer exist
+		}
+		last = next
+	}
 	return spec
 }
 

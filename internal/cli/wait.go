@@ -33,12 +33,14 @@ var jobStates = []string{
 
 func deleted() goal { return goal{text: "deleted", gone: true} }
 
-// parseGoal reads condition=Ready, condition=Ready=False, state=Running or deleted.
+// parseGoal reads condition=Ready, condition=Ready=False, state=Running, settled or deleted.
 func parseGoal(s string) (goal, error) {
 	what, value, _ := strings.Cut(s, "=")
 	switch {
 	case s == "deleted":
 		return deleted(), nil
+	case s == goalSettled:
+		return hasSettled(0), nil
 	case what == "state":
 		if !slices.Contains(jobStates, value) {
 			return goal{}, usagef("--for %s: state must be one of %s%s", s, strings.Join(jobStates, " "), flink.Meant(value, jobStates))
@@ -47,7 +49,7 @@ func parseGoal(s string) (goal, error) {
 	case what == "condition":
 		return inCondition(s, value)
 	}
-	return goal{}, usagef("--for %q: must be condition=CONDITION, state=STATE or deleted", s)
+	return goal{}, usagef("--for %q: must be condition=CONDITION, state=STATE, settled or deleted", s)
 }
 
 func inState(state flink.JobState) goal {
@@ -140,6 +142,13 @@ func (a *app) waitCmd() *cobra.Command {
 				return err
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
+				if want == goalSettled {
+					j, err := h.job(cmd.Context(), name)
+					if err != nil {
+						return err
+					}
+					timeout = settleTimeout(cmd, j, timeout)
+				}
 				if err := h.await(cmd.Context(), name, g, timeout); err != nil {
 					return err
 				}
@@ -148,7 +157,7 @@ func (a *app) waitCmd() *cobra.Command {
 			})(cmd, args)
 		},
 	}
-	cmd.Flags().StringVar(&want, "for", "condition=Ready", "condition=Ready|Reconciling|Stalled|Held, state=STATE, or deleted")
+	cmd.Flags().StringVar(&want, "for", "condition=Ready", "condition=Ready|Reconciling|Stalled|Held, state=STATE, settled, or deleted")
 	cmd.Flags().DurationVar(&timeout, "timeout", time.Minute, "how long to wait")
 	return cmd
 }
