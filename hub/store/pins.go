@@ -16,7 +16,7 @@ func (r reads) Pinned() []Job {
 // NamingSnapshots lists the jobs that name a snapshot to start from, without decoding the others.
 func (r reads) NamingSnapshots() (out []Job) {
 	under(r.rows, tableJobs, func(_ string, v any) {
-		if s, ok := v.(*stored); ok && s.isEmpty(`"StartFrom":{"Snapshot":"`) && s.isEmpty(`"RestartFrom":"`) {
+		if s, ok := v.(*stored); ok && s.namesNoSnapshot() {
 			return
 		}
 		if j := valueOf(v).(Job); j.Spec.StartFrom.Snapshot != "" || j.RestartFrom != "" {
@@ -26,9 +26,12 @@ func (r reads) NamingSnapshots() (out []Job) {
 	return out
 }
 
-// isEmpty reports whether each text that opens like this in the row is empty; true is certain.
-func (s *stored) isEmpty(opening string) bool {
+// namesNoSnapshot reports whether a job's row names no snapshot to start from; true is certain.
+func (s *stored) namesNoSnapshot() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.row != nil && bytes.Count(s.row, []byte(opening)) == bytes.Count(s.row, []byte(opening+`"`))
+	empty := func(opening string) bool {
+		return bytes.Count(s.row, []byte(opening)) == bytes.Count(s.row, []byte(opening+`"`))
+	}
+	return s.row != nil && empty(`"StartFrom":{"Snapshot":"`) && empty(`"RestartFrom":"`)
 }

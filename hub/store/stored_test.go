@@ -52,3 +52,15 @@ func TestARowThatMovedIsNeverOverlooked(t *testing.T) {
 		t.Error("a job that moves is overlooked")
 	}
 }
+
+func TestARowThatNamesASnapshotIsNeverOverlooked(t *testing.T) {
+	for i, j := range []flink.Job{{}, {RestartFrom: "s3://b/a"}, {Spec: flink.Spec{StartFrom: flink.StartFrom{Snapshot: "s3://b/a"}}}} {
+		header, err := json.Marshal(Job{Job: j})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (&stored{row: header}).namesNoSnapshot(); got != (i == 0) {
+			t.Errorf("%s: %v", header, got)
+		}
+	}
+}
