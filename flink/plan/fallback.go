@@ -38,7 +38,7 @@ func (r Resume) candidates(o flink.Order) []flink.Version {
 		all = append(all, flink.Version{Generation: o.Generation, Spec: o.Spec})
 	}
 	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() {
-		all = append(all, *f.Good)
+		all = append(all, *f.Good, all[0]) // only the first may be able to read its state, and what kept it from starting may pass
 	}
 	return all[min(r.Failed, len(all)-1):]
 }

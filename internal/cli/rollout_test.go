@@ -3,6 +3,7 @@ package cli
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -33,7 +34,9 @@ func TestRollbackLeavesTheJobWhereItIs(t *testing.T) {
 	}
 }
 
-func TestWaitUntilSettled(t *testing.T) {
+func TestWaitUntilSettled(t *testing.T) { synctest.Test(t, testWaitUntilSettled) }
+
+func testWaitUntilSettled(t *testing.T) {
 	for name, c := range map[string]struct {
 		runs, settled int32
 		situation     string
@@ -51,9 +54,6 @@ func TestWaitUntilSettled(t *testing.T) {
 				j.GetStatus().SetSituation(c.situation)
 				j.GetStatus().SetSettledGenerations([]int32{c.settled})
 			})
-			if c.code == ExitTimeout {
-				args += " --timeout 500ms"
-			}
 			if got := f.do(t.Context(), "", strings.Fields(args)...); got.code != c.code || !strings.Contains(got.out+got.err, c.says) {
 				t.Errorf("%s: %s: exit %d\n%s%s", name, args, got.code, got.out, got.err)
 			}
