@@ -58,6 +58,7 @@ type Move struct {
 	Snapshot                     string      `json:",omitempty"` // that the job starts from next; empty: without state
 	SnapshotAt                   time.Time   `json:",omitzero"`  // of a Rescue: what the job did since is done again
 	Below                        string      `json:",omitempty"` // of a Rescue: the job's directory in the state storage
+	Chosen                       string      `json:",omitempty"` // of a Rescue: a person's choice instead of Snapshot, or flink.FromNothing
 	Unusable                     string      `json:",omitempty"` // of a Rescue: the last snapshot that the job could not start from, and
 	UnusableWhy                  string      `json:",omitempty"` // the reason
 	Spec                         *flink.Spec `json:",omitempty"` // that the job has at the end where it is not; nil: the same
@@ -184,8 +185,9 @@ func (m Move) released(f Facts) Move {
 	case stopped && f.Stateful && s.Snapshot.IsZero() && s.Run > 0:
 		return m.to(Undoing, f, "the job stopped without a snapshot")
 	case stopped:
-		m.Snapshot = ""
-		if f.Stateful {
+		if !f.Stateful {
+			m.Snapshot = ""
+		} else if !s.Snapshot.IsZero() { // a job that never started here keeps the snapshot that it came with
 			m.Snapshot = s.Snapshot.Path
 		}
 		return m.to(Starting, f, "")
@@ -216,7 +218,7 @@ func (m Move) started(f Facts) Move {
 			return m.to(Moved, f, "") // who is lost forgets the job when it comes back
 		}
 		return m.to(Tidying, f, "")
-	case m.Kind == Rescue && t.State == flink.Failed && t.Term == m.ArrivalTerm():
+	case m.Kind == Rescue && t.State == flink.Failed && t.Term == m.ArrivalTerm() && t.RecordedRestart >= m.TargetRestart:
 		return m.searchAgain(f, t.Message)
 	case m.Kind == Rescue:
 		return m // there is nothing to go back to

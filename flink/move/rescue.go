@@ -19,6 +19,12 @@ func (m Move) found(f Facts) Move {
 	switch {
 	case m.Canceled:
 		return m.to(Undoing, f, canceled)
+	case told && c.Passed && m.Chosen != "":
+		if m.Chosen == m.Unusable {
+			return m.askAgain(f, m.UnusableWhy)
+		}
+		m.Ready = true
+		return m.to(Starting, f, "")
 	case told && c.Passed && (listed || !f.Stateful):
 		path, at, found := m.newest(have, f)
 		if !found {
@@ -41,7 +47,8 @@ func (m Move) found(f Facts) Move {
 
 // searchAgain has the target look for a newer snapshot, in a term of its own: a lost cluster that still works deletes the old ones.
 func (m Move) searchAgain(f Facts, why string) Move {
-	m.Unusable, m.UnusableWhy = m.Snapshot, why
+	m.Unusable, m.UnusableWhy = m.StartsFrom(), why
+	m.Spec = nil // the job has its spec for the target already
 	m.Arrival = m.ArrivalTerm() + 1
 	m.Asked++
 	return m.to(Preparing, f, "")

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -79,10 +80,10 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	}
 	p.SetMove(now)
 	switch m := job.Move; {
-	case m.Kind == move.Rescue && !m.Over() && m.Why != "":
-		p.SetMessage(fmt.Sprintf("Cluster %s is lost, and %s cannot run the job yet: %s. The hub asks again; `waterwheel move %s --cancel` ends that",
-			now.GetFrom(), now.GetTo(), m.Why, job.Name))
-	case m.Kind == move.Rescue && !m.Over():
+	case job.AwaitsTarget() && cmp.Or(m.Why, m.UnusableWhy) != "":
+		p.SetMessage(fmt.Sprintf("Cluster %s is lost, and %s cannot run the job yet: %s. The hub asks again",
+			now.GetFrom(), now.GetTo(), withoutRestarts(withName(cmp.Or(m.Why, m.UnusableWhy), job.Name))))
+	case m.Kind == move.Rescue && !m.Over() && m.Phase != move.Undoing:
 		p.SetMessage(fmt.Sprintf("Cluster %s is lost; the job continues in %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
 	case job.Moving():
 		p.SetMessage(fmt.Sprintf("Moving from %s to %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
@@ -106,6 +107,12 @@ func showMove(view *store.View, m move.Move) *flinkv1.Move {
 	b := flinkv1.Move_builder{
 		From: from.Name, To: to.Name, Phase: string(m.Phase), BeganAt: stamp(m.Began), Since: stamp(m.Since), Message: m.Why,
 		Snapshot: m.Snapshot, SnapshotAt: stamp(m.SnapshotAt), By: m.By,
+	}
+	if m.Chosen != "" {
+		b.Snapshot, b.SnapshotAt = m.Chosen, nil
+	}
+	if flink.IsNothing(b.Snapshot) {
+		b.Snapshot = ""
 	}
 	if m.Outage() > 0 {
 		b.Outage = durationpb.New(m.Outage())

@@ -89,6 +89,7 @@ func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
 	}
 	showDecisions(job, row, now, p)
 	s.showMoves(view, job, p)
+	s.advise(view, job, c, p)
 	if now, ok := s.cfg.Now(job.UID); ok && fresh == Live {
 		p.SetFigures(wire.FiguresToProto(now))
 	}

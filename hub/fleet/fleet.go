@@ -130,11 +130,10 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 func (f *Fleet) Away(clusterUID string) bool { return f.away(f.Live(clusterUID)) }
 
 func (f *Fleet) away(l Live) bool {
-	silent := l.LastSeen
-	if silent.IsZero() {
-		silent = f.began
+	if l.LastSeen.IsZero() {
+		return !l.Up && time.Since(f.began) >= reconnectWithin
 	}
-	return !l.Up && time.Since(silent) > awayAfter
+	return !l.Up && time.Since(l.LastSeen) > awayAfter
 }
 
 // census is the world of now, and the jobs in it.

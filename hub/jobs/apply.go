@@ -32,6 +32,9 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 			return err
 		case did.same:
 			job, result = did.have, Unchanged
+		case did.have.AwaitsTarget():
+			result = Configured
+			job, err = s.correct(t, did, c.want)
 		case did.moves:
 			result = Configured
 			if err := s.free(did.have); err != nil {
@@ -79,6 +82,9 @@ type outcome struct {
 func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	o.have, o.exists = t.JobByName(c.want.Tenant, c.want.Name)
 	have := o.have
+	if have.AwaitsTarget() {
+		return s.checkCorrection(t, c, have)
+	}
 	if o.displaced = s.displaced(t, have, c.want.Spec); o.displaced != "" {
 		c.want.Spec.Cluster, c.want.Spec.Placement = have.Spec.Cluster, have.Spec.Placement
 	}
@@ -106,7 +112,13 @@ func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	if o.exists && have.Deleting {
 		return o, deletingConflict()
 	}
-	if o.exists && mayHaveState(c.heard) {
+	return o, s.refusal(t, o, *c, place)
+}
+
+// refusal is what stands against a change, with the faults of its cluster; nil: nothing.
+func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault) error {
+	have := o.have
+	if o.exists && (mayHaveState(c.heard) || s.arrivedWith(t, have) != "") {
 		wrote := have.Spec // the state
 		if f := s.store.Reported(have, holderOf(t, have).UID).Fallback; f.IsRefused() {
 			wrote = f.Running.Spec
@@ -114,12 +126,12 @@ func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
 	}
 	if faults := slices.Concat(c.faults, place); len(faults) > 0 {
-		return o, &Invalid{Faults: faults}
+		return &Invalid{Faults: faults}
 	}
 	if c.expect != nil && *c.expect != have.Generation {
-		return o, generationConflict(*c.expect, have.Generation)
+		return generationConflict(*c.expect, have.Generation)
 	}
-	return o, nil
+	return nil
 }
 
 // sameNotes reports whether two jobs have the same labels and annotations.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -51,8 +52,19 @@ func deletingConflict() *Conflict {
 }
 
 func movingConflict(j store.Job) *Conflict {
-	return &Conflict{
-		Field: "status.move", Want: "over", Have: string(j.Move.Phase),
-		Remedy: fmt.Sprintf("the job is moving to another cluster; wait until it is there, or run `waterwheel move %s --cancel`", j.Name),
+	remedy := "the job is moving to another cluster; wait until it is there, or run `waterwheel move %s --cancel`"
+	if j.AwaitsTarget() || j.Move.Phase == move.Returning { // to cancel would not make it run
+		remedy = "the job is moving between two clusters; `waterwheel why %s` says what it waits for and what you can do"
 	}
+	return &Conflict{Field: "status.move", Want: "over", Have: string(j.Move.Phase), Remedy: fmt.Sprintf(remedy, j.Name)}
+}
+
+func nothingToCancel(j store.Job) *Conflict {
+	if failsOver(j) {
+		return &Conflict{
+			Field: "status.move", Want: string(move.Preparing), Have: string(j.Move.Phase),
+			Remedy: "the other cluster has the job already: you can change, move or delete it there",
+		}
+	}
+	return &Conflict{Field: "status.move", Want: "under way", Have: "over", Remedy: "there is nothing to cancel"}
 }

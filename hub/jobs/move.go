@@ -20,6 +20,15 @@ const maxMoves = 10
 // Move has a job go to another cluster, with its state. If its cluster was removed, it continues from its newest snapshot.
 func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
 	return s.changeMove(ctx, store.Audit{Who: who, Verb: "job.move", Object: object(tenant, name)}, tenant, name, func(t *store.Txn, j *store.Job, a flink.Assignment) error {
+		switch {
+		case j.AwaitsTarget():
+			if err := s.targetIdle(t, *j); err != nil {
+				return err
+			}
+			return s.redirect(t, j, a, to)
+		case removed(holderOf(t, *j)): // neither its hold nor its part in a move can end
+			return s.rescue(t, j, a, who, to)
+		}
 		target, err := s.target(t, *j, a, to)
 		if err == nil {
 			err = s.free(*j)
@@ -35,19 +44,26 @@ func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store
 // asked. to may be the name of the job's own cluster, whose agent was replaced.
 func (s *Service) Rescue(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
 	return s.changeMove(ctx, store.Audit{Who: who, Verb: "job.rescue", Object: object(tenant, name)}, tenant, name, func(t *store.Txn, j *store.Job, a flink.Assignment) error {
-		if j.Deleting {
-			return deletingConflict()
+		if j.AwaitsTarget() {
+			return s.redirect(t, j, a, to)
 		}
-		target, ok := t.ClusterByName(to)
-		if !ok || target.UID != a.ClusterUID {
-			var faults []flink.Fault
-			if target, faults = movesTo(t, *j, a, to); len(faults) > 0 {
-				return &Invalid{Faults: faults}
-			}
-		}
-		err := s.giveUp(t, *j, a, target)
-		return errors.Join(err, s.begin(t, j, a, departure{to: target, by: who, kind: move.Rescue}))
+		return s.rescue(t, j, a, who, to)
 	})
+}
+
+func (s *Service) rescue(t *store.Txn, j *store.Job, a flink.Assignment, who, to string) error {
+	if j.Deleting {
+		return deletingConflict()
+	}
+	target, ok := t.ClusterByName(to)
+	if !ok || target.UID != a.ClusterUID {
+		var faults []flink.Fault
+		if target, faults = movesTo(t, *j, a, to); len(faults) > 0 {
+			return &Invalid{Faults: faults}
+		}
+	}
+	err := s.giveUp(t, *j, a, target)
+	return errors.Join(err, s.begin(t, j, a, departure{to: target, by: who, kind: move.Rescue}))
 }
 
 // giveUp ends a move that a lost cluster had a part in. Whoever has something of the job besides it and the next target forgets that.
@@ -159,7 +175,7 @@ func stillThere(t *store.Txn, j store.Job, c store.Cluster) bool {
 func (s *Service) CancelMove(ctx context.Context, who, tenant, name string) (store.Job, error) {
 	return s.changeMove(ctx, store.Audit{Who: who, Verb: "job.move-cancel", Object: object(tenant, name)}, tenant, name, func(t *store.Txn, j *store.Job, _ flink.Assignment) error {
 		if !j.Moving() {
-			return &Conflict{Field: "status.move", Want: "under way", Have: "over", Remedy: "there is nothing to cancel"}
+			return nothingToCancel(*j)
 		}
 		j.Move = new(*j.Move)
 		j.Move.Canceled = true
@@ -243,7 +259,23 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 			m.Below += "/" + j.UID
 		}
 	}
+	if from := s.arrivedWith(t, *j); from != "" {
+		m.Snapshot, m.SnapshotAt = from, time.Time{}
+	}
 	return move.Begin(m, t.Now())
+}
+
+// arrivedWith is the snapshot that a move gave a job, as long as the job's cluster has reported none; empty: there is no such one.
+func (s *Service) arrivedWith(t *store.Txn, j store.Job) string {
+	a, _ := t.Assignment(j.UID)
+	said := s.said(a.ClusterUID, j.UID, a.Term).LastWords()
+	if j.Move == nil || !said.Snapshot.IsZero() || said.State == flink.Finished || flink.IsNothing(j.RestartFrom) || !j.RunningSpec().Stateful() {
+		return ""
+	}
+	if j.RestartFrom == "" && j.Restart == j.Move.SourceRestart { // the order to release the job names none
+		return j.Move.Snapshot
+	}
+	return j.RestartFrom
 }
 
 // look has a job's moves looked at from now on.

@@ -38,14 +38,7 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 		if m.Kind != move.Rescue || m.Replaces() {
 			return err
 		}
-		if from, _ := t.Cluster(m.From); from.State == store.ClusterRemoved || from.Banned {
-			t.DropOrder(m.From, j.UID)
-			return err
-		}
-		if _, told := t.Order(m.From, j.UID); told {
-			err = errors.Join(err, s.tell(t, tombstone(*j), source)) // it hears that when it comes back
-		}
-		return err
+		return errors.Join(err, s.dismiss(t, tombstone(*j), m.From, m.Term)) // it hears that when it comes back
 	case move.Returning:
 		j.Restart = m.TargetRestart
 		s.put(t, *j)
@@ -67,7 +60,7 @@ func (s *Service) arrive(t *store.Txn, j *store.Job, target flink.Assignment) er
 	m := j.Move
 	j.Generation++
 	s.change(t, j, m.To)
-	j.Restart, j.RestartFrom, j.Unsaved, j.Requests = m.TargetRestart, m.Snapshot, false, pauses(j.Requests)
+	j.Restart, j.RestartFrom, j.Unsaved, j.Requests = m.TargetRestart, m.StartsFrom(), false, pauses(j.Requests)
 	if !j.RunningSpec().Stateful() {
 		j.RestartFrom = ""
 	}
@@ -106,6 +99,9 @@ func (s *Service) undo(t *store.Txn, j *store.Job, a, source, target flink.Assig
 		j.Restart, j.RestartFrom = m.TargetRestart+1, m.Snapshot
 		source.Term = nextTerm(j, a)
 		return errors.Join(s.hand(t, j, source, "came back"), s.tell(t, tombstone(*j), target))
+	}
+	if said := s.said(m.From, j.UID, m.Term).Status; j.RestartFrom == "" && said.Run == 0 {
+		j.RestartFrom = s.arrivedWith(t, *j)
 	}
 	_, err := s.write(t, *j, a)
 	return errors.Join(err, s.tell(t, tombstone(*j), target))

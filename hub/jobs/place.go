@@ -22,7 +22,7 @@ func (s *Service) home(t *store.Txn, want flink.Job, have store.Job) (c store.Cl
 		for _, tenant := range t.Tenants() {
 			names = append(names, tenant.Name)
 		}
-		add("metadata.tenant", want.Tenant, "no such tenant"+flink.Meant(want.Tenant, names)+": create it first, with `waterwheel tenant create`, or use another")
+		add("metadata.tenant", want.Tenant, "no such tenant"+flink.Meant(want.Tenant, names)+": create it first, with `waterwheel tenant create "+want.Tenant+"`, or use another")
 	}
 	holder := holderOf(t, have)
 	gone := holder.State == store.ClusterRemoved || holder.Banned
@@ -91,7 +91,7 @@ func clusterRemedy(t *store.Txn, name string) string {
 		}
 	}
 	if len(names) == 0 {
-		return "no such cluster: there are none; add one with `waterwheel cluster invite`"
+		return "no such cluster: there are none; add one with `waterwheel cluster invite NAME`"
 	}
 	return "no such cluster" + flink.Meant(name, names)
 }

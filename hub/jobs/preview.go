@@ -83,7 +83,7 @@ func effects(t *store.Txn, o outcome, c change) []string {
 		return append(flink.Effects(new(before.Tuned(all)), c.want.Spec.Tuned(all)), flink.ReplacedValues(before, c.want.Spec, c.heard)...)
 	}
 	from := holderOf(t, o.have)
-	if from.State == store.ClusterRemoved || from.Banned {
+	if removed(from) || o.have.AwaitsTarget() {
 		return []string{fmt.Sprintf("The job continues in %s from its newest snapshot.", o.home.Name)}
 	}
 	return []string{fmt.Sprintf("The job moves from %s to %s with its state: %[2]s first checks whether it can run the job, and the job stops only then.", from.Name, o.home.Name)}

@@ -89,8 +89,11 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 			return ErrNotFound
 		case expect != nil && *expect != j.Generation:
 			return generationConflict(*expect, j.Generation)
-		case j.Moving():
-			return movingConflict(j)
+		case j.AwaitsTarget() && policy != flink.DeleteOrphan:
+			policy = flink.DeleteCancel // nothing runs that could take a savepoint
+		}
+		if err := s.endMove(t, &j, policy); err != nil {
+			return err
 		}
 		policy := policyFor(j, policy)
 		if !j.Deleting {
@@ -142,76 +145,6 @@ func checkPolicy(p flink.DeletePolicy) error {
 	}
 	remedy := "must be savepoint, cancel or orphan" + flink.Meant(string(p), known)
 	return &Invalid{Faults: []flink.Fault{{Field: "policy", Value: string(p), Remedy: remedy}}}
-}
-
-// Restart asks for a new run of the job as it is, also of one that is Failed or Finished. It is no new generation. From
-// names the snapshot that this one run starts from, whatever else is on record; empty: the newest proven one;
-// flink.FromNothing: no state at all. A Finished job that left no state is refused unless from is given.
-func (s *Service) Restart(ctx context.Context, who, tenant, name, from string) (store.Job, error) {
-	return s.restart(ctx, who, tenant, name, from, false)
-}
-
-// RestartUnsaved is Restart without a savepoint: the job continues from its newest checkpoint. It works where savepoints fail.
-func (s *Service) RestartUnsaved(ctx context.Context, who, tenant, name string) (store.Job, error) {
-	return s.restart(ctx, who, tenant, name, "", true)
-}
-
-func (s *Service) restart(ctx context.Context, who, tenant, name, from string, unsaved bool) (store.Job, error) {
-	if from != "" && from != flink.FromNothing {
-		if faults := flink.ValidateSnapshot("from", from); len(faults) > 0 {
-			return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), &Invalid{Faults: faults})
-		}
-	}
-	heard := s.heard(tenant, name)
-	var job store.Job // written in the committer's turn: read only after a nil error
-	audit := store.Audit{Who: who, Verb: "job.restart", Object: object(tenant, name)}
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
-		j, ok := t.JobByName(tenant, name)
-		switch {
-		case !ok:
-			return ErrNotFound
-		case j.Deleting:
-			return deletingConflict()
-		case j.Moving():
-			return movingConflict(j)
-		}
-		if faults := homeless(t, j); len(faults) > 0 {
-			return &Invalid{Faults: faults}
-		}
-		if from == "" && leftNothing(j, heard) {
-			return finishedConflict(name, heard.State)
-		}
-		j = s.store.Reported(j, holderOf(t, j).UID)
-		j.Fallback = restarted(j.Fallback, from, heard)
-		j.Restart = after(j.Restart, heard.RecordedRestart)
-		j.RestartFrom, j.Unsaved = from, unsaved
-		j.UpdatedAt = t.Now()
-		note := fmt.Sprintf("restart %d", j.Restart)
-		switch {
-		case unsaved:
-			note += " without a savepoint"
-		case from == "":
-		case from == flink.FromNothing:
-			note += " without state"
-		default:
-			note += " from " + from
-		}
-		t.Note(note)
-		var err error
-		job, err = s.rewrite(t, j)
-		return err
-	})
-	if err != nil {
-		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
-	}
-	return job, nil
-}
-
-// leftNothing reports whether the job's agent says that it is done and left no state to start from, by all that the hub asked
-// for.
-func leftNothing(j store.Job, heard flink.Status) bool {
-	return heard.Condition(flink.ConditionReady).Reason == flink.ReasonNoStateLeft &&
-		heard.RecordedGeneration == j.Generation && heard.RecordedRestart >= j.Restart
 }
 
 // Gone drops a deleted job, once the agent that held it reported that nothing of it is left: job, assignment and order

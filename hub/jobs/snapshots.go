@@ -21,7 +21,7 @@ func (s *Service) TakeSnapshot(ctx context.Context, who, tenant, name string, no
 		if j.Spec.State == flink.StateSuspended {
 			return nil, &Conflict{
 				Field: "spec.state", Want: flink.StateRunning, Have: j.Spec.State,
-				Remedy: "only a running job can take a savepoint; the one of its stop is in `waterwheel snapshot list`",
+				Remedy: "only a running job can take a savepoint; the one of its stop is in `waterwheel snapshot list " + name + "`",
 			}
 		}
 		id = freshID(j, t.Now())
@@ -36,7 +36,7 @@ func (s *Service) DeleteSnapshots(ctx context.Context, who, tenant, name string,
 	audit := store.Audit{Who: who, Verb: "job.delete-snapshots", Object: object(tenant, name)}
 	return s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		row, _ := s.store.Status(j.UID)
-		if faults := deletable(names, row.Status.Inventory, pinnedBy(t, j)); len(faults) > 0 {
+		if faults := deletable(name, names, row.Status.Inventory, pinnedBy(t, j)); len(faults) > 0 {
 			return nil, &Invalid{Faults: faults}
 		}
 		var asked []flink.Request
@@ -83,7 +83,7 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 		switch {
 		case i < 0 && row.Status.Inventory.More > 0 && flink.IsStoredName(snapshot): // the agent knows the older ones
 		case i < 0:
-			remedy = "is not in the job's state storage: see `waterwheel snapshot list`"
+			remedy = "is not in the job's state storage: see `waterwheel snapshot list " + name + "`"
 		case row.Status.Inventory.Stored[i].Kind != flink.KindSavepoint || row.Status.Inventory.Stored[i].Path == "":
 			remedy = "must be a complete savepoint: a checkpoint cannot be copied, since it refers to files elsewhere"
 		}
@@ -111,7 +111,7 @@ func pinnedBy(t *store.Txn, owner store.Job) map[string]string {
 }
 
 // deletable says what stands against deleting snapshots, by what is known of them.
-func deletable(names []string, have flink.Inventory, pinned map[string]string) []flink.Fault {
+func deletable(name string, names []string, have flink.Inventory, pinned map[string]string) []flink.Fault {
 	if n := len(names); n == 0 || n > flink.MaxStored {
 		return []flink.Fault{{Field: "snapshots", Value: fmt.Sprint(n), Remedy: fmt.Sprintf("must name 1 to %d snapshots", flink.MaxStored)}}
 	}
@@ -120,9 +120,9 @@ func deletable(names []string, have flink.Inventory, pinned map[string]string) [
 		i := slices.IndexFunc(have.Stored, func(s flink.Stored) bool { return s.Name == n })
 		switch {
 		case !flink.IsStoredName(n):
-			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "must be a name as `waterwheel snapshot list` shows it, such as savepoints/t1-r3-0"})
+			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "must be a name as `waterwheel snapshot list " + name + "` shows it, such as savepoints/t1-r3-0"})
 		case i < 0 && have.More == 0:
-			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "is not in the job's state storage: see `waterwheel snapshot list`"})
+			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "is not in the job's state storage: see `waterwheel snapshot list " + name + "`"})
 		case pinned[n] != "":
 			faults = append(faults, flink.Fault{Field: "snapshots", Value: n, Remedy: "cannot be deleted: " + pinned[n] + " starts from it"})
 		case i >= 0 && have.Stored[i].InUse:

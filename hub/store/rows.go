@@ -217,3 +217,7 @@ type SpecVersion struct {
 // Moving reports whether a job is on its way to another cluster. Once it is settled where it stays, it can be changed, though one
 // of the clusters may still have to forget it.
 func (j Job) Moving() bool { return j.Move != nil && !j.Move.Settled() }
+
+// AwaitsTarget reports whether a job fails over, and its target is not starting it yet. Until then a person can change its spec,
+// its snapshot and the target.
+func (j Job) AwaitsTarget() bool { return j.Moving() && j.Move.Kind == move.Rescue }

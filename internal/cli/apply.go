@@ -106,7 +106,7 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 	from := map[*flinkv1.Job]document{}
 	for d, a := range h.answers(cmd.Context(), docs) {
 		if a.err != nil {
-			failed.add(h.explain(cmd.Context(), a.err))
+			failed.add(h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), a.err)))
 			if failed.fatal() {
 				break
 			}
@@ -124,7 +124,7 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 			break
 		}
 		if err := h.followRollout(cmd, j, wait); err != nil {
-			failed.add(inFile(from[j], h.explain(cmd.Context(), err)))
+			failed.add(h.inTenant(j.GetMetadata().GetTenant(), inFile(from[j], h.explain(cmd.Context(), err))))
 		}
 	}
 	return failed.err()

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -184,8 +185,15 @@ func (p *sheet) decisions(j *flinkv1.Job) {
 			t.add(plain(flink.FieldName(o.GetField())), plain(orNone(o.GetSpec())), plain(orNone(o.GetValue())), plain(age(p.now, d.GetAt())), plain(by), plain(capital(d.GetSymptom())))
 		}
 		_ = t.write(p, false) // a Buffer takes everything
-		name := j.GetMetadata().GetName()
-		fmt.Fprintf(p, "Keep these values with: waterwheel decisions accept %s. Undo the newest with: waterwheel decisions undo %s\n", name, name)
+		if m := j.GetMetadata(); !moving(j) && !m.HasDeletedAt() {
+			fmt.Fprintf(p, "Keep these values with `waterwheel decisions accept %s`", m.GetName())
+			if slices.ContainsFunc(s.GetDecisions(), func(d *flinkv1.Decision) bool { // values that came with a move have none
+				return d.GetOutcome() == string(flink.Trying) || d.GetOutcome() == string(flink.Proven)
+			}) {
+				fmt.Fprintf(p, ". Undo the newest with `waterwheel decisions undo %s`", m.GetName())
+			}
+			fmt.Fprintln(p)
+		}
 	}
 	if all := s.GetDecisions(); len(all) > 0 {
 		p.section("Last decisions of the agent")

@@ -18,7 +18,7 @@ import (
 )
 
 // snapshotsStay is said wherever snapshots are shown.
-const snapshotsStay = "Old checkpoints and savepoints stay unless spec.snapshots.keep is set. See: waterwheel snapshot list JOB"
+const snapshotsStay = "Old checkpoints and savepoints stay unless spec.snapshots.keep is set. See: `waterwheel snapshot list %s`\n"
 
 func (a *app) describeCmd() *cobra.Command {
 	return &cobra.Command{
@@ -57,7 +57,7 @@ func (a *app) describeCmd() *cobra.Command {
 						}
 					}
 				}
-				_, err := cmd.OutOrStdout().Write(p.Bytes())
+				_, err := fmt.Fprint(cmd.OutOrStdout(), a.scoped(p.String()))
 				return err
 			})(cmd, args)
 		},
@@ -98,12 +98,13 @@ func (p *sheet) job(j *flinkv1.Job) {
 	p.field("Created", "%s", p.at(m.GetCreatedAt()))
 	p.field("Deleted", "%s", p.at(m.GetDeletedAt()))
 	p.section("Spec")
-	p.spec(spec)
+	p.spec(m.GetName(), spec)
 	p.section("Status")
 	p.status(s)
 	p.decisions(j)
 	p.section("Links")
 	p.links(s.GetLinks())
+	fmt.Fprintf(p, snapshotsStay, m.GetName())
 	p.section("Conditions")
 	p.conditions(s.GetConditions())
 	p.section("History, newest last")
@@ -126,7 +127,7 @@ func (p *sheet) surroundings(s flink.Spec) {
 	p.field("Log levels", "%s", pairs(s.LogLevels))
 }
 
-func (p *sheet) spec(s *flinkv1.JobSpec) {
+func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	p.field("State", "%s", s.GetState())
 	p.field("Flink", "%s %s", s.GetFlinkVersion(), s.GetImage())
 	p.field("Jar", "%s", s.GetJar().GetUri())
@@ -139,7 +140,7 @@ func (p *sheet) spec(s *flinkv1.JobSpec) {
 	p.field("Arguments", "%s", strings.Join(s.GetJar().GetArgs(), " "))
 	for name, text := range map[string]string{"SQL": s.GetSql(), "Python": s.GetPython()} { // a job has one of them
 		if lines := strings.Count(strings.TrimSpace(text), "\n"); text != "" {
-			p.field(name, "%d lines; `waterwheel get job NAME -o yaml` shows them", lines+1)
+			p.field(name, "%d lines; `waterwheel get job %s -o yaml` shows them", lines+1, job)
 		}
 	}
 	p.field("Parallelism", "%d", s.GetParallelism())
@@ -204,7 +205,6 @@ func (p *sheet) links(l *flinkv1.Links) {
 	}
 	p.field("Checkpoints", "%s", pathWord(l.GetCheckpointsDir()))
 	p.field("Savepoints", "%s", pathWord(l.GetSavepointsDir()))
-	fmt.Fprintln(p, snapshotsStay)
 }
 
 func (p *sheet) conditions(all []*flinkv1.Condition) {

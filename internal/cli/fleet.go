@@ -168,6 +168,7 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 	defer cancel()
 	began := time.Now().Add(-time.Minute) // clocks differ
 	left, moved, stay := slices.Clone(goes), 0, len(plan)-len(goes)
+	waits := map[*adminv1.PlannedMove]string{}
 	look := func() (bool, error) {
 		var still []*adminv1.PlannedMove
 		for i, p := range left {
@@ -183,6 +184,10 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			case notFound(err):
 			case err != nil && passing(err), err == nil && (m.GetBeganAt().AsTime().Before(began) || !arrived(j)):
 				still = append(still, p)
+				if why := sentence(j.GetStatus()); strings.Contains(why, "cannot run the job yet") && waits[p] != why {
+					waits[p] = why
+					cmd.PrintErrf("job/%s: %s\n", p.GetName(), withFlag(oneLine(why), "--tenant", p.GetTenant()))
+				}
 			case err != nil:
 				return false, err
 			case m.GetPhase() == string(move.Failed):

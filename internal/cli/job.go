@@ -28,7 +28,7 @@ func (a *app) whyCmd() *cobra.Command {
 			if s.GetFreshness() != freshnessLive {
 				text += " (" + freshness(a.now(), s) + ")"
 			}
-			say(cmd, "%s", oneLine(strings.Join(append([]string{text}, clusterNotes(j)...), ". ")))
+			say(cmd, "%s", a.scoped(oneLine(strings.Join(append([]string{text}, clusterNotes(j)...), ". "))))
 			return nil
 		}),
 	}
@@ -84,7 +84,7 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 			if !wait {
 				return nil
 			}
-			if err := h.await(cmd.Context(), name, settled(resp.GetJob().GetMetadata().GetGeneration()), timeout); err != nil {
+			if err := h.arrives(cmd, resp.GetJob(), timeout); err != nil {
 				return err
 			}
 			say(cmd, "job/%s is up to date", name)

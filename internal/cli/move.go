@@ -24,7 +24,7 @@ func (a *app) moveCmd() *cobra.Command {
 The other cluster first starts Flink and checks the program and the job's state, while the job keeps running. Then the job stops
 with a savepoint and continues from it there. If a step fails, the job stays where it was, or goes back with its state.
 
-Both clusters need access to the same state storage.`,
+Both clusters need access to the same state storage. While a failover is blocked, --to gives it another target.`,
 		Example: "  waterwheel move clicks --to eu-2 --dry-run\n  waterwheel move clicks --to eu-2\n  waterwheel move clicks --cancel",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
@@ -71,9 +71,10 @@ const quiet = 20 * time.Second
 func (h *hub) followMove(cmd *cobra.Command, name string, canceled bool, timeout time.Duration) error {
 	var said move.Phase
 	var last *flinkv1.Move
+	var stays string // not the source after a canceled failover that had reached its target
 	told, waits := time.Now(), ""
 	over := goal{text: "to be moved", met: func(j *flinkv1.Job) bool {
-		last = j.GetStatus().GetMove()
+		last, stays = j.GetStatus().GetMove(), j.GetStatus().GetCluster()
 		phase := move.Phase(last.GetPhase())
 		if text := steps[phase]; phase != said && text != "" {
 			text = strings.NewReplacer("FROM", last.GetFrom(), "TO", last.GetTo()).Replace(text)
@@ -85,7 +86,8 @@ func (h *hub) followMove(cmd *cobra.Command, name string, canceled bool, timeout
 			told, waits = time.Now(), now
 		}
 		said = phase
-		return slices.Contains([]move.Phase{move.Moved, move.Failed}, phase)
+		unanswered := phase == move.Undoing && time.Since(told) > quiet // a target that is down never cleans up
+		return unanswered || slices.Contains([]move.Phase{move.Moved, move.Failed}, phase)
 	}}
 	if err := h.await(cmd.Context(), name, over, timeout); err != nil {
 		return err
@@ -99,8 +101,8 @@ func (h *hub) followMove(cmd *cobra.Command, name string, canceled bool, timeout
 		say(cmd, "job/%s moved to %s%s", name, last.GetTo(), outage)
 		return nil
 	case canceled:
-		say(cmd, "job/%s stays in %s", name, last.GetFrom())
+		say(cmd, "job/%s stays in %s", name, stays)
 		return nil
 	}
-	return exitf(ExitError, "job/%s stays in %s: %s", name, last.GetFrom(), oneLine(last.GetMessage()))
+	return exitf(ExitError, "job/%s stays in %s: %s", name, stays, oneLine(last.GetMessage()))
 }

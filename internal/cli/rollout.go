@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -51,7 +50,7 @@ func (h *hub) reaches(cmd *cobra.Command, j *flinkv1.Job, goalOf func(generation
 	m, at := j.GetMetadata(), *h
 	at.tenant = m.GetTenant()
 	generation := m.GetGeneration()
-	if last := j.GetStatus().GetMove(); last != nil && !arrived(j) && last.GetPhase() != string(move.Undoing) {
+	if moving(j) {
 		if err := at.followMove(cmd, m.GetName(), false, timeout); err != nil {
 			return err
 		}

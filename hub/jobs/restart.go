@@ -1,0 +1,99 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+)
+
+// Restart asks for a new run of the job as it is, also of one that is Failed or Finished. It is no new generation. From
+// names the snapshot that this one run starts from, whatever else is on record; empty: the newest proven one;
+// flink.FromNothing: no state at all. A Finished job that left no state is refused unless from is given.
+func (s *Service) Restart(ctx context.Context, who, tenant, name, from string) (store.Job, error) {
+	return s.restart(ctx, who, tenant, name, from, false)
+}
+
+// RestartUnsaved is Restart without a savepoint: the job continues from its newest checkpoint. It works where savepoints fail.
+func (s *Service) RestartUnsaved(ctx context.Context, who, tenant, name string) (store.Job, error) {
+	return s.restart(ctx, who, tenant, name, "", true)
+}
+
+func (s *Service) restart(ctx context.Context, who, tenant, name, from string, unsaved bool) (store.Job, error) {
+	if from != "" && from != flink.FromNothing {
+		if faults := flink.ValidateSnapshot("from", from); len(faults) > 0 {
+			return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), &Invalid{Faults: faults})
+		}
+	}
+	heard := s.heard(tenant, name)
+	var job store.Job // written in the committer's turn: read only after a nil error
+	audit := store.Audit{Who: who, Verb: "job.restart", Object: object(tenant, name)}
+	_, err := s.store.Write(ctx, audit, func(t *store.Txn) (err error) {
+		j, ok := t.JobByName(tenant, name)
+		switch {
+		case !ok:
+			return ErrNotFound
+		case j.Deleting:
+			return deletingConflict()
+		case j.AwaitsTarget():
+			job, err = s.restartFailover(t, j, from)
+			return err
+		case j.Moving():
+			return movingConflict(j)
+		}
+		job, err = s.restartInPlace(t, j, heard, from, unsaved)
+		return err
+	})
+	if err != nil {
+		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
+	}
+	return job, nil
+}
+
+// restartInPlace asks the cluster that has a job for a new run.
+func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, from string, unsaved bool) (store.Job, error) {
+	if faults := homeless(t, j); len(faults) > 0 {
+		return j, &Invalid{Faults: faults}
+	}
+	if from == "" && leftNothing(j, heard) {
+		return j, finishedConflict(j.Name, heard.State)
+	}
+	if first := s.arrivedWith(t, j); from == "" && first != "" {
+		if s.tuned(t, j).State != flink.Failed { // the start is under way, and may be further than the hub knows
+			return j, nil
+		}
+		from, unsaved = first, false
+	}
+	j = s.store.Reported(j, holderOf(t, j).UID)
+	j.Fallback = restarted(j.Fallback, from, heard)
+	j.Restart = after(j.Restart, heard.RecordedRestart)
+	j.RestartFrom, j.Unsaved = from, unsaved
+	j.UpdatedAt = t.Now()
+	if failsOver(j) {
+		j.Move = new(*j.Move)
+		j.Move.Chosen, j.Move.TargetRestart = from, j.Restart
+	}
+	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
+	return s.rewrite(t, j)
+}
+
+// restartText says for the audit record how a restart differs from a plain one.
+func restartText(from string, unsaved bool) string {
+	switch {
+	case unsaved:
+		return " without a savepoint"
+	case from == "":
+		return ""
+	case from == flink.FromNothing:
+		return " without state"
+	}
+	return " from " + from
+}
+
+// leftNothing reports whether the job's agent says that it is done and left no state to start from, by all that the hub asked
+// for.
+func leftNothing(j store.Job, heard flink.Status) bool {
+	return heard.Condition(flink.ConditionReady).Reason == flink.ReasonNoStateLeft &&
+		heard.RecordedGeneration == j.Generation && heard.RecordedRestart >= j.Restart
+}
