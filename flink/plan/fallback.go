@@ -9,6 +9,7 @@ type Resume struct {
 	Request                   string `json:",omitzero"` // to stand by; each one begins with the first version
 	Failover                  bool   `json:",omitzero"` // the job runs nowhere else
 	Failed                    int    `json:",omitzero"` // versions that could not start
+	Outdated                  bool   `json:",omitzero"` // the spec may have settled since the order named a last good version
 	Done                      bool   `json:",omitzero"`
 }
 
@@ -80,12 +81,13 @@ func (p *ledger) followFallback() {
 	r := p.m.Resume.of(p.order)
 	if r != p.m.Resume && r != (Resume{}) {
 		r.Done = p.refused() // by this agent, which knows what runs instead
+		r.Outdated = p.mayHaveSettled()
 	}
 	if q := p.toStandBy(); q != nil && r != (Resume{}) && q.ID != r.Request {
 		r.Request, r.Failover, r.Failed = q.ID, q.Below != "", 0
 	}
 	p.m.Resume = r
-	if good, s := p.order.Fallback.Good, p.m.Stable; good != nil && (s == nil || s.Generation < good.Generation) {
+	if good, s := p.order.Fallback.Good, p.m.Stable; good != nil && !r.Outdated && (s == nil || s.Generation < good.Generation) {
 		v := Version{Wanted{Generation: good.Generation, Restart: p.order.Restart}, good.At(p.order.Spec)}
 		p.m.Stable = &StableRecord{Version: v, Untried: true}
 	}
@@ -93,6 +95,17 @@ func (p *ledger) followFallback() {
 		p.m.Stable = new(*s)
 		p.m.Stable.Untried = false
 	}
+}
+
+// mayHaveSettled reports whether the order's spec may have settled before the agent lost its records. The hub writes no order for
+// that, so only a job that started lately counts as still on trial.
+func (p *facts) mayHaveSettled() bool {
+	c := p.m.Current
+	if c == nil {
+		return p.refused() && p.m.Refused.Reason == flink.ReasonRecordLost
+	}
+	j := p.look(c).REST.Job
+	return c.StartReason == adopted && !p.differs(c) && (j == nil || p.now.Sub(j.StartTime) >= c.Spec.SettleTime())
 }
 
 func (p *ledger) putInForce(own flink.Order) {

@@ -23,8 +23,8 @@ func (s *Service) Heard(uid string) {
 	s.reported[uid] = true
 }
 
-// SaveFallbacks saves, until ctx ends, that a spec was refused or has settled. An agent that loses its records then learns it from
-// its order. failed is told of a write that failed; it is tried again.
+// SaveFallbacks saves, until ctx ends, which version runs in place of a refused spec. An agent that loses its records then learns
+// it from its order. An edit that works causes no write. failed is told of a write that failed; it is tried again.
 func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
@@ -77,7 +77,7 @@ type jobReader interface {
 	Assignment(uid string) (flink.Assignment, bool)
 }
 
-// newFallback is a job with the fallback that its last report shows, and whether its order changes by that.
+// newFallback is a job with the fallback that its last report shows, and whether its order has to say so.
 func (s *Service) newFallback(r jobReader, uid string) (j store.Job, changed bool) {
 	j, ok := r.Job(uid)
 	if !ok || j.Deleting || j.Moving() { // the phases of a move write its orders
@@ -89,22 +89,15 @@ func (s *Service) newFallback(r jobReader, uid string) (j store.Job, changed boo
 	return j, fallbackText(j) != before
 }
 
-// fallbackText names what the order of a job says of its versions.
+// fallbackText says which version the order of a job has it start.
 func fallbackText(j store.Job) string {
-	f, text := j.Fallback.For(j.Spec), fmt.Sprintf("generation %d", j.Generation)
-	switch {
-	case f == flink.Fallback{}:
-		return text + " needs no fallback"
+	switch f := j.Fallback.For(j.Spec); {
 	case f.IsRefused():
-		text += " is refused: " + f.Refused.Reason
+		return fmt.Sprintf("generation %d is refused (%s); %d runs", j.Generation, f.Refused.Reason, f.Running.Generation)
+	case f.Running != nil:
+		return fmt.Sprintf("generation %d starts before %d", f.Running.Generation, j.Generation)
 	}
-	if f.Running != nil {
-		text += fmt.Sprintf("; %d runs", f.Running.Generation)
-	}
-	if f.Good != nil {
-		text += fmt.Sprintf("; %d is the last good one", f.Good.Generation)
-	}
-	return text
+	return fmt.Sprintf("generation %d applies", j.Generation)
 }
 
 // edited is the fallback of a job that gets another spec. A refused spec stays refused if only where or whether it runs changes.

@@ -183,7 +183,11 @@ func TestOrdersTellAnAgentWithoutRecordsWhatRan(t *testing.T) {
 		restart("")
 		checkFallback(t, w.orderTo(t, "c1", uid), false, flink.SpecRefusal{})
 
-		report(runsGeneration(2, 2))
+		head := w.store.View().Head()
+		if report(runsGeneration(2, 2)); w.store.View().Head() != head {
+			t.Error("a spec that settled caused a write")
+		}
+		restart("")
 		if f := w.orderTo(t, "c1", uid).Fallback; f != (flink.Fallback{}) {
 			t.Errorf("a spec that has settled has the fallback %+v", f)
 		}

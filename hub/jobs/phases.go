@@ -78,6 +78,9 @@ func (s *Service) change(t *store.Txn, j *store.Job, cluster string) {
 		}
 		j.Move = new(*j.Move)
 		j.Move.Spec, j.Spec = new(j.Spec), *other
+		if j.Move.Kind == move.Rescue {
+			j.Move.Spec = nil // it cannot go back, and may arrive again from another snapshot
+		}
 		return
 	}
 	if j.Spec.Cluster != "" {
