@@ -55,6 +55,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.allowNonRestoredState", before.AllowNonRestoredState, after.AllowNonRestoredState)
 	add(&d, "spec.allowMajorUpgrade", before.AllowMajorUpgrade, after.AllowMajorUpgrade)
 	add(&d, "spec.rollback", before.Rollback, after.Rollback)
+	add(&d, "spec.check", before.Check, after.Check)
 	add(&d, "spec.settle", before.Settle, after.Settle)
 	add(&d, "spec.snapshots.every", before.Snapshots.Every, after.Snapshots.Every)
 	add(&d, "spec.snapshots.keep", before.Snapshots.Keep, after.Snapshots.Keep)

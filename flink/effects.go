@@ -19,6 +19,9 @@ func Effects(before *Spec, after Spec) []string {
 		return []string{"The job does not restart."}
 	}
 	how := "The job restarts: the new run comes up and is checked beside the old one, then takes over."
+	if after.Check == CheckNever {
+		how = "The job restarts: the new run comes up beside the old one, then takes over. Its program is not checked."
+	}
 	if after.Switch == SwitchCold {
 		how = "The job restarts: the old run stops before the new one starts."
 	}

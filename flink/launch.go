@@ -29,6 +29,7 @@ type Program struct {
 	Args        []string
 	Parallelism int32
 	Fetched     bool  // its JobManager fetches jars first, which may take long
+	Unchecked   bool  // a check must not run it
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
 }
 

@@ -30,4 +30,5 @@ type Check struct {
 	Done    bool
 	Passed  bool
 	Message string
+	Report  string `json:",omitzero"` // see Graph
 }

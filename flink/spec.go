@@ -70,6 +70,8 @@ type Spec struct {
 	AllowMajorUpgrade bool `json:",omitzero"`
 	// Rollback is RollbackNever, or RollbackAuto, which empty means too: see ReturnsWhenFailing.
 	Rollback string `json:",omitzero"`
+	// Check is CheckNever, or CheckAuto, which empty means too: whether checks run the program.
+	Check string `json:",omitzero"`
 	// Settle is how long a new version has to run without failing until it counts as good; see SettleTime.
 	Settle string `json:",omitzero"`
 	// Snapshots is what the job's agent does about its snapshots while it runs.
@@ -242,17 +244,17 @@ func SpecEqual(a, b Spec) bool {
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
-		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
+		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
 		a.Priority == b.Priority && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }
 
 // SameRun reports whether one run does for both specs: they differ at most in what steers later decisions alone, that is
 // in desired state, upgrade mode, switch, cluster, start snapshot, what may be left behind of one, the consent to a new Flink,
-// when a version that fails is given up, its snapshots, where it may run, and what its agent may change.
+// its checks, when a version that fails is given up, its snapshots, where it may run, and what its agent may change.
 func SameRun(a, b Spec) bool {
 	for _, s := range []*Spec{&a, &b} {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
-		s.AllowMajorUpgrade, s.Rollback, s.Settle, s.Snapshots = false, "", "", Snapshots{}
+		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Autoscale, s.Healing = Placement{}, 0, Autoscale{}, Healing{}
 	}
 	return SpecEqual(a, b)

@@ -88,6 +88,9 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 	if s.Rollback != "" {
 		f.oneOf("spec.rollback", s.Rollback, RollbackAuto, RollbackNever)
 	}
+	if s.Check != "" {
+		f.oneOf("spec.check", s.Check, CheckAuto, CheckNever)
+	}
 	if s.Settle != "" {
 		f.duration("spec.settle", s.Settle, MinSettle, MaxSettle)
 	}

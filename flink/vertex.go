@@ -5,6 +5,7 @@ type Graph struct {
 	Vertices []Vertex
 	Lost     []LostState `json:",omitempty"` // state that it would have to take, and has no operator for
 	Unread   string      `json:",omitempty"` // why the state could not be compared with it
+	Report   string      `json:",omitempty"` // of SQL: a line for each statement, with what becomes of its state
 }
 
 // LostState is the state of one operator that a program lacks.

@@ -82,7 +82,7 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 			program := seated(a.Program, seen, a.Run)
 			err := d.await(ctx, a.Run, a.Kind(), out, func(ctx context.Context) (plan.Outcome, error) {
 				graph, err := d.flink.Plan(ctx, e, program, a.State)
-				if len(graph.Vertices) == 0 {
+				if len(graph.Vertices) == 0 && graph.Unread == "" {
 					return plan.Outcome{}, err
 				}
 				return plan.Outcome{Graph: &graph}, err

@@ -74,10 +74,24 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	if snapshot != "" {
 		graph.Lost, graph.Unread = c.lost(ctx, answer.Plan.Name)
 	}
+	if p.EntryClass == flink.SQLRunner {
+		graph.Report = report(answer.Plan.Name)
+	}
+	if p.Unchecked {
+		graph.Vertices = nil // they are those of the answer
+	}
 	return graph, nil
 }
 
 func (c *Client) plan(ctx context.Context, endpoint string, p flink.Program, snapshot string, answer *planAnswer) error {
+	if p.Unchecked {
+		body := bodyOf("CheckSetup", p)
+		body.Args = []string{snapshot, p.EntryClass}
+		if err := c.call(ctx, c.program, http.MethodPost, endpoint, body.path("plan"), body, answer); !missing(err, body.EntryClass) {
+			return err
+		}
+		return nil // an older agent started this Flink
+	}
 	if snapshot != "" {
 		body := bodyOf("CheckState", p)
 		body.Args = append([]string{snapshot}, body.Args...)

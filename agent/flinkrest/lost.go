@@ -3,6 +3,8 @@ package flinkrest
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -33,4 +35,23 @@ func (c *Client) lost(ctx context.Context, text string) (lost []flink.LostState,
 		all = append(all, flink.LostState{Name: failure.OneLine(l.Name), UID: failure.OneLine(l.UID), Bytes: l.Bytes})
 	}
 	return all, ""
+}
+
+// report reads what the runner of SQL says of each statement. That of an older agent says nothing.
+func report(text string) string {
+	var a struct {
+		Statements []string `json:"statements"`
+	}
+	if json.Unmarshal([]byte(text), &a) != nil {
+		return ""
+	}
+	var lines strings.Builder
+	for i, line := range a.Statements {
+		if lines.Len() > flink.MaxReport-2*failure.MaxMessage {
+			fmt.Fprintf(&lines, "and %d more\n", len(a.Statements)-i)
+			break
+		}
+		fmt.Fprintln(&lines, failure.OneLine(line))
+	}
+	return lines.String()
 }

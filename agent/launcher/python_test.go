@@ -19,7 +19,7 @@ func runPython(t *testing.T, program string, args ...string) (printed string, fa
 		}
 	}
 	report := filepath.Join(dir, "failure.json")
-	cmd := exec.CommandContext(t.Context(), "python3", append([]string{"java/dev/waterwheel/launcher/run.py", report, filepath.Join(dir, "__main__.py")}, args...)...)
+	cmd := exec.CommandContext(t.Context(), "python3", append([]string{"java/dev/waterwheel/launcher/run.py", report, "false", filepath.Join(dir, "__main__.py")}, args...)...)
 	cmd.Env = append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1")
 	var errors strings.Builder
 	cmd.Stderr = &errors

@@ -154,7 +154,7 @@ func switchOver(p *pass, n *RunRecord) *Plan {
 		return again
 	}
 	if p.trial != nil {
-		return p.passes()
+		return p.passes(n)
 	}
 	return p.stop(Switching, flink.Upgrading, fmt.Sprintf(nextIsReady, n.Run)+p.toNamed())
 }

@@ -133,6 +133,7 @@ func (p *ledger) dropPrevious() { p.m.Previous = nil }
 // intend records where a run starts from.
 func (p *ledger) intend(r *RunRecord, path, why string) {
 	r.Intended, r.StartReason = path, why
+	p.m.Writer = p.writerOf(path, r)
 	r.Emptied = path == "" && p.emptied()
 	p.noteReads(r)
 	p.startNamed(r)

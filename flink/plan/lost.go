@@ -12,10 +12,10 @@ import (
 const lostNamed = 3
 
 // stateToTake is the snapshot whose state a successor has to take, as far as that is known before the old run is stopped.
-// Empty: none, or the user gave up what the program cannot take.
+// Empty: none, or the user gave up what the program cannot take. SQL is compared also then, to show what that is.
 func (p *facts) stateToTake() string {
 	switch spec := p.order.Spec; {
-	case spec.AllowNonRestoredState, p.fresh():
+	case spec.AllowNonRestoredState && spec.SQL == "", p.fresh():
 		return ""
 	case p.namesStart():
 		return p.namedPath()
@@ -26,7 +26,10 @@ func (p *facts) stateToTake() string {
 // refuseLostState refuses a program that lacks an operator for state of the job. Flink would refuse it too, with the old run
 // stopped by then.
 func refuseLostState(p *pass, n *RunRecord) *Plan {
-	if n.Graph == nil || len(n.Graph.Lost) == 0 || p.stateToTake() == "" {
+	if n.Graph != nil && p.trial != nil {
+		p.trial.Report = n.Graph.Report
+	}
+	if n.Graph == nil || len(n.Graph.Lost) == 0 || p.stateToTake() == "" || p.order.Spec.AllowNonRestoredState {
 		return nil
 	}
 	p.refuse(nil, "StateLost", "%s", lostText(n))

@@ -54,7 +54,7 @@ func letMainGoOn(p *pass, c *RunRecord) *Plan {
 	m := p.look(c).REST.Program
 	if m != nil && m.Main == flink.MainNone {
 		return p.act(ProgramAtWork, flink.Running, Submit{Run: c.Run, Submission: flink.Submission{
-			Program: flink.ProgramOf(c.Spec), JobID: c.Run.JobID(), SnapshotPath: c.Intended, AllowNonRestoredState: c.Spec.AllowNonRestoredState,
+			Program: p.programOf(c, c.Intended), JobID: c.Run.JobID(), SnapshotPath: c.Intended, AllowNonRestoredState: c.Spec.AllowNonRestoredState,
 			Again: true,
 		}}, runsMainAgain, c.Run)
 	}

@@ -44,6 +44,7 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 }
 
 func (p *ledger) hasSettled(c *RunRecord) {
+	p.m.Writer = nil
 	if s := p.m.Stable; s == nil || s.Wanted != c.startedAs() {
 		p.m.Stable = &StableRecord{Version: c.version()}
 	}
@@ -177,7 +178,7 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 		return nil
 	}
 	if r.Phase == PhaseWarming && r.Attempts < maxAttempts {
-		return p.act(Checking, p.state(r), Preflight{Run: r.Run, Program: flink.ProgramOf(r.Spec), State: r.Intended}, checkingProgram, r.Run, p.reason(r), p.atWork(r))
+		return p.act(Checking, p.state(r), p.preflight(r, r.Intended), checkingProgram, r.Run, p.reason(r), p.atWork(r))
 	}
 	if r.Graph == nil || len(r.Graph.Lost) == 0 {
 		return nil

@@ -56,7 +56,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	case n.Phase == PhaseWarming && n.Attempts >= maxAttempts:
 		return p.cannotStandBy(r, programUnchecked+n.LastErr)
 	case n.Phase == PhaseWarming:
-		return p.act(Checking, flink.Suspended, Preflight{Run: n.Run, Program: flink.ProgramOf(n.Spec), State: r.Target},
+		return p.act(Checking, flink.Suspended, p.preflight(n, r.Target),
 			checkingProgram, n.Run, toTakeOver, p.atWork(n))
 	case n.Graph != nil && n.Graph.Unread != "":
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))

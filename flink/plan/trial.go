@@ -74,8 +74,18 @@ func (p *pass) cameTo() bool {
 }
 
 // passes ends a trial where the old run would be stopped.
-func (p *pass) passes() *Plan {
+func (p *pass) passes(n *RunRecord) *Plan {
 	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, trialPassed
+	switch {
+	case n.Spec.Check == flink.CheckNever:
+		p.trial.Message = trialUnchecked
+	case n.Graph != nil && len(n.Graph.Lost) > 0:
+		p.trial.Message = trialLosesState
+	case n.Graph != nil && n.Graph.Unread != "":
+		p.trial.Message = trialUncompared + bounded(n.Graph.Unread)
+	case p.trial.Report != "":
+		p.trial.Message = trialReported
+	}
 	return again
 }
 

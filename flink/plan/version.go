@@ -14,6 +14,7 @@ type Versions struct {
 	Refused *RefusedRecord // one that cannot start; nothing is tried until it changes or a restart is asked
 	Stable  *StableRecord  `json:",omitempty"` // the last one that settled
 	Settled []int32        `json:",omitempty"` // generations that ever did, at most flink.MaxSettled
+	Writer  *SQLWriter     `json:",omitempty"` // until the version that took its state has settled
 	Resume  Resume         `json:",omitzero"`
 }
 

@@ -192,8 +192,15 @@ func check(p *pass, r *RunRecord) *Plan {
 	if r.LastErr != "" && r.Attempts >= maxAttempts {
 		return p.giveUp(r, programUnchecked+r.LastErr)
 	}
-	return p.act(Checking, p.state(r), Preflight{Run: r.Run, Program: flink.ProgramOf(r.Spec), State: p.stateToTake()},
+	return p.act(Checking, p.state(r), p.preflight(r, p.stateToTake()),
 		checkingProgram, r.Run, p.reason(r), p.atWork(r))
+}
+
+// preflight checks a run's program against the state of a snapshot.
+func (p *facts) preflight(r *RunRecord, snapshot string) Preflight {
+	program := p.programOf(r, snapshot)
+	program.Unchecked = r.Spec.Check == flink.CheckNever || p.order.Spec.Check == flink.CheckNever
+	return Preflight{Run: r.Run, Program: program, State: snapshot}
 }
 
 // giveUp counts a run that did not come up and abandons it. After some of them a
@@ -225,7 +232,7 @@ func (p *pass) abandon(r *RunRecord, why string) *Plan {
 func submit(p *pass, r *RunRecord) *Plan {
 	p.handedIn(r)
 	return p.act(Submitting, p.state(r), Submit{Run: r.Run, Submission: flink.Submission{
-		Program: flink.ProgramOf(r.Spec), JobID: r.Run.JobID(), SnapshotPath: r.Intended,
+		Program: p.programOf(r, r.Intended), JobID: r.Run.JobID(), SnapshotPath: r.Intended,
 		AllowNonRestoredState: r.Spec.AllowNonRestoredState,
 	}}, startingJob, r.Run, p.reason(r), p.atWork(r))
 }

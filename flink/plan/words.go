@@ -89,7 +89,7 @@ const (
 	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or run `waterwheel restart %s --from PATH` with a snapshot of Flink %s"
 	stateTooNarrow     = "parallelism %d is too high for %q, whose state allows at most %d. Set spec.parallelism to %d or less. For more, start without state: set spec.upgradeMode to stateless"
 	stateLost          = "the new program has no operator for state of the job: %s. Restore the operator with its uid, or give up that state with spec.allowNonRestoredState"
-	queryStateLost     = "the new SQL has no operator for state of the job: %s. Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
+	queryStateLost     = "the new SQL cannot take all state of the job: %s. Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
 	programTooNarrow   = "parallelism %d is too high for %q, for which the program sets a max parallelism of %d. Set spec.parallelism to %d or less, or raise setMaxParallelism in the program"
 	recordLost         = "the agent lost its record of this job and found nothing running. To continue from a snapshot: `waterwheel restart %s --from PATH`, without state: `waterwheel restart %s --empty`"
 )
@@ -311,6 +311,10 @@ const (
 const (
 	triesSpec        = "%s. A new spec is being checked beside it: %s"
 	trialPassed      = "The new version starts beside the old one, and can take the job's state"
+	trialReported    = "The new version starts beside the old one"
+	trialUnchecked   = "The Flink of the new version starts. Its program was not run, because spec.check is never"
+	trialLosesState  = "The new version starts beside the old one. It drops state, as spec.allowNonRestoredState allows"
+	trialUncompared  = "The new version starts beside the old one, but the job's state could not be read: "
 	trialFailed      = "The new version does not start: %s"
 	trialWithoutRoom = "The new version cannot be checked beforehand: %s"
 )

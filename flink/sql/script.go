@@ -52,6 +52,7 @@ type Step struct {
 
 	Do    string `json:"do"`
 	Key   string `json:"key,omitempty"` // of Set
+	InSet int    `json:"set,omitempty"` // counts the statement sets; 0: it is in none
 	Parts []Part `json:"parts"`         // the statement, or the value of Set
 }
 
@@ -117,6 +118,7 @@ type parsing struct {
 	text   string
 	places places
 	set    *token // that begins the statement set around the next statement
+	sets   int    // that have begun so far
 	filled bool   // it has an INSERT
 }
 

@@ -32,7 +32,7 @@ var refused = []struct{ words, remedy string }{
 	{"ANALYZE", once},
 }
 
-const once = "statements run again at each check and start of the job, which only INSERT, CREATE and the like can do: run it in Flink's SQL client"
+const once = "a job runs only INSERT and statements that define its tables: run it in Flink's SQL client"
 
 // running are the first words of statements that run before the job.
 var running = []string{"CREATE", "DROP", "ALTER", "USE", "LOAD", "UNLOAD", "ADD", "REMOVE", "REPLACE"}
@@ -78,9 +78,14 @@ func (p *parsing) statement(s []token) {
 }
 
 func (p *parsing) step(do string, s []token) {
-	if open := s[len(s)-1].open; !open {
-		p.Steps = append(p.Steps, Step{Position: p.places.at(s[0].start), Do: do, Parts: p.statementParts(s)})
+	if s[len(s)-1].open {
+		return
 	}
+	step := Step{Position: p.places.at(s[0].start), Do: do, Parts: p.statementParts(s)}
+	if p.set != nil {
+		step.InSet = p.sets
+	}
+	p.Steps = append(p.Steps, step)
 }
 
 // inSet takes away what only puts several statements together. All INSERTs are together.
@@ -93,6 +98,7 @@ func (p *parsing) inSet(s []token) []token {
 			p.fault(s[0], "a statement set cannot be in another one: write END; before")
 		}
 		p.set, p.filled = &s[0], false
+		p.sets++
 		s = s[len(strings.Fields(opening)):]
 	}
 	if len(s) == 1 && p.begins(s, "END") {

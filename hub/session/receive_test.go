@@ -41,6 +41,10 @@ func TestWhatAnAgentSaysOfAJobIsBounded(t *testing.T) {
 	if len(st.Overrides) != maxOverrides || len(st.Decisions) != flink.MaxDecisions || len(st.Decisions[0].Changes) != maxOverrides {
 		t.Errorf("%d overrides, %d decisions with %d changes", len(st.Overrides), len(st.Decisions), len(st.Decisions[0].Changes))
 	}
+	if n := len(st.Check.Report); n != flink.MaxReport {
+		t.Errorf("the report of a check has %d bytes", n)
+	}
+	st.Check.Report = ""
 	if strings.Contains(fmt.Sprintf("%+v", st), long[:statusText+2]) {
 		t.Error("a text is kept whole")
 	}

@@ -16,6 +16,11 @@ import (
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
+// checkHelp is in the help of each command that has a program checked.
+const checkHelp = `A check runs no statement of SQL in a lasting catalog. Of a jar or Python it runs main() up to its first execute(), with all
+effects that this has. The program sees the option waterwheel.check=true then, in Python also the variable WATERWHEEL_CHECK=true.
+With "check: never" in the spec, no check runs the program.`
+
 func (a *app) diffCmd() *cobra.Command {
 	var files []string
 	var check bool
@@ -25,7 +30,10 @@ func (a *app) diffCmd() *cobra.Command {
 		Long: `Show what apply would change, and what that does to the jobs. Nothing is changed.
 
 With --check, the job's cluster also starts the new version beside the running job, runs main() and compares the state, and
-then ends it again. The job keeps running. This needs memory for both.
+then ends it again. The job keeps running. This needs memory for both. For SQL it shows whether each statement keeps its state,
+starts empty, or would lose state.
+
+` + checkHelp + `
 
 Exit status: 0 nothing would change, 1 something would, 2 the change is refused.`,
 		Example: "  waterwheel diff -f job.yaml --check",
@@ -47,7 +55,7 @@ type checking struct {
 }
 
 func checkFlags(cmd *cobra.Command, check *bool, timeout *time.Duration) {
-	cmd.Flags().BoolVar(check, "check", false, "also check the program and the job's state in the cluster, beside the running job")
+	cmd.Flags().BoolVar(check, "check", false, "also run main() up to execute() and check the job's state in the cluster, beside the running job")
 	if cmd.Flags().Lookup("timeout") == nil {
 		cmd.Flags().DurationVar(timeout, "timeout", 5*time.Minute, "how long to wait for the check of each job")
 	}
@@ -124,6 +132,9 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 	}}
 	if err := h.await(cmd.Context(), name, checked, timeout); err != nil {
 		return err
+	}
+	for line := range strings.Lines(came.GetReport()) {
+		say(cmd, "  spec.sql, %s", oneLine(strings.TrimSpace(line)))
 	}
 	if !came.GetPassed() {
 		return exitf(ExitUsage, "job/%s: %s", name, oneLine(came.GetMessage()))

@@ -24,7 +24,9 @@ func (a *app) moveCmd() *cobra.Command {
 The other cluster first starts Flink and checks the program and the job's state, while the job keeps running. Then the job stops
 with a savepoint and continues from it there. If a step fails, the job stays where it was, or goes back with its state.
 
-Both clusters need access to the same state storage. While a failover is blocked, --to gives it another target.`,
+Both clusters need access to the same state storage. While a failover is blocked, --to gives it another target.
+
+` + checkHelp,
 		Example: "  waterwheel move clicks --to eu-2 --dry-run\n  waterwheel move clicks --to eu-2\n  waterwheel move clicks --cancel",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])

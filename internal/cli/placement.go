@@ -85,7 +85,9 @@ func (a *app) drCmd() *cobra.Command {
 The hub has this checked every day for jobs with spec.placement: another cluster starts Flink, tries the program and reads the
 job's state, while the job keeps running. With --check, the check runs now.
 
-LOSS is the age of the newest snapshot: what a job did since then would be done again. READY-IN is how long the cluster took.`,
+LOSS is the age of the newest snapshot: what a job did since then would be done again. READY-IN is how long the cluster took.
+
+` + checkHelp,
 		Example: "  waterwheel dr\n  waterwheel dr clicks --check\n  waterwheel dr clicks --check --to eu-2",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			var jobs []*flinkv1.Job

@@ -41,7 +41,9 @@ CLUSTER first checks the program beside the old job, and the last savepoint that
 the job with a savepoint, and the job continues from there in CLUSTER. If it does not start within --timeout, it is deleted and the
 operator continues it. The FlinkDeployment stays, suspended.
 
-The job must be RUNNING, or suspended with a savepoint. The command uses your kubectl.`,
+The job must be RUNNING, or suspended with a savepoint. The command uses your kubectl.
+
+The check runs main() up to its first execute(), with all effects that this has. --check=false leaves it out.`,
 		Example: "  waterwheel import clicks --namespace streams --cluster eu-1\n" +
 			"  waterwheel import clicks --namespace streams --cluster eu-1 --stop-the-old-job",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {

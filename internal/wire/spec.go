@@ -26,6 +26,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 
 		AllowNonRestoredState: s.AllowNonRestoredState,
 		AllowMajorUpgrade:     s.AllowMajorUpgrade,
+		Check:                 s.Check,
 
 		Rollback: s.Rollback,
 		Settle:   s.Settle,
@@ -96,6 +97,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 
 		AllowNonRestoredState: p.GetAllowNonRestoredState(),
 		AllowMajorUpgrade:     p.GetAllowMajorUpgrade(),
+		Check:                 p.GetCheck(),
 
 		ShareWith:   p.GetShareWith(),
 		PodTemplate: objectFromProto(p.GetPodTemplate()),

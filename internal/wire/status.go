@@ -65,7 +65,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 		p.Inventory = InventoryToProto(s.Inventory)
 	}
 	if c := s.Check; c != (flink.Check{}) {
-		p.Check = flinkv1.SpecCheck_builder{Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message}.Build()
+		p.Check = flinkv1.SpecCheck_builder{Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report}.Build()
 	}
 	for _, d := range s.Decisions {
 		p.Decisions = append(p.Decisions, decisionToProto(d))
@@ -102,6 +102,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		Inventory: inventoryFromProto(p.GetInventory()),
 		Check: flink.Check{
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
+			Report: p.GetCheck().GetReport(),
 		},
 		Outage: p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
 	}

@@ -2,5 +2,5 @@
 // own jar, so all else is as for other programs.
 //
 // The sources are below java/; they are built as those of package launcher. The statements come as the argument that
-// flink.ProgramOf writes.
+// flink.ProgramOf writes, and flink.SQLStart as a second one.
 package sql

@@ -442,6 +442,7 @@ type JobSpec struct {
 	xxx_hidden_Python                string                 `protobuf:"bytes,31,opt,name=python"`
 	xxx_hidden_PythonFile            string                 `protobuf:"bytes,32,opt,name=python_file,json=pythonFile"`
 	xxx_hidden_ShareWith             string                 `protobuf:"bytes,33,opt,name=share_with,json=shareWith"`
+	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
 	XXX_presence                     [2]uint32
 	unknownFields                    protoimpl.UnknownFields
@@ -708,6 +709,13 @@ func (x *JobSpec) GetShareWith() string {
 	return ""
 }
 
+func (x *JobSpec) GetCheck() string {
+	if x != nil {
+		return x.xxx_hidden_Check
+	}
+	return ""
+}
+
 func (x *JobSpec) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -790,7 +798,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 33)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 34)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -839,6 +847,10 @@ func (x *JobSpec) SetPythonFile(v string) {
 
 func (x *JobSpec) SetShareWith(v string) {
 	x.xxx_hidden_ShareWith = v
+}
+
+func (x *JobSpec) SetCheck(v string) {
+	x.xxx_hidden_Check = v
 }
 
 func (x *JobSpec) HasJar() bool {
@@ -1043,6 +1055,9 @@ type JobSpec_builder struct {
 	// Run the job in one Flink with the other jobs of its tenant and cluster that have the same name here. Each job needs only
 	// its slots then, but they share memory and CPU, and all of them restart when the JobManager fails.
 	ShareWith string
+	// auto: checks before a change or a move run main() up to its first execute(), beside the running job. never: they do not
+	// run the program; use it if main() changes data before execute(). Default auto.
+	Check string
 }
 
 func (b0 JobSpec_builder) Build() *JobSpec {
@@ -1070,7 +1085,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 33)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 34)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1085,6 +1100,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Python = b.Python
 	x.xxx_hidden_PythonFile = b.PythonFile
 	x.xxx_hidden_ShareWith = b.ShareWith
+	x.xxx_hidden_Check = b.Check
 	return m0
 }
 
@@ -4654,6 +4670,7 @@ type SpecCheck struct {
 	xxx_hidden_Done    bool                   `protobuf:"varint,2,opt,name=done"`
 	xxx_hidden_Passed  bool                   `protobuf:"varint,3,opt,name=passed"`
 	xxx_hidden_Message string                 `protobuf:"bytes,4,opt,name=message"`
+	xxx_hidden_Report  string                 `protobuf:"bytes,5,opt,name=report"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -4711,6 +4728,13 @@ func (x *SpecCheck) GetMessage() string {
 	return ""
 }
 
+func (x *SpecCheck) GetReport() string {
+	if x != nil {
+		return x.xxx_hidden_Report
+	}
+	return ""
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -4727,6 +4751,10 @@ func (x *SpecCheck) SetMessage(v string) {
 	x.xxx_hidden_Message = v
 }
 
+func (x *SpecCheck) SetReport(v string) {
+	x.xxx_hidden_Report = v
+}
+
 type SpecCheck_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4735,6 +4763,8 @@ type SpecCheck_builder struct {
 	Done    bool
 	Passed  bool
 	Message string
+	// For SQL: a line for each statement, with what becomes of its state.
+	Report string
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -4745,6 +4775,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_Done = b.Done
 	x.xxx_hidden_Passed = b.Passed
 	x.xxx_hidden_Message = b.Message
+	x.xxx_hidden_Report = b.Report
 	return m0
 }
 
@@ -6088,7 +6119,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x84\r\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x9a\r\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -6128,7 +6159,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vpython_file\x18  \x01(\tR\n" +
 	"pythonFile\x12\x1d\n" +
 	"\n" +
-	"share_with\x18! \x01(\tR\tshareWith\x1aE\n" +
+	"share_with\x18! \x01(\tR\tshareWith\x12\x14\n" +
+	"\x05check\x18\" \x01(\tR\x05check\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
@@ -6318,12 +6350,13 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02by\x18\v \x01(\tR\x02by\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"a\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"y\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
-	"\amessage\x18\x04 \x01(\tR\amessage\"\x80\x02\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\x12\x16\n" +
+	"\x06report\x18\x05 \x01(\tR\x06report\"\x80\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +

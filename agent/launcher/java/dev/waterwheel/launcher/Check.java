@@ -15,6 +15,12 @@ import org.apache.flink.streaming.api.graph.StreamGraph;
  * plan then answers with that of the program. Takes the same arguments as {@link Launcher}.
  */
 public final class Check {
+    /** Is "true" in the configuration of a program that is being checked. */
+    static final String OPTION = "waterwheel.check";
+
+    /** This program compares the state itself. */
+    private static final String SQL = "dev.waterwheel.sql.Sql";
+
     private Check() {}
 
     public static void main(String[] args) throws Exception {
@@ -27,6 +33,7 @@ public final class Check {
         Configuration config = new Configuration((Configuration) env.getConfiguration());
         int parallelism = env.getParallelism();
         Storage.tryWriting(config);
+        config.setString(OPTION, "true");
         // Stays open: Flink makes the plan from its classes when this main() has ended.
         PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length));
         Pipeline[] pipeline = new Pipeline[1];
@@ -36,7 +43,7 @@ public final class Check {
         }
         if (pipeline[0] instanceof StreamGraph) {
             StreamGraph graph = (StreamGraph) pipeline[0];
-            if (snapshot != null) {
+            if (snapshot != null && !args[0].equals(SQL)) {
                 graph.setJobName(Answer.JSON.writeValueAsString(State.compare(snapshot, graph, program.getUserCodeClassLoader())));
             }
             env.executeAsync(graph);

@@ -48,8 +48,19 @@ public final class Export {
         if (differs(copied, metadata)) { // another export was faster
             return Map.of("occupied", true);
         }
+        copyPlan(from, to);
         copy(metadata.getFileSystem().getFileStatus(metadata), copied); // last: without it, nothing takes the copy for complete
         return Map.of("done", true);
+    }
+
+    /** The state of SQL needs the plan of the run that wrote it, see the runner's PlanStore. */
+    private static void copyPlan(Path savepoint, Path to) throws IOException {
+        Path copy = new Path(to, "_plan.json");
+        Path plan = new Path(savepoint.toString().replaceFirst("(.*)/savepoints/(t\\d+-r\\d+)-.*", "$1/plans/$2.json"));
+        copy.getFileSystem().delete(copy, false); // of an export that was interrupted
+        if (!plan.equals(savepoint) && plan.getFileSystem().exists(plan)) {
+            copy(plan.getFileSystem().getFileStatus(plan), copy);
+        }
     }
 
     /** Whether a file exists and is neither the original nor its beginning, which an interrupted copy leaves. */

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.client.program.ProgramAbortException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.util.ExceptionUtils;
 
 /**
@@ -40,7 +41,8 @@ public final class Python {
         try (InputStream in = Python.class.getResourceAsStream(RUNNER)) {
             Files.copy(in, runner);
         }
-        List<String> all = new ArrayList<>(List.of("-py", runner.toString(), failure.toString(), files().resolve(PROGRAM).toString()));
+        String check = StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration().toMap().getOrDefault(Check.OPTION, "false");
+        List<String> all = new ArrayList<>(List.of("-py", runner.toString(), failure.toString(), check, files().resolve(PROGRAM).toString()));
         all.addAll(Arrays.asList(args));
         try {
             Class.forName(DRIVER, true, Thread.currentThread().getContextClassLoader())

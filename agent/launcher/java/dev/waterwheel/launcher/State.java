@@ -40,6 +40,16 @@ final class State {
         return answer;
     }
 
+    /** Empty if the snapshot can be read. */
+    static String whyUnreadable(String snapshot, ClassLoader classes) {
+        try {
+            read(snapshot, classes);
+            return "";
+        } catch (IOException | RuntimeException e) {
+            return String.valueOf(e);
+        }
+    }
+
     private static List<Map<String, Object>> lost(CheckpointMetadata snapshot, StreamGraph graph, ClassLoader classes) {
         Set<OperatorID> known = new HashSet<>();
         for (JobVertex vertex : graph.getJobGraph(classes, new JobID()).getVertices()) {
@@ -71,7 +81,10 @@ final class State {
         }
     }
 
-    /** Reads a snapshot. Flink deletes old checkpoints of a job that runs: then the newest beside it counts. */
+    /**
+     * Reads a snapshot. Flink deletes old checkpoints of a job that runs: then the newest beside it counts. The runner of SQL
+     * calls this method by its name.
+     */
     private static CheckpointMetadata read(String snapshot, ClassLoader classes) throws IOException {
         String path = snapshot;
         for (int tries = 1; ; tries++) {

@@ -1,6 +1,6 @@
 """Runs a program as Python itself would. If it fails, a file says where and why.
 
-Arguments: that file, the program, and the program's own arguments.
+Arguments: that file, "true" in a check, the program, and the program's own arguments.
 """
 import json
 import os
@@ -51,7 +51,9 @@ def explain(error, program, source):
     return dict(said, message=text)
 
 
-def run(failure, program):
+def run(failure, check, program):
+    if check == "true":
+        os.environ["WATERWHEEL_CHECK"] = check
     with open(program, encoding="utf-8") as file:
         source = file.read()
     main = types.ModuleType("__main__")
@@ -68,6 +70,6 @@ def run(failure, program):
 
 
 if __name__ == "__main__":
-    own = sys.argv[1:3]
-    del sys.argv[:2]
+    own = sys.argv[1:4]
+    del sys.argv[:3]
     run(*own)

@@ -2,8 +2,10 @@ package dev.waterwheel.sql;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 
 /** A statement in the words of its author, and where they stand in the script. */
@@ -12,7 +14,15 @@ final class Statement {
     private static final Pattern PLACE = Pattern.compile(
             " ?(?:From |At |at )?line (\\d+), column (\\d+)(?: to line \\d+, column \\d+)?(?:: )?");
 
+    /** A text in quotes, a hint, or what does not change a statement: comments, white space and the quotes of names. */
+    private static final Pattern NOISE = Pattern.compile("('[^']*+'|/\\*\\+)|--[^\\n]*+|/\\*.*?\\*/|[\\s`]++", Pattern.DOTALL);
+
     final String key;
+    final int line;
+
+    /** Counts the statement sets of the script; 0: the statement is in none. */
+    final int set;
+
     private final String does;
     private final String place;
     private final List<Part> parts = new ArrayList<>();
@@ -37,13 +47,25 @@ final class Statement {
         }
     }
 
-    Statement(JsonNode step) {
+    private Statement(JsonNode step) {
         does = step.get("do").asText();
         key = step.path("key").asText();
-        place = place(step.get("line").asInt(), step.get("column").asInt());
+        line = step.get("line").asInt();
+        set = step.path("set").asInt();
+        place = place(line, step.get("column").asInt());
         for (JsonNode part : step.get("parts")) {
             parts.add(new Part(part));
         }
+    }
+
+    static List<Statement> all(JsonNode steps) {
+        List<Statement> script = new ArrayList<>();
+        steps.forEach(step -> script.add(new Statement(step)));
+        return script;
+    }
+
+    static String digest(List<Statement> script) {
+        return Plan.digest(script.stream().map(statement -> statement.key + statement.written()).toArray());
     }
 
     private static String place(int line, int column) {
@@ -60,6 +82,20 @@ final class Statement {
             text.append(part.text);
         }
         return text.toString();
+    }
+
+    /** The text with the names of its variables, whose values may differ between clusters. */
+    private String written() {
+        return parts.stream().map(part -> part.variable.isEmpty() ? part.text : "$(" + part.variable + ")").collect(Collectors.joining());
+    }
+
+    /** The same for statements that differ in their layout alone. */
+    String normalized() {
+        return NOISE.matcher(written()).replaceAll("$1").toUpperCase(Locale.ROOT);
+    }
+
+    StatementException refuse(String why) {
+        return new StatementException(place + why, null);
     }
 
     /** Runs what Flink does with the statement. A failure says where in the script the statement is wrong. */

@@ -1,0 +1,24 @@
+package dev.waterwheel.launcher;
+
+import java.util.Map;
+import org.apache.flink.client.program.PackagedProgram;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+/**
+ * Checks what can be known without running any of the program: the state storage, the jars, the entry class, and that the
+ * snapshot can be read. Takes the arguments of {@link CheckState}; the snapshot may be empty.
+ */
+public final class CheckSetup {
+    private CheckSetup() {}
+
+    public static void main(String[] args) throws Exception {
+        Configuration config = new Configuration((Configuration) StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration());
+        Storage.tryWriting(config);
+        String unreadable;
+        try (PackagedProgram program = UserCode.program(config, args[1], new String[0])) {
+            unreadable = args[0].isEmpty() ? "" : State.whyUnreadable(args[0], program.getUserCodeClassLoader());
+        }
+        Answer.give(Map.of("unknown", unreadable));
+    }
+}

@@ -1,0 +1,131 @@
+package dev.waterwheel.sql;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.api.internal.TableEnvironmentImpl;
+import org.apache.flink.table.catalog.Catalog;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.operations.NopOperation;
+import org.apache.flink.table.operations.Operation;
+import org.apache.flink.table.operations.ddl.CreateOperation;
+import org.apache.flink.util.ExceptionUtils;
+
+/**
+ * Runs the statements that are neither SET nor INSERT. In a lasting catalog, a statement that can delete data, or that cannot be
+ * repeated, runs once in the life of the job.
+ */
+final class CatalogChanges {
+    /** Keys of the statements that a later start must know to have run. */
+    final Set<String> ran = new TreeSet<>();
+
+    /** Statements that a dry run has left to the start. */
+    final List<Statement> pending = new ArrayList<>();
+
+    final List<Statement> skipped = new ArrayList<>();
+
+    /** Tables that a dry run has replaced, and whether the job reads them. */
+    final Map<ObjectIdentifier, Boolean> standIns = new HashMap<>();
+
+    private final Predicate<String> done;
+
+    /** Null in a dry run. */
+    private final PlanStore store;
+
+    private final Map<String, Integer> occurrences = new HashMap<>();
+
+    private CatalogChanges(Predicate<String> done, PlanStore store) {
+        this.done = done;
+        this.store = store;
+    }
+
+    static CatalogChanges real(Set<String> done, PlanStore store) {
+        return new CatalogChanges(done::contains, store);
+    }
+
+    static CatalogChanges dryRun(Set<String> done) {
+        return new CatalogChanges(done::contains, null);
+    }
+
+    /** A dry run of a script that has run already, without a record of that. */
+    static CatalogChanges ranBefore() {
+        return new CatalogChanges(key -> true, null);
+    }
+
+    /** Whether the plan depends on a source that only the start creates or changes. */
+    boolean unplannable() {
+        return standIns.containsValue(true);
+    }
+
+    void run(Statement statement, TableEnvironmentImpl tables, Order order) {
+        Map<String, Catalog> catalogs = Reflect.field(tables.getCatalogManager(), "catalogs");
+        boolean anyLasting = catalogs.values().stream().anyMatch(DryCatalog::isLasting);
+        String key = key(statement.normalized());
+        Operation operation;
+        try {
+            operation = tables.getParser().parse(statement.text()).get(0);
+        } catch (ValidationException e) { // an ALTER does not fit the table that it has changed
+            if (!anyLasting || !statement.normalized().startsWith("ALTER") || !done.test(key)) {
+                throw e;
+            }
+            skip(statement, key);
+            return;
+        }
+        Change change = Change.of(operation, tables.getCatalogManager());
+        // Flink makes a NopOperation of ALTER TABLE IF EXISTS, whose table may exist at the next start.
+        boolean once = change == null ? anyLasting && operation instanceof NopOperation : change.lasting && !change.repeatable;
+        if (change != null) {
+            // However a DROP is written, it is the same one.
+            key = once && change.drops ? key("DROP " + change.database + "." + change.table) : key;
+            order.change(statement, change, once && done.test(key));
+        }
+        if (once && done.test(key)) {
+            skip(statement, key);
+            return;
+        }
+        try {
+            boolean writes = DryCatalog.watch(catalogs, store == null ? standIns : null, () -> tables.executeInternal(operation));
+            if (writes && store == null) {
+                pending.add(statement);
+            }
+            if (once || writes) {
+                record(key);
+            }
+        } catch (RuntimeException e) {
+            if (!anyLasting || !(operation instanceof CreateOperation) || !ExceptionUtils.stringifyException(e).contains("already exist")) {
+                throw e;
+            } else if (!done.test(key)) {
+                throw skipped.isEmpty() ? e : new ValidationException(Cause.telling(e) + " A DROP in a lasting catalog runs only once: write ALTER TABLE, or drop the table yourself");
+            }
+            skip(statement, key);
+        }
+    }
+
+    private String key(String text) {
+        return Plan.digest(text, occurrences.merge(text, 1, Integer::sum));
+    }
+
+    private void skip(Statement statement, String key) {
+        skipped.add(statement);
+        ran.add(key);
+    }
+
+    /** The job does not start without the record. So a DROP that is repeated after a crash deletes nothing that the job wrote. */
+    private void record(String key) {
+        ran.add(key);
+        try {
+            if (store != null) {
+                store.markDone(Set.of(key));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

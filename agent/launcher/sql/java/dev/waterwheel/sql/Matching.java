@@ -1,0 +1,127 @@
+package dev.waterwheel.sql;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+
+/** Decides which operator of a new plan takes which state. Where two could, neither does. */
+final class Matching {
+    final Plan before;
+    final Plan after;
+
+    /** For operators of the new plan, the old one whose state they take. */
+    final Map<Plan.Operator, Plan.Operator> predecessors = new HashMap<>();
+
+    final List<Loss> losses = new ArrayList<>();
+
+    private final Map<Plan.Operator, Plan.Operator> successors = new HashMap<>();
+    private final Map<String, List<Plan.Operator>> byMeaning;
+
+    /** State that the statements for one table no longer have. */
+    static final class Loss {
+        /** The table's identity; empty: not known. */
+        final String table;
+        final String what;
+        final long bytes;
+
+        Loss(String table, String what, OperatorState state) {
+            this.table = table;
+            this.what = what;
+            bytes = state.getStateSize();
+        }
+    }
+
+    Matching(Plan before, Plan after, Snapshot snapshot) {
+        this.before = before;
+        this.after = after;
+        byMeaning = after.operators.stream().collect(Collectors.groupingBy(Matching::key));
+        pair(this::alike, false, (old, now) -> old.feeds.equals(now.feeds) && old.exact.equals(now.exact));
+        pair(this::alike, true, (old, now) -> sameStatement(old, now) && old.filters.equals(now.filters));
+        pair(this::alike, true, Matching::sameStatement);
+        // The same query writes another table.
+        pair(this::alike, true, (old, now) -> old.filters.equals(now.filters) && Collections.disjoint(old.feeds.keySet(), after.inserts.keySet()));
+        if (before.script.equals(after.script)) {
+            // Another version of Flink or of a connector has other names for the same things.
+            boolean upgraded = !before.flinkVersion.equals(after.flinkVersion);
+            BiPredicate<Plan.Operator, Plan.Operator> same =
+                    (old, now) -> old.feeds.equals(now.feeds) && (old.meaning.equals(now.meaning) || upgraded && old.label.equals(now.label));
+            pair(old -> after.operators, true, same.and((old, now) -> old.position.equals(now.position)));
+            pair(old -> after.operators, true, same.and((old, now) -> old.role.equals(now.role)));
+        }
+        Map<String, Plan.Operator> byId = before.operators.stream().collect(Collectors.toMap(old -> old.id, old -> old));
+        snapshot.operators.forEach((id, state) -> {
+            Plan.Operator old = byId.get(id);
+            if (old == null && snapshot.hasState(id)) {
+                losses.add(new Loss("", "operator " + id + ", for which the snapshot has no plan", state));
+            } else if (snapshot.hasState(id)) {
+                old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old.label + ", " + why, state))));
+            }
+        });
+    }
+
+    private static String key(Plan.Operator operator) {
+        return operator.meaning + operator.role;
+    }
+
+    private List<Plan.Operator> alike(Plan.Operator old) {
+        return byMeaning.getOrDefault(key(old), List.of());
+    }
+
+    private static boolean sameStatement(Plan.Operator old, Plan.Operator now) {
+        return !Collections.disjoint(old.feeds.keySet(), now.feeds.keySet());
+    }
+
+    /** Pairs operators that are still free and fit. With unique, neither of the two may fit another one. */
+    private void pair(Function<Plan.Operator, List<Plan.Operator>> candidates, boolean unique, BiPredicate<Plan.Operator, Plan.Operator> fit) {
+        Map<Plan.Operator, List<Plan.Operator>> fitting = new LinkedHashMap<>();
+        Map<Plan.Operator, Integer> wanted = new HashMap<>();
+        for (Plan.Operator old : before.operators) {
+            for (Plan.Operator now : successors.containsKey(old) ? List.<Plan.Operator>of() : candidates.apply(old)) {
+                if (!predecessors.containsKey(now) && now.locations.containsAll(old.locations) && fit.test(old, now)) {
+                    fitting.computeIfAbsent(old, operator -> new ArrayList<>()).add(now);
+                    wanted.merge(now, 1, Integer::sum);
+                }
+            }
+        }
+        fitting.forEach((old, all) -> all.stream()
+                .filter(now -> unique ? all.size() == 1 && wanted.get(now) == 1 : !predecessors.containsKey(now))
+                .findFirst()
+                .ifPresent(now -> {
+                    successors.put(old, now);
+                    predecessors.put(now, old);
+                }));
+    }
+
+    /** Why the statements for a table lose the state of an operator; empty: they do not. */
+    private Optional<String> whyLost(Plan.Operator old, String table) {
+        Plan.Operator now = successors.get(old);
+        Plan.Inserts inserts = after.inserts.get(table);
+        if (inserts == null) {
+            return Optional.ofNullable(now == null ? "whose statement is gone" : null);
+        }
+        if (old.sink && inserts.standIn) {
+            return Optional.empty();
+        }
+        List<Plan.Operator> others = alike(old).stream().filter(other -> other != now && other.feeds.containsKey(table)).collect(Collectors.toList());
+        boolean emptyTwin = others.stream().anyMatch(other -> !predecessors.containsKey(other));
+        if (now != null && now.feeds.containsKey(table) && !(emptyTwin && now.feeds.get(table) < old.feeds.get(table))) {
+            return Optional.empty();
+        }
+        if (others.isEmpty()) {
+            boolean changed = after.operators.stream().anyMatch(other -> other.label.equals(old.label) && other.feeds.containsKey(table));
+            return Optional.of(changed ? "whose sources, keys or contents change" : "which it no longer has");
+        }
+        if (others.stream().noneMatch(other -> other.locations.containsAll(old.locations))) {
+            return Optional.of("which gets another topic, path or table");
+        }
+        return Optional.of(emptyTwin ? "which Flink would split, or which fits several operators" : "which is gone, or which Flink would merge with another");
+    }
+}

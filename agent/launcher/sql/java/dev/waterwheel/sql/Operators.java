@@ -1,0 +1,121 @@
+package dev.waterwheel.sql;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.flink.runtime.util.EnvironmentInformation;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
+import org.apache.flink.streaming.api.graph.StreamNode;
+import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
+import org.apache.flink.streaming.api.operators.StreamOperatorFactory;
+import org.apache.flink.streaming.api.operators.UdfStreamOperatorFactory;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.util.StringUtils;
+
+/** Describes the operators of a planned job. */
+final class Operators {
+    final Plan plan = new Plan();
+    private final PlannedJob job;
+    private final Map<Plan.Operator, StreamNode> nodes = new HashMap<>();
+    private final Map<Object, Lineage> lineages = new HashMap<>();
+    private final Map<Object, Map<String, Long>> feeds = new HashMap<>();
+    private final Map<List<Object>, Integer> roles = new HashMap<>();
+
+    Operators(Session session, Plan before) {
+        job = session.job();
+        plan.flinkVersion = EnvironmentInformation.getVersion();
+        plan.script = Statement.digest(session.script);
+        List<ContextResolvedTable> used = job.nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
+        session.inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
+        plan.tables = Tables.identify(used, before.tables);
+        session.inserts.forEach((statement, insert) -> {
+            ContextResolvedTable table = insert.getContextResolvedTable();
+            Plan.Inserts inserts = plan.inserts.computeIfAbsent(identity(table), name -> new Plan.Inserts());
+            inserts.table = table.getIdentifier().getObjectName();
+            inserts.standIn = session.changes.standIns.containsKey(table.getIdentifier());
+            inserts.lines.add(statement.line);
+        });
+        trace(new ArrayList<>(job.nodes));
+        new TreeMap<>(new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(job.graph)).forEach((id, hash) -> {
+            StreamNode node = job.graph.getStreamNode(id);
+            Plan.Operator operator = describe(node, job.ownerOf(node));
+            operator.position = StringUtils.byteToHexString(hash);
+            plan.operators.add(operator);
+            nodes.put(operator, node);
+        });
+    }
+
+    private String identity(ContextResolvedTable table) {
+        return plan.tables.get(Tables.name(table)).identity;
+    }
+
+    /** Follows the rows from the sources, then back from the sinks. */
+    private void trace(List<Object> steps) {
+        for (Object step : steps) {
+            lineages.put(step, new Lineage(step, PlannedJob.inputs(step).stream().map(lineages::get).collect(Collectors.toList()), plan.tables));
+            feeds.put(step, new TreeMap<>());
+        }
+        Collections.reverse(steps);
+        for (Object step : steps) {
+            Lineage lineage = lineages.get(step);
+            if (feeds.get(step).isEmpty()) {
+                feeds.get(step).put(lineage.table == null ? lineage.meaning : identity(lineage.table), 1L);
+            }
+            for (Object input : PlannedJob.inputs(step)) {
+                feeds.get(step).forEach((table, paths) -> feeds.get(input).merge(table, paths, Long::sum));
+            }
+        }
+    }
+
+    private Plan.Operator describe(StreamNode node, Object step) {
+        Lineage lineage = lineages.get(step);
+        boolean source = lineage.kind.equals("TableSourceScan");
+        String code = codeOf(node.getOperatorFactory());
+        Plan.Operator operator = new Plan.Operator();
+        operator.sink = lineage.kind.equals("Sink");
+        operator.label = source || operator.sink ? (source ? "source " : "sink ") + lineage.table.getIdentifier().getObjectName() : lineage.kind;
+        operator.meaning = lineage.meaning;
+        if (operator.sink && code.contains("Materializer")) { // it holds whole rows by their key
+            Object key = lineage.table.getResolvedSchema().getPrimaryKeyIndexes();
+            operator.meaning = Plan.digest(lineage.meaning, lineage.inputRows(), key);
+        }
+        operator.filters = lineage.filters;
+        operator.exact = lineage.exact;
+        // A sink of files would go on writing below the path in its state.
+        operator.locations = source || operator.sink && Tables.isFiles(lineage.table) ? Tables.locations(lineage.table) : Set.of();
+        operator.role = code + "#" + roles.merge(List.of(step, code), 1, Integer::sum);
+        operator.parallelism = node.getParallelism();
+        operator.feeds = feeds.get(step);
+        operator.stateful = node.getInEdges().isEmpty() || node.getStateKeySerializer() != null;
+        return operator;
+    }
+
+    /** The class that does an operator's work. */
+    private static String codeOf(StreamOperatorFactory<?> factory) {
+        Object code = factory;
+        if (factory instanceof UdfStreamOperatorFactory) {
+            code = ((UdfStreamOperatorFactory<?>) factory).getUserFunction();
+        } else if (factory instanceof SimpleOperatorFactory) {
+            code = ((SimpleOperatorFactory<?>) factory).getOperator();
+        }
+        return code.getClass().getName().replaceAll("\\$.*", "").replaceAll(".*\\.", "");
+    }
+
+    /** Changes the graph so that these operators find their state. */
+    void restore(List<Plan.Operator> operators, Snapshot snapshot) {
+        Map<Integer, Integer> saved = new HashMap<>();
+        for (Plan.Operator operator : operators) {
+            Reflect.call(nodes.get(operator), "setTransformationUID", operator.uid);
+            if (snapshot.operators.containsKey(operator.id)) {
+                saved.put(nodes.get(operator).getId(), snapshot.operators.get(operator.id).getMaxParallelism());
+            }
+        }
+        Chains.fit(job.graph, saved);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.waterwheel.sql;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+
+/** Tells which tables of two plans are the same, and where their data is. */
+final class Tables {
+    /** Options that say which data a source reads. A position in other data means nothing. */
+    private static final List<String> LOCATION =
+            List.of("topic", "topics", "path", "stream", "stream.arn", "database-name", "schema-name", "table-name", "collection", "index");
+
+    private Tables() {}
+
+    /** The table that a node of the planner reads or writes; null: none. */
+    static ContextResolvedTable of(Object node) {
+        Object lookup = Reflect.field(node, "temporalTableSourceSpec");
+        Object source = Reflect.field(lookup == null ? node : lookup, "tableSourceSpec");
+        return Reflect.field(source == null ? Reflect.field(node, "tableSinkSpec") : source, "contextResolvedTable");
+    }
+
+    static String name(ContextResolvedTable table) {
+        return table.getIdentifier().asSummaryString();
+    }
+
+    static Map<String, String> options(ContextResolvedTable table) {
+        return new TreeMap<>(table.getResolvedTable().getOptions());
+    }
+
+    static boolean isFiles(ContextResolvedTable table) {
+        return "filesystem".equals(options(table).get("connector"));
+    }
+
+    /** A digest for each topic, path and the like. */
+    static Set<String> locations(ContextResolvedTable table) {
+        Set<String> all = new TreeSet<>();
+        options(table).forEach((key, value) -> {
+            for (String one : LOCATION.contains(key) ? value.split(";") : new String[0]) {
+                all.add(Plan.digest(key, withoutScheme(one.trim())));
+            }
+        });
+        return all;
+    }
+
+    static String withoutScheme(String path) {
+        return path.replaceAll("^(\\w+:)?/+|/+$", "");
+    }
+
+    /** A table is the earlier one with the same definition, or else the one with the same name. */
+    static Map<String, Plan.Table> identify(Collection<ContextResolvedTable> used, Map<String, Plan.Table> earlier) {
+        Map<String, Set<String>> definitions = new TreeMap<>(); // hints give a table several
+        for (ContextResolvedTable table : used) {
+            definitions.computeIfAbsent(name(table), name -> new TreeSet<>()).add(Plan.digest(table.getResolvedSchema().getColumnNames(), options(table)));
+        }
+        Map<String, Plan.Table> tables = new TreeMap<>();
+        definitions.forEach((name, all) -> tables.computeIfAbsent(name, n -> new Plan.Table()).definition = Plan.digest(all));
+        Map<String, List<Plan.Table>> defined = earlier.values().stream().collect(Collectors.groupingBy(table -> table.definition));
+        Set<String> taken = new HashSet<>();
+        tables.forEach((name, table) -> {
+            if (earlier.containsKey(name) && earlier.get(name).definition.equals(table.definition)) {
+                take(table, earlier.get(name).identity, taken);
+            }
+        });
+        tables.forEach((name, table) -> {
+            List<Plan.Table> equal = defined.getOrDefault(table.definition, List.of());
+            if (equal.size() == 1) {
+                take(table, equal.get(0).identity, taken);
+            }
+        });
+        tables.forEach((name, table) -> {
+            if (earlier.containsKey(name)) {
+                take(table, earlier.get(name).identity, taken);
+            }
+        });
+        earlier.values().forEach(table -> taken.add(table.identity));
+        tables.forEach((name, table) -> {
+            for (String identity = name; table.identity == null; identity += "'") {
+                take(table, identity, taken);
+            }
+        });
+        return tables;
+    }
+
+    private static void take(Plan.Table table, String identity, Set<String> taken) {
+        if (table.identity == null && taken.add(identity)) {
+            table.identity = identity;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package flink
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink/sql"
+)
+
+// Values of Spec.Check.
+const (
+	CheckAuto  = "auto"
+	CheckNever = "never"
+)
+
+// MaxReport is how many bytes a check may say about the statements of a job.
+const MaxReport = 16 << 10
+
+// SQLStart is what the runner of SQL needs to carry state over, at a start and in a check.
+type SQLStart struct {
+	Snapshot  string     `json:"snapshot"`
+	Writer    []sql.Step `json:"writer,omitempty"` // the statements that wrote the snapshot, if they are known to be others
+	AllowLoss bool       `json:"allowLoss,omitempty"`
+	Again     bool       `json:"again,omitempty"` // see Submission
+}
+
+// WithStart is the program of a job with SQL for one start or check.
+func (p Program) WithStart(s SQLStart) Program {
+	if text, err := json.Marshal(s); err == nil { // it has only texts and numbers
+		p.Args = append(slices.Clip(p.Args), string(text))
+	}
+	return p
+}
