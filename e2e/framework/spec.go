@@ -11,6 +11,7 @@ type Spec struct {
 	State, Settle         string
 	Jar, SHA256, Class    string
 	Args, JavaOptions     []string
+	SQL                   string // runs instead of the jar
 	Parallelism           int
 	UpgradeMode, Switch   string
 	Sizing                string // YAML: resources and the interval of checkpoints
@@ -20,6 +21,10 @@ type Spec struct {
 // Manifest is the job as a user would write it.
 func (j *Job) Manifest() string {
 	s := j.Spec
+	program := fmt.Sprintf("jar: {uri: %q, sha256: %q, entryClass: %s, args: %s}", s.Jar, s.SHA256, s.Class, list(s.Args))
+	if s.SQL != "" {
+		program = fmt.Sprintf("sql: %q", s.SQL)
+	}
 	return fmt.Sprintf(`apiVersion: waterwheel.dev/v1
 kind: Job
 metadata: {name: %s}
@@ -27,7 +32,7 @@ spec:
   cluster: %s
   state: %s
   flinkVersion: %q
-  jar: {uri: %q, sha256: %q, entryClass: %s, args: %s}
+  %s
   javaOptions: %s
   parallelism: %d
   upgradeMode: %s
@@ -35,7 +40,7 @@ spec:
   settle: %q
 %s
 %s
-`, j.Name, s.Cluster, s.State, s.FlinkVersion, s.Jar, s.SHA256, s.Class, list(s.Args), list(s.JavaOptions),
+`, j.Name, s.Cluster, s.State, s.FlinkVersion, program, list(s.JavaOptions),
 		s.Parallelism, s.UpgradeMode, s.Switch, s.Settle, s.Sizing, s.Extra)
 }
 

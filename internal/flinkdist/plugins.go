@@ -32,6 +32,21 @@ func Plugins(ctx context.Context, opts Options) ([]Plugin, error) {
 	return f.plugins(ctx)
 }
 
+// Libraries returns the paths of other jars in the same way. Each line of the list is "group:artifact:version sha1".
+func Libraries(ctx context.Context, opts Options, list string) ([]string, error) {
+	f, err := newFetcher(opts, releases)
+	if err != nil {
+		return nil, err
+	}
+	f.pauses, f.release.plugins = pauses(), list
+	found, err := f.plugins(ctx)
+	paths := make([]string, 0, len(found))
+	for _, p := range found {
+		paths = append(paths, p.Jar)
+	}
+	return paths, err
+}
+
 func (f *fetcher) plugins(ctx context.Context) ([]Plugin, error) {
 	jars, err := parseJars(f.release.plugins)
 	if err != nil {
