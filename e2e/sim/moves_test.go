@@ -130,12 +130,12 @@ func twoPlaces(ctx context.Context, t *testing.T, dir string, next rules, tools 
 			t.Fatal(err)
 		}
 	}
+	storage := sim.NewStorage()
 	for _, name := range []string{"north", "south"} {
-		if _, err := w.Join(ctx, name, func(m *sim.Member) { m.Place.Tools = tools }); err != nil {
+		if _, err := w.Join(ctx, name, func(m *sim.Member) { m.Place.Tools, m.Place.Storage = tools, storage }); err != nil {
 			t.Fatal(err)
 		}
 	}
-	w.Agents[1].Place.Share(w.Agents[0].Place)
 	if err := w.Apply(ctx, sim.Manifest("j", "north", 1)); err != nil {
 		t.Fatal(err)
 	}

@@ -41,6 +41,10 @@ func (p *Port) dial(ctx context.Context) (net.Conn, error) {
 // Link is the way of one agent to the port. Cut, it is a black hole: open
 // connections stall in both directions and new ones hang.
 type Link struct {
+	// Beat has bytes reach the agent only at multiples of this time; 0: at once. With an odd beat the timers of agent and hub
+	// never fire at the same instant, where their order would be chance. Set it before the agent starts.
+	Beat time.Duration
+
 	port *Port
 
 	mu    sync.Mutex // guards what follows
@@ -158,6 +162,14 @@ func (c *conn) Read(b []byte) (int, error) {
 		return 0, err
 	}
 	n, err := c.Conn.Read(b)
+	if beat := c.link.Beat; beat > 0 && err == nil {
+		if late := time.Since(time.Now().Truncate(beat)); late > 0 {
+			select {
+			case <-time.After(beat - late):
+			case <-c.closed:
+			}
+		}
+	}
 	if werr := c.wait(true); werr != nil { // what came while the link was cut is not seen before it heals
 		return 0, werr
 	}

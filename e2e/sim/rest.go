@@ -12,39 +12,44 @@ import (
 // REST is the fake at an agent's Flink port, over the clusters of its place.
 type REST struct{ place *Place }
 
-// at finds the living cluster behind an endpoint that has come up. The caller holds the place's mu.
-func (r REST) at(endpoint string) (flink.Run, *cluster, bool) {
-	for run, c := range r.place.runs {
-		if "fake://"+run.Name() == endpoint && c.ended.IsZero() && time.Since(c.started) >= warmTakes {
-			return run, c, true
+// call runs f on the cluster behind an endpoint, if that is up.
+func (r REST) call(endpoint string, f func(*cluster) error) error {
+	defer r.place.Storage.lock()()
+	for _, c := range r.place.runs {
+		if c.endpoint == endpoint && !c.ended && time.Since(c.started) >= warmTakes {
+			return f(c)
 		}
 	}
-	return flink.Run{}, nil, false
+	return errors.New("connection refused")
+}
+
+// callJob runs f on a job of the cluster behind an endpoint.
+func (r REST) callJob(endpoint, jobID string, f func(*job)) error {
+	return r.call(endpoint, func(c *cluster) error {
+		if c.job == nil || c.launch.Run.JobID() != jobID {
+			return fmt.Errorf("job %s not found", jobID)
+		}
+		f(c.job)
+		return nil
+	})
 }
 
 // Observe implements reconcile.Flink.
-func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) flink.REST {
-	r.place.mu.Lock()
-	defer r.place.mu.Unlock()
-	run, c, ok := r.at(endpoint)
-	if !ok {
-		return flink.REST{Err: "connection refused"}
-	}
-	tms := c.launch.Spec.TaskManagers()
-	out := flink.REST{
-		Reachable: true, JobsListed: true, FlinkVersion: c.launch.Spec.FlinkVersion + ".0",
-		TaskManagers: tms, SlotsTotal: tms * max(c.launch.Spec.TaskManager.Slots, 1),
-	}
-	if c.job == "" {
-		return out
-	}
-	c.advance(r.place, run)
-	out.Job = c.observed(run)
-	if q.TriggerID != "" {
-		out.TriggerGone = q.TriggerID != c.trigger
-		if !out.TriggerGone {
-			out.Trigger = &flink.Trigger{ID: c.trigger, Completed: c.location != "", Location: c.location}
+func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) (out flink.REST) {
+	err := r.call(endpoint, func(c *cluster) error {
+		tms := c.launch.Spec.TaskManagers()
+		out = flink.REST{
+			Reachable: true, JobsListed: true, FlinkVersion: c.launch.Spec.FlinkVersion + ".0",
+			TaskManagers: tms, SlotsTotal: tms * max(c.launch.Spec.TaskManager.Slots, 1),
 		}
+		if c.job != nil {
+			out.Job, out.Trigger = c.job.observe(), c.job.triggered(q.TriggerID)
+			out.TriggerGone = q.TriggerID != "" && out.Trigger == nil
+		}
+		return nil
+	})
+	if err != nil {
+		out.Err = err.Error()
 	}
 	return out
 }
@@ -54,90 +59,62 @@ func (r REST) Archived(context.Context, string, string, flink.RESTQuery) flink.R
 	return flink.REST{}
 }
 
-// advance lets a stop that is due come to its end.
-func (c *cluster) advance(p *Place, run flink.Run) {
-	if c.trigger == "" || c.location != "" || time.Now().Before(c.stopAt) {
-		return
-	}
-	c.location = flink.NormalizePath(c.stopDir) + "/savepoint-" + c.job[:6]
-	c.state = flink.JobFinished
-	p.paths[c.location] = flink.Snapshot{Path: c.location, Kind: flink.KindSavepoint, CompletedAt: c.stopAt, Run: run}
-}
-
-func (c *cluster) observed(run flink.Run) *flink.JobObserved {
-	total := c.launch.Spec.Parallelism + 1
-	j := &flink.JobObserved{
-		ID: c.job, Name: c.launch.Name, State: flink.JobRunning, TasksTotal: total, TasksRunning: total,
-		Parallelism: c.launch.Spec.Parallelism, Wanted: c.launch.Spec.Parallelism, StartTime: c.handed, Latest: c.newest(run, time.Now()),
-	}
-	j.Completed = j.Latest.ID
-	if time.Since(c.handed) < deployTakes {
-		j.State, j.TasksRunning = flink.JobInitializing, 0
-	}
-	if c.state != "" {
-		j.State, j.TasksRunning = c.state, 0
-	}
-	if c.from != "" {
-		j.Restored = &flink.Restored{Path: flink.NormalizePath(c.from), IsSavepoint: true, At: c.handed}
-	}
-	return j
-}
-
 // ReadNewest implements reconcile.Flink. The agent of this world reads its storage itself.
 func (r REST) ReadNewest(context.Context, string, string, string) (flink.Snapshot, error) {
 	return flink.Snapshot{}, errors.New("there is no such tool here")
 }
 
 // Plan implements reconcile.Flink.
-func (r REST) Plan(_ context.Context, endpoint string, _ flink.Program, _ string) (flink.Graph, error) {
-	r.place.mu.Lock()
-	defer r.place.mu.Unlock()
-	if _, _, ok := r.at(endpoint); !ok {
-		return flink.Graph{}, errors.New("connection refused")
-	}
-	return flink.Graph{}, nil
+func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot string) (g flink.Graph, err error) {
+	err = r.call(endpoint, func(c *cluster) error {
+		g.Vertices = []flink.Vertex{{ID: "count", Name: "count", Parallelism: p.Parallelism}}
+		switch f, ok := r.place.Storage.files[flink.NormalizePath(snapshot)]; {
+		case snapshot != "" && !ok:
+			g.Unread = "no such directory"
+		case f.Operators > operators(c.launch.Spec):
+			g.Lost = []flink.LostState{{Name: "count", Bytes: 1024}}
+		}
+		return runMain(c.launch.Spec)
+	})
+	return g, err
 }
 
-// Submit implements reconcile.Flink. A snapshot that is not there fails the job, as it does in Flink.
+// Submit implements reconcile.Flink. A snapshot that cannot be restored fails the job, as it does in Flink.
 func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) error {
-	r.place.mu.Lock()
-	defer r.place.mu.Unlock()
-	run, c, ok := r.at(endpoint)
-	switch {
-	case !ok:
-		return errors.New("connection refused")
-	case c.job != "":
-		return nil
-	}
-	c.job, c.from, c.handed = s.JobID, s.SnapshotPath, time.Now()
-	from, there := r.place.paths[flink.NormalizePath(s.SnapshotPath)]
-	if s.SnapshotPath != "" && !there {
-		c.state = flink.JobFailed
-	}
-	for _, o := range r.place.paths {
-		if o.Run.UID == run.UID && o.CompletedAt.After(from.CompletedAt) {
-			r.place.stale++
-			break
+	return r.call(endpoint, func(c *cluster) error {
+		if err := runMain(c.launch.Spec); err != nil || c.job != nil {
+			return err
 		}
-	}
-	return nil
+		storage, path, now := r.place.Storage, flink.NormalizePath(s.SnapshotPath), time.Now()
+		from := storage.files[path]
+		from.Path = path
+		for _, f := range storage.files {
+			if f.Run.UID == c.launch.Run.UID && !f.Intermediate && f.CompletedAt.After(from.CompletedAt) {
+				r.place.stale++
+				break
+			}
+		}
+		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number}
+		j.launch.Spec.AllowNonRestoredState = s.AllowNonRestoredState
+		c.job, storage.jobs = j, append(storage.jobs, j)
+		j.emit(Started, now, from)
+		if cause := RestoreError(j.launch.Spec, from); path != "" && cause != nil {
+			cause.At, j.tasks.cause = now, cause
+			j.end(flink.JobFailed, now)
+			return nil
+		}
+		j.restored = from
+		j.deploy(now)
+		return nil
+	})
 }
 
 // Stop implements reconcile.Flink.
 func (r REST) Stop(_ context.Context, endpoint, jobID, triggerID, directory string) error {
-	r.place.mu.Lock()
-	defer r.place.mu.Unlock()
-	_, c, ok := r.at(endpoint)
-	switch {
-	case !ok:
-		return errors.New("connection refused")
-	case c.job != jobID:
-		return fmt.Errorf("job %s not found", jobID)
-	case c.trigger == "":
-		c.trigger, c.stopDir, c.stopAt = triggerID, directory, time.Now().Add(stopTakes)
+	return r.callJob(endpoint, jobID, func(j *job) {
 		r.place.acts++
-	}
-	return nil
+		j.trigger(triggerID, directory, true)
+	})
 }
 
 // Fetching implements reconcile.Flink.
@@ -145,16 +122,8 @@ func (r REST) Fetching(context.Context, string) string { return "" }
 
 // Cancel implements reconcile.Flink.
 func (r REST) Cancel(_ context.Context, endpoint, jobID string) error {
-	r.place.mu.Lock()
-	defer r.place.mu.Unlock()
-	run, c, ok := r.at(endpoint)
-	if !ok || c.job != jobID {
-		return errors.New("connection refused")
-	}
-	if c.state == "" {
-		r.place.settle(run)
-		c.state = flink.JobCanceled
+	return r.callJob(endpoint, jobID, func(j *job) {
 		r.place.acts++
-	}
-	return nil
+		j.end(flink.JobCanceled, time.Now())
+	})
 }

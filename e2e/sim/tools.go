@@ -3,59 +3,78 @@ package sim
 import (
 	"context"
 	"errors"
-	"fmt"
-	"path"
 	"slices"
+	"strings"
+	"time"
 
+	"github.com/waterwheel-io/waterwheel/agent/snapshots"
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// Tools is a fake Flink whose JobManagers can also list the state storage.
+// Tools is a fake Flink whose JobManagers can also work in the state storage.
 type Tools struct{ REST }
 
-var errNoTool = errors.New("there is no such tool here")
+// An agent does without the tools, in silence, if a method is missing.
+var _ snapshots.Flink = Tools{}
 
-// Stored implements snapshots.Flink: the newest snapshot of each run, and all savepoints, newest first.
+// Part is the name under which a file is listed and deleted, such as t1/r3 or savepoints/t1-r3-0.
+func (f File) Part() string {
+	_, below, _ := strings.Cut(f.Path, "/"+f.Run.UID+"/")
+	names := strings.Split(below, "/")
+	return strings.Join(names[:min(2, len(names))], "/")
+}
+
+// Stored implements snapshots.Flink: the newest checkpoint of each run, and all savepoints, newest first.
 func (t Tools) Stored(_ context.Context, endpoint, directory string) (stored []flink.Stored, more int32, err error) {
-	p := t.place
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if _, _, ok := t.at(endpoint); !ok {
-		return nil, 0, errors.New("connection refused")
-	}
-	for r := range p.runs {
-		p.settle(r)
-	}
-	newest := map[string]flink.Stored{}
-	for _, s := range p.paths {
-		if s.Run.UID != path.Base(directory) {
-			continue
+	err = t.call(endpoint, func(*cluster) error {
+		for _, f := range t.place.Storage.below(directory) {
+			if name := f.Part(); !slices.ContainsFunc(stored, func(s flink.Stored) bool { return s.Name == name }) {
+				stored = append(stored, flink.Stored{Name: name, Path: f.Path, Kind: f.Kind, At: f.CompletedAt, Number: f.Number})
+			}
 		}
-		name := fmt.Sprintf("t%d/r%d", s.Run.Term, s.Run.Run)
-		if s.Kind == flink.KindSavepoint {
-			name = fmt.Sprintf("savepoints/t%d-r%d-0", s.Run.Term, s.Run.Run)
-		}
-		if s.CompletedAt.After(newest[name].At) {
-			newest[name] = flink.Stored{Name: name, Path: s.Path, Kind: s.Kind, At: s.CompletedAt}
-		}
-	}
-	for _, s := range newest {
-		stored = append(stored, s)
-	}
-	slices.SortFunc(stored, func(a, b flink.Stored) int { return b.At.Compare(a.At) })
-	return stored, 0, nil
+		return nil
+	})
+	return stored, 0, err
 }
 
 // Delete implements snapshots.Flink.
-func (Tools) Delete(context.Context, string, string, []string) error { return errNoTool }
+func (t Tools) Delete(_ context.Context, endpoint, directory string, names []string) error {
+	return t.call(endpoint, func(c *cluster) error {
+		s := t.place.Storage
+		for _, name := range names {
+			for _, f := range s.below(directory + "/" + name) {
+				delete(s.files, f.Path)
+				s.watch(Event{Kind: Deleted, At: time.Now(), Place: t.place, Launch: c.launch, File: f})
+			}
+		}
+		return nil
+	})
+}
 
 // Copy implements snapshots.Flink.
-func (Tools) Copy(context.Context, string, string, string) (bool, error) { return false, errNoTool }
+func (t Tools) Copy(_ context.Context, endpoint, from, to string) (bool, error) {
+	err := t.call(endpoint, func(*cluster) error {
+		f, ok := t.place.Storage.files[from]
+		if !ok {
+			return errors.New("no such directory")
+		}
+		f.Path = flink.NormalizePath(to)
+		t.place.Storage.files[f.Path] = f
+		return nil
+	})
+	return err == nil, err
+}
 
 // Save implements snapshots.Flink.
-func (Tools) Save(context.Context, string, string, string, string) error { return errNoTool }
+func (t Tools) Save(_ context.Context, endpoint, jobID, triggerID, directory string) error {
+	return t.callJob(endpoint, jobID, func(j *job) { j.trigger(triggerID, directory, false) })
+}
 
 // Saved implements snapshots.Flink.
-func (Tools) Saved(context.Context, string, string, string) (flink.Trigger, error) {
-	return flink.Trigger{}, errNoTool
+func (t Tools) Saved(_ context.Context, endpoint, jobID, triggerID string) (flink.Trigger, error) {
+	var found *flink.Trigger
+	if err := t.callJob(endpoint, jobID, func(j *job) { found = j.triggered(triggerID) }); found == nil {
+		return flink.Trigger{}, errors.Join(err, errors.New("no such savepoint"))
+	}
+	return *found, nil
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect/v2"
@@ -23,6 +24,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/site"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub"
+	"github.com/waterwheel-io/waterwheel/internal/cli"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -49,18 +51,20 @@ type World struct {
 	stop     func() error
 
 	transport *http.Transport
+	client    *connect.Client
 	Jobs      adminv1connect.JobServiceClient
 	Clusters  adminv1connect.ClusterServiceClient
 }
 
 // Member is one agent with its place and its way to the hub.
 type Member struct {
-	Name  string
-	Link  *Link
-	Place *Place
-	Host  *site.Host // where it says that it runs; nil: where it does
-	cfg   agent.Config
-	stop  func() error
+	Name   string
+	Link   *Link
+	Place  *Place
+	Host   *site.Host     // where it says that it runs; nil: where it does
+	Jitter func() float64 // of its session; nil: random
+	cfg    agent.Config
+	stop   func() error
 }
 
 // flink is the fake Flink at a place, with the tools of its JobManagers where they are needed.
@@ -152,10 +156,10 @@ func (w *World) connect(admin string) error {
 	w.transport = &http.Transport{
 		DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return w.admins.dial(ctx) },
 		TLSClientConfig:   identity.ClientTLS(identity.Client{Source: identity.NewStaticSource(&cert, roots), TrustDomain: domain}),
-		ForceAttemptHTTP2: true,
+		ForceAttemptHTTP2: true, DisableCompression: true,
 	}
-	c := connect.NewClient(connecthttp.NewTransport(&http.Client{Transport: w.transport}, "https://admins.test"))
-	w.Jobs, w.Clusters = adminv1connect.NewJobServiceClient(c), adminv1connect.NewClusterServiceClient(c)
+	w.client = connect.NewClient(connecthttp.NewTransport(&http.Client{Transport: w.transport}, "https://admins.test", connecthttp.WithCompressors()))
+	w.Jobs, w.Clusters = adminv1connect.NewJobServiceClient(w.client), adminv1connect.NewClusterServiceClient(w.client)
 	return nil
 }
 
@@ -168,7 +172,7 @@ func (w *World) Join(ctx context.Context, name string, edits ...func(*Member)) (
 	m := &Member{Name: name, Link: NewLink(&w.agents), Place: NewPlace(), cfg: agent.Config{
 		Hub: agent.HubConfig{TrustDomain: domain, TokenFile: filepath.Join(dir, "token")},
 		Dir: dir, Listen: agent.NoListener, StateStorage: agent.StorageConfig{Root: "file:///state"},
-		Runtime: agent.RuntimeConfig{Kind: "process", Flink: map[string]string{"2.3": "nowhere"}},
+		Runtime: agent.RuntimeConfig{Kind: "process", Flink: map[string]string{"1.20": "nowhere", "2.3": "nowhere"}},
 	}}
 	for _, edit := range edits {
 		edit(m)
@@ -259,7 +263,7 @@ func (m *Member) host() (site.Host, error) {
 // StartAgent starts a member's agent over what an earlier life left.
 func (w *World) StartAgent(ctx context.Context, m *Member) error {
 	deps := agent.Deps{
-		Version: "world", Logger: w.Log.With("agent", m.Name), Dial: m.Link.Dial,
+		Version: "world", Logger: w.Log.With("agent", m.Name), Dial: m.Link.Dial, Jitter: m.Jitter,
 		Runtime: m.Place, Flink: m.flink(), Snapshots: m.Place,
 	}
 	if m.Host != nil {
@@ -295,7 +299,7 @@ func Manifest(name, cluster string, parallelism int32) *flinkv1.Job {
 		Spec: flinkv1.JobSpec_builder{
 			Cluster: cluster, FlinkVersion: "2.3", Parallelism: parallelism,
 			Checkpointing: flinkv1.Checkpointing_builder{Interval: "1m"}.Build(),
-			Jar:           flinkv1.Jar_builder{Uri: "local:///opt/flink/usrlib/job.jar", EntryClass: "com.example.Main"}.Build(),
+			Jar:           flinkv1.Jar_builder{Uri: "local:///opt/flink/usrlib/job.jar", EntryClass: Works}.Build(),
 		}.Build(),
 	}.Build()
 }
@@ -304,6 +308,13 @@ func Manifest(name, cluster string, parallelism int32) *flinkv1.Job {
 func (w *World) Apply(ctx context.Context, j *flinkv1.Job) error {
 	_, err := w.Jobs.ApplyJob(ctx, adminv1.ApplyJobRequest_builder{Job: j}.Build())
 	return err
+}
+
+// Command runs the command line `waterwheel ARGS` and returns what it printed, and its exit code.
+func (w *World) Command(ctx context.Context, stdin string, args ...string) (string, int) {
+	var out strings.Builder
+	code := cli.Call(ctx, w.client, strings.NewReader(stdin), &out, args...)
+	return strings.TrimSpace(out.String()), code
 }
 
 // Job reads a job.

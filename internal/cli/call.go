@@ -11,10 +11,11 @@ import (
 
 // Call runs one command line against the hub behind a client and returns its exit code. Results and errors both go to out.
 func Call(ctx context.Context, client *connect.Client, in io.Reader, out io.Writer, args ...string) int {
-	root := newRoot(&app{
+	a := &app{
 		os: runtime.GOOS, now: time.Now, colour: terminal,
 		dial: func(string) (*hub, error) { return newHub(client), nil },
-	})
+	}
+	root := a.commands()
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(out)

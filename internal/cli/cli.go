@@ -55,6 +55,13 @@ func execute(ctx context.Context, root *cobra.Command, args []string) int {
 }
 
 func newRoot(a *app, extra ...*cobra.Command) *cobra.Command {
+	root := a.commands(extra...)
+	a.completes(root)
+	return root
+}
+
+// commands is the tree of commands without completions, which cobra keeps until the process ends.
+func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
 	root := group("waterwheel", "Run Apache Flink jobs in your customers' clusters")
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.CompletionOptions.DisableDefaultCmd = true
@@ -74,7 +81,6 @@ func newRoot(a *app, extra ...*cobra.Command) *cobra.Command {
 		adopt(c)
 	}
 	root.AddCommand(extra...)
-	a.completes(root)
 	return root
 }
 

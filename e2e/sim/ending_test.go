@@ -1,0 +1,152 @@
+package sim_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// patience is how long a job may take to come to rest: longer than each phase of a move may take.
+const patience = 35 * time.Minute
+
+// end ends the faults and checks that the job runs, can be changed, and can be deleted. A cluster that is still away stays lost
+// until the job runs.
+func (s *scenario) end() {
+	s.log("The faults end.")
+	s.needMemory(0)
+	s.wait(0)
+	for _, name := range clusterNames {
+		if !s.away(name) {
+			s.run("uncordon %s", name)
+		}
+	}
+	ok := s.recovers()
+	for _, name := range clusterNames {
+		s.repair(name)
+	}
+	if ok && s.takesEdit() {
+		s.isDeleted()
+	}
+}
+
+// until waits for ok, and looks the less often the longer that takes.
+func (s *scenario) until(ok func() bool) bool {
+	for began := time.Now(); !ok(); s.wait(5*time.Second + time.Since(began)/2) {
+		if time.Since(began) > patience {
+			return false
+		}
+	}
+	return true
+}
+
+// running is the spec of the run that the hub shows as running, if that is true and the run has settled.
+func (s *scenario) running() (spec flink.Spec, ok bool) {
+	st := s.job.GetStatus()
+	run := flink.Run{UID: s.uid(), Term: st.GetTerm(), Run: st.GetRun()}
+	s.oracle.with(func() {
+		e, works := s.oracle.working[run]
+		_, settled := s.oracle.settled[run]
+		spec, ok = e.Launch.Spec, works && settled
+	})
+	return spec, ok && s.current() && st.GetState() == string(flink.Running) && slices.Contains([]string{"InSync", "PreflightRefused"}, st.GetSituation())
+}
+
+// current reports whether the status speaks of what was asked for last.
+func (s *scenario) current() bool {
+	st := s.job.GetStatus()
+	moving := slices.Contains([]string{"Preparing", "Releasing", "Returning"}, st.GetMove().GetPhase())
+	return !moving && !s.away(s.holder()) && time.Since(st.GetAsOf().AsTime()) < 2*time.Minute && st.GetFreshness() == "live" &&
+		st.GetRecordedGeneration() == s.job.GetMetadata().GetGeneration()
+}
+
+// comesToRun waits for the job to run. The user only resumes it, and fails a lost cluster over.
+func (s *scenario) comesToRun() (runs bool) {
+	hopeful := time.Now()
+	s.until(func() bool {
+		up := slices.DeleteFunc(slices.Clone(clusterNames), s.away)
+		switch move := s.job.GetStatus().GetMove(); {
+		case s.away(s.holder()) && (move.GetPhase() != "Preparing" || s.away(move.GetTo()) || !s.isLost()):
+			s.failOver(strings.Join(up, ","))
+		case move.GetPhase() == "Preparing" && s.isLost() && s.away(move.GetTo()):
+			s.run("move clicks --to %s", s.spareCluster())
+		case s.spec().State == flink.StateSuspended:
+			s.setState(flink.StateRunning)
+		}
+		if !s.stuck() {
+			hopeful = time.Now()
+		}
+		_, runs = s.running()
+		return runs || time.Since(hopeful) > 2*time.Minute
+	})
+	return runs
+}
+
+// stuck reports whether the status says that waiting does not help.
+func (s *scenario) stuck() bool {
+	st := s.job.GetStatus()
+	return s.current() && st.GetState() == string(flink.Failed) || strings.Contains(st.GetMessage(), "cannot run the job yet")
+}
+
+func (s *scenario) isLost() bool { return strings.Contains(s.job.GetStatus().GetMessage(), " is lost") }
+
+// recovers checks that the last good version runs: by itself, or by the printed remedies where only a person may choose the state.
+func (s *scenario) recovers() bool {
+	runs := s.comesToRun()
+	if !runs && !s.needsPerson() {
+		s.breaks(lastGoodRuns, "%s could run", version(s.good[0]))
+	}
+	for try := 0; !runs; try++ {
+		if try == 6 || !s.followRemedy(try) {
+			s.breaks(wayOut, "the printed remedies do not make the job run")
+			return false
+		}
+		s.wait(5 * time.Second)
+		runs = s.comesToRun()
+	}
+	if spec, _ := s.running(); s.goodIndex(spec) < 0 {
+		s.breaks(lastGoodRuns, "%s runs instead of %s", version(spec), version(s.good[0]))
+	}
+	return true
+}
+
+// needsPerson reports whether the last good version cannot take the state that the job has.
+func (s *scenario) needsPerson() bool {
+	var state sim.File
+	s.oracle.with(func() { state = s.oracle.newest(s.job.GetStatus().GetTerm()) })
+	return sim.RestoreError(s.good[0], state) != nil
+}
+
+func (s *scenario) takesEdit() bool {
+	runs, _ := s.running()
+	want := s.spec()
+	s.setProgram(&want, sim.Works)
+	want.FlinkVersion, want.AllowMajorUpgrade = runs.FlinkVersion, true
+	ok := s.until(func() bool { _, code := s.apply(want); return code == 0 }) &&
+		s.until(func() bool { spec, _ := s.running(); return sim.Ready(s.job) && version(spec) == version(want) })
+	if !ok {
+		s.breaks(wayOut, "the good version %s does not come to run", version(want))
+	}
+	return ok
+}
+
+func (s *scenario) isDeleted() {
+	s.until(func() bool { _, code := s.run("delete job clicks"); return code == 0 })
+	for began := time.Now(); ; sleep(5*time.Second + time.Since(began)/2) {
+		var left []string
+		for _, m := range s.world.Agents {
+			left = append(left, m.Place.Alive()...)
+		}
+		left = slices.DeleteFunc(left, func(run string) bool { return !strings.HasPrefix(run, s.uid()) })
+		j, err := s.world.Job(s.t.Context(), jobName)
+		switch {
+		case err != nil && len(left) == 0:
+			return
+		case time.Since(began) > patience:
+			s.breaks(leavesNoRuns, "runs %v; status: %s", left, j.GetStatus().GetMessage())
+			return
+		}
+	}
+}

@@ -1,0 +1,216 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/config"
+)
+
+// Rhythms of the fake Flink. They are short, since an agent looks many times a second while it waits for these.
+const (
+	warmTakes   = time.Second            // start of a cluster until REST answers
+	deployTakes = 400 * time.Millisecond // submission or failure of a job until all its tasks run
+	saveTakes   = 400 * time.Millisecond // a savepoint
+)
+
+// retained is how many checkpoints Flink keeps.
+const retained = 3
+
+// settleSlack is what an agent may need beyond spec.settle to see that a version is good.
+const settleSlack = 6 * time.Second
+
+// job is a job in a fake Flink. The caller of its methods holds the lock of the storage.
+type job struct {
+	place     *Place
+	launch    flink.Launch
+	submitted time.Time
+	state     string // terminal state; empty: alive
+	restored  File
+	tasks     tasks
+
+	number      int64 // of its last snapshot
+	checkpoints []File
+	completed   int64
+	latest      File // that committed
+	savepoints  []*savepoint
+}
+
+// tasks are those of a job since its last failure.
+type tasks struct {
+	upAt, checkpointAt time.Time
+	failAt             time.Time // zero: never
+	failsWith          flink.Cause
+	seenAt             time.Time // when an agent first saw them run
+	settled            bool
+	restarts           int32
+	cause              *flink.Cause
+}
+
+// savepoint is one that was triggered.
+type savepoint struct {
+	flink.Trigger
+	directory string
+	due       time.Time
+	stops     bool
+}
+
+func (j *job) working() bool { return j != nil && j.state == "" }
+
+func (j *job) emit(kind EventKind, at time.Time, f File) {
+	j.place.Storage.watch(Event{Kind: kind, At: at, Place: j.place, Launch: j.launch, File: f})
+}
+
+func (j *job) deploy(at time.Time) {
+	up := at.Add(deployTakes)
+	j.tasks = tasks{upAt: up, checkpointAt: up.Add(j.launch.Spec.CheckpointInterval()), restarts: j.tasks.restarts, cause: j.tasks.cause}
+	j.planFailure(up)
+}
+
+func (j *job) planFailure(from time.Time) {
+	j.tasks.failAt = time.Time{}
+	if after, cause := failure(j.launch.Spec, j.place.needsMemory); after > 0 {
+		j.tasks.failAt, j.tasks.failsWith = from.Add(after), cause
+	}
+}
+
+// advance does what is due until now, in order.
+func (j *job) advance(now time.Time) {
+	for j.working() {
+		at, do := j.tasks.checkpointAt, j.checkpoint
+		if t := j.tasks.failAt; !t.IsZero() && t.Before(at) {
+			at, do = t, j.fail
+		}
+		if s := j.pending(); s != nil && s.due.Before(at) {
+			at, do = s.due, j.save
+		}
+		if at.After(now) {
+			return
+		}
+		do(at)
+	}
+}
+
+func (j *job) write(s flink.Snapshot, intermediate bool) File {
+	j.number++
+	s.Path, s.Run = flink.NormalizePath(s.Path), j.launch.Run
+	f := File{Snapshot: s, Number: j.number, Intermediate: intermediate, FlinkVersion: j.launch.Spec.FlinkVersion, Operators: operators(j.launch.Spec)}
+	j.place.Storage.files[s.Path] = f
+	if !intermediate {
+		j.latest = f
+	}
+	j.emit(Wrote, s.CompletedAt, f)
+	return f
+}
+
+func (j *job) checkpoint(at time.Time) {
+	l, id := j.launch, j.number+1
+	path := fmt.Sprintf("%s/%s/chk-%d", config.DirsOf(l.Spec, l.Tenant, l.Run, "").Checkpoints, l.Run.JobID(), id)
+	j.write(flink.Snapshot{Path: path, Kind: flink.KindCheckpoint, ID: id, CompletedAt: at}, false)
+	j.checkpoints = append(j.checkpoints, j.latest)
+	j.completed++
+	j.keep(retained)
+	j.tasks.checkpointAt = at.Add(l.Spec.CheckpointInterval())
+}
+
+func (j *job) keep(checkpoints int) {
+	for ; len(j.checkpoints) > checkpoints; j.checkpoints = j.checkpoints[1:] {
+		delete(j.place.Storage.files, j.checkpoints[0].Path)
+	}
+}
+
+// trigger begins a savepoint, unless one has this id.
+func (j *job) trigger(id, directory string, stops bool) {
+	if j.triggered(id) != nil {
+		return
+	}
+	j.savepoints = append(j.savepoints, &savepoint{flink.Trigger{ID: id}, directory, time.Now().Add(saveTakes), stops})
+	if !j.working() || time.Now().Before(j.tasks.upAt) {
+		j.abortSavepoints()
+	}
+}
+
+func (j *job) triggered(id string) *flink.Trigger {
+	for _, s := range j.savepoints {
+		if s.ID == id {
+			return new(s.Trigger)
+		}
+	}
+	return nil
+}
+
+func (j *job) pending() *savepoint {
+	for _, s := range j.savepoints {
+		if !s.Completed {
+			return s
+		}
+	}
+	return nil
+}
+
+func (j *job) save(at time.Time) {
+	s := j.pending()
+	f := j.write(flink.Snapshot{Path: fmt.Sprintf("%s/savepoint-%d", s.directory, j.number+1), Kind: flink.KindSavepoint, CompletedAt: at}, !s.stops)
+	s.Completed, s.Location = true, f.Path
+	if s.stops {
+		j.keep(0)
+		j.end(flink.JobFinished, at)
+	}
+}
+
+func (j *job) abortSavepoints() {
+	for s := j.pending(); s != nil; s = j.pending() {
+		s.Completed, s.Failure = true, &flink.Cause{Message: "Not all required tasks are currently running"}
+	}
+}
+
+// fail has Flink restart the tasks from their last checkpoint.
+func (j *job) fail(at time.Time) {
+	j.tasks.cause = new(j.tasks.failsWith)
+	j.tasks.cause.At = at
+	j.tasks.restarts++
+	if n := len(j.checkpoints); n > 0 {
+		j.restored = j.checkpoints[n-1]
+	}
+	j.abortSavepoints()
+	j.deploy(at)
+}
+
+func (j *job) end(state string, at time.Time) {
+	if j.working() {
+		j.state = state
+		j.abortSavepoints()
+		j.emit(Ended, at, File{})
+	}
+}
+
+func (j *job) observe() *flink.JobObserved {
+	spec, t := j.launch.Spec, &j.tasks
+	o := &flink.JobObserved{
+		ID: j.launch.Run.JobID(), Name: j.launch.Name, State: j.state, TasksTotal: spec.Parallelism + 1,
+		Parallelism: spec.Parallelism, Wanted: spec.Parallelism, StartTime: j.submitted, Latest: j.latest.Snapshot, Completed: j.completed,
+		CheckpointEvery: spec.CheckpointInterval(), CheckpointTimeout: 10 * time.Minute, Retention: flink.RetentionKept,
+		Restarts: t.restarts, Cause: t.cause, StateTold: true, CommitsTold: true,
+	}
+	if f := j.restored; !f.IsZero() {
+		o.Restored = &flink.Restored{Path: f.Path, ID: f.Number, IsSavepoint: f.Run != j.launch.Run, At: t.upAt.Add(-deployTakes)}
+	}
+	switch now := time.Now(); {
+	case !j.working():
+	case now.Before(t.upAt) && t.restarts > 0:
+		o.State = flink.JobRestarting
+	case now.Before(t.upAt):
+		o.State = flink.JobInitializing
+	default:
+		o.State, o.TasksRunning = flink.JobRunning, o.TasksTotal
+		if t.seenAt.IsZero() {
+			t.seenAt = now
+		}
+		if !t.settled && j.completed > 0 && now.Sub(t.seenAt) > spec.SettleTime()+settleSlack {
+			t.settled = true
+			j.emit(Settled, now, File{})
+		}
+	}
+	return o
+}

@@ -1,0 +1,136 @@
+package sim_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+var (
+	seedRange = flag.String("seeds", "1-40", "seeds of TestMix: N, or FIRST-LAST")
+	shrinks   = flag.Bool("shrink", false, "leave out the steps that a seed of TestMix does not need to fail")
+	showSteps = flag.Bool("steps", false, "print the steps of scenarios that pass too")
+)
+
+// TestMix does all verbs and faults in random order, and checks each rule of the oracle.
+func TestMix(t *testing.T) {
+	t.Parallel()
+	bounds := strings.SplitN(*seedRange, "-", 2)
+	first, err1 := strconv.ParseUint(bounds[0], 10, 63)
+	last, err2 := strconv.ParseUint(bounds[len(bounds)-1], 10, 63)
+	if err1 != nil || err2 != nil || last < first {
+		t.Fatalf("-seeds %q: must be a number, or a range such as 1-2000", *seedRange)
+	}
+	failed := map[rule][]uint64{}
+	for seed := first; seed <= last; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			m := newMix(seed)
+			r := m.play(t)
+			for _, broken := range r.broken {
+				failed[broken] = append(failed[broken], seed)
+			}
+			if len(r.broken) > 0 {
+				defer t.Logf("To repeat it: go test ./e2e/sim -run TestMix -seeds %d; -shrink leaves out needless steps", seed)
+				if *shrinks {
+					r = m.shrink(t, r)
+				}
+			}
+			r.check(t)
+		})
+	}
+	for broken, seeds := range failed {
+		t.Errorf("%d of %d seeds break %q: %v", len(seeds), last-first+1, broken, seeds)
+	}
+}
+
+func (r report) check(t *testing.T) {
+	t.Helper()
+	if len(r.broken) > 0 {
+		t.Errorf("broken: %q\n%s", r.broken, r)
+	} else if *showSteps {
+		t.Logf("\n%s", r)
+	}
+}
+
+// mix is the scenario of a seed.
+type mix struct {
+	seed  uint64
+	steps []step
+}
+
+// step has its own random numbers, so it does the same when others are left out.
+type step struct {
+	verb  verb
+	seed  uint64
+	pause time.Duration
+}
+
+// newMix draws steps from about half of the verbs: with fewer verbs, the rare sequences of those come up more often.
+func newMix(seed uint64) mix {
+	r := rand.New(rand.NewPCG(seed, 0))
+	var some []verb
+	for len(some) == 0 {
+		for _, v := range verbs {
+			some = append(some, slices.Repeat([]verb{v}, v.weight*r.IntN(2))...)
+		}
+	}
+	// The next step meets a change in its middle, an unsettled version, a settled one, or the work of retention.
+	pauses := []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, settle, settle, 2 * settle, 4 * time.Minute}
+	m := mix{seed: seed}
+	for range 16 {
+		pause := time.Duration(r.Int64N(int64(pauses[r.IntN(len(pauses))])))
+		m.steps = append(m.steps, step{some[r.IntN(len(some))], r.Uint64(), pause})
+	}
+	return m
+}
+
+func (m mix) play(t *testing.T) report {
+	t.Helper()
+	r := rand.New(rand.NewPCG(m.seed, 1))
+	return play(t, func(spec *flink.Spec) {
+		spec.Snapshots = retentions[r.IntN(len(retentions))]
+		if r.IntN(4) == 0 {
+			spec.Switch = flink.SwitchCold
+		}
+		switch r.IntN(4) {
+		case 0:
+			spec.UpgradeMode = flink.UpgradeLastState
+		case 1:
+			spec.FlinkVersion = "1.20"
+		}
+		if r.IntN(4) == 0 {
+			spec.Cluster, spec.Placement.Prefer = "", map[string]string{"cluster": "north"}
+		}
+	}, func(s *scenario) {
+		for _, step := range m.steps {
+			s.rand = rand.New(rand.NewPCG(step.seed, 0))
+			step.verb.do(s)
+			s.wait(step.pause)
+		}
+		lost := r.IntN(2 * len(clusterNames))
+		for i, name := range clusterNames {
+			if i != lost {
+				s.repair(name)
+			}
+		}
+	})
+}
+
+// shrink leaves out each step without which the same rule is still the first to break.
+func (m mix) shrink(t *testing.T, r report) report {
+	t.Helper()
+	for i := len(m.steps) - 1; i >= 0; i-- {
+		shorter := mix{m.seed, slices.Delete(slices.Clone(m.steps), i, i+1)}
+		if got := shorter.play(t); len(got.broken) > 0 && got.broken[0] == r.broken[0] {
+			m, r = shorter, got
+		}
+	}
+	return r
+}

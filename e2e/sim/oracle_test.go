@@ -1,0 +1,184 @@
+package sim_test
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// rule is a promise to users that holds in every scenario.
+type rule string
+
+const (
+	keepsNeeded  rule = "nothing needed is deleted"
+	newestState  rule = "a job continues from its newest committed state"
+	runsOnce     rule = "a job runs twice only after a failover"
+	staysPut     rule = "a job moves only when asked to"
+	lastGoodRuns rule = "when faults end, the last good version runs"
+	wayOut       rule = "no state is without a way out"
+	leavesNoRuns rule = "no Flink is left behind"
+)
+
+// report is what happened in a scenario, and which rules it broke.
+type report struct {
+	lines  []string
+	broken []rule
+}
+
+// oracle judges what the fake Flinks do with the job by what the user asked for. It never reads the records of hub or agents.
+type oracle struct {
+	mu sync.Mutex // guards all; never call the storage while it is held
+	report
+	began    time.Time
+	clusters map[*sim.Place]string
+
+	working   map[flink.Run]sim.Event // by the event of their start
+	committed []sim.File
+	settled   map[flink.Run]sim.Event
+	lostAt    map[int32]time.Time // terms that a failover gave up: what they write later does not count
+	named     map[string]int      // how often a restart named a path, and no run has continued from it
+	given     map[string]bool     // parts that the user wants deleted
+	pinned    map[string][]string // the startFrom of another job, and the clusters that cannot know of it
+
+	upgradedFrom string // the snapshot of Flink 1 that Flink 2 took over
+	wayBack      string // the same, once the status has offered it to the user
+}
+
+func newOracle() *oracle {
+	return &oracle{
+		began: time.Now(), clusters: map[*sim.Place]string{}, working: map[flink.Run]sim.Event{}, settled: map[flink.Run]sim.Event{},
+		lostAt: map[int32]time.Time{}, named: map[string]int{}, given: map[string]bool{}, pinned: map[string][]string{},
+	}
+}
+
+// with runs f under the lock.
+func (o *oracle) with(f func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	f()
+}
+
+func (o *oracle) log(at time.Time, format string, args ...any) {
+	o.lines = append(o.lines, fmt.Sprintf("%7.1fs  ", at.Sub(o.began).Seconds())+fmt.Sprintf(format, args...))
+}
+
+func (o *oracle) breaks(r rule, format string, args ...any) {
+	o.log(time.Now(), "BROKEN: %s: %s", r, fmt.Sprintf(format, args...))
+	if !slices.Contains(o.broken, r) {
+		o.broken = append(o.broken, r)
+	}
+}
+
+func (o *oracle) see(e sim.Event) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if e.Launch.Name != jobName {
+		return
+	}
+	run := e.Launch.Run
+	if e.Kind != sim.Wrote || e.File.Kind == flink.KindSavepoint {
+		o.log(e.At, "      %s: %s (%s) %s %s", o.clusters[e.Place], run, version(e.Launch.Spec), e.Kind, e.File.Path)
+	}
+	switch e.Kind {
+	case sim.Started:
+		o.checkStart(e)
+		o.working[run] = e
+		if e.File.FlinkVersion == "1.20" {
+			o.upgradedFrom, o.wayBack = "", ""
+			if e.Launch.Spec.FlinkVersion != "1.20" {
+				o.upgradedFrom = e.File.Path
+			}
+		}
+	case sim.Wrote:
+		if !e.File.Intermediate {
+			o.commit(e.File)
+		}
+	case sim.Deleted:
+		if why := o.needs(e); why != "" {
+			o.breaks(keepsNeeded, "%s %s", e.File.Path, why)
+		}
+	case sim.Ended:
+		delete(o.working, run)
+	case sim.Settled:
+		o.settled[run] = e
+	}
+}
+
+func (o *oracle) commit(f sim.File) {
+	from := o.working[f.Run].File.Path
+	if _, lost := o.lostAt[f.Run.Term]; !lost && o.named[from] > 0 && o.newest(f.Run.Term).Run != f.Run {
+		o.named[from]--
+	}
+	o.committed = append(o.committed, f)
+}
+
+func compareFiles(a, b sim.File) int {
+	return cmp.Or(cmp.Compare(a.Run.Term, b.Run.Term), a.CompletedAt.Compare(b.CompletedAt), cmp.Compare(a.Number, b.Number))
+}
+
+// anyTerm is later than all terms.
+const anyTerm = 1 << 30
+
+// newest is the state that a run of a term must not fall behind.
+func (o *oracle) newest(term int32) (best sim.File) {
+	for _, f := range o.committed {
+		at, lost := o.lostAt[f.Run.Term]
+		counts := f.Run.Term == term || f.Run.Term < term && (!lost || f.CompletedAt.Before(at))
+		if counts && compareFiles(f, best) > 0 {
+			best = f
+		}
+	}
+	return best
+}
+
+func (o *oracle) checkStart(e sim.Event) {
+	run, from := e.Launch.Run, e.File
+	for other := range o.working {
+		if _, lost := o.lostAt[min(run.Term, other.Term)]; !lost || other.Term == run.Term {
+			o.breaks(runsOnce, "%s still works", other)
+		}
+	}
+	switch want := o.newest(run.Term); {
+	case o.named[from.Path] > 0:
+	case !from.IsZero() && from.CompletedAt.IsZero(): // it is missing, so the run does nothing
+	case from.Intermediate:
+		o.breaks(newestState, "%s committed nothing", from.Path)
+	case compareFiles(from, want) < 0:
+		o.breaks(newestState, "that is %s", want.Path)
+	}
+}
+
+// needs says why a file must not be deleted; empty: it may.
+func (o *oracle) needs(e sim.Event) string {
+	f, newest := e.File, o.newest(anyTerm)
+	for _, run := range slices.SortedFunc(maps.Keys(o.working), func(a, b flink.Run) int { return cmp.Compare(a.Term, b.Term) }) {
+		if _, lost := o.lostAt[run.Term]; !lost && o.working[run].File.Path == f.Path && newest.Run != run {
+			return fmt.Sprintf("is all that run %s can recover from", run)
+		}
+	}
+	unaware, pinned := o.pinned[f.Path]
+	switch {
+	case f.Path == o.newest(max(newest.Run.Term, e.Launch.Run.Term)).Path:
+		return "is the job's newest state"
+	case o.given[f.Part()]:
+	case f.Path == o.wayBack:
+		return "is the way back to Flink 1"
+	case pinned && !slices.Contains(unaware, o.clusters[e.Place]):
+		return "is the startFrom of another job"
+	case strings.Contains(f.Part(), "-asked-"):
+		return "was taken by the user"
+	}
+	return ""
+}
+
+// version names the program of a spec.
+func version(s flink.Spec) string {
+	return strings.Join(s.Jar.Args, " ") + " " + strings.TrimPrefix(s.Jar.EntryClass, "com.example.") + " " + s.FlinkVersion
+}

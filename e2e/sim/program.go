@@ -1,0 +1,65 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// The entry classes that the fake Flink knows. Any other behaves like Works.
+const (
+	Works            = "com.example.Main"
+	Throws           = "com.example.Throws"           // in main()
+	DropsState       = "com.example.DropsState"       // lacks an operator, which a check finds
+	ChangesType      = "com.example.ChangesType"      // passes the check and cannot restore
+	Crashes          = "com.example.Crashes"          // before each first checkpoint
+	CrashesLate      = "com.example.CrashesLate"      // after each first checkpoint
+	CrashesWithState = "com.example.CrashesWithState" // the same, and Works cannot restore its checkpoints
+)
+
+// operators is how many operators of a program have state.
+func operators(s flink.Spec) int {
+	switch s.Jar.EntryClass {
+	case DropsState:
+		return 0
+	case CrashesWithState:
+		return 2
+	}
+	return 1
+}
+
+// runMain is what main() answers.
+func runMain(s flink.Spec) error {
+	if s.Jar.EntryClass != Throws {
+		return nil
+	}
+	return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Class: "java.lang.IllegalArgumentException", Message: "wrong option"}}
+}
+
+// RestoreError is why a program cannot start from a snapshot; nil: it can.
+func RestoreError(s flink.Spec, f File) *flink.Cause {
+	switch {
+	case f.CompletedAt.IsZero():
+		return &flink.Cause{Class: "java.io.FileNotFoundException", Message: "Cannot find checkpoint or savepoint file/directory " + f.Path}
+	case f.Operators > operators(s) && !s.AllowNonRestoredState:
+		return &flink.Cause{Class: "java.lang.IllegalStateException", Message: "Cannot map checkpoint/savepoint state for an operator"}
+	case s.Jar.EntryClass == ChangesType, flink.Newer(f.FlinkVersion, s.FlinkVersion):
+		return &flink.Cause{Class: "org.apache.flink.util.StateMigrationException", Message: "the serializer is incompatible"}
+	}
+	return nil
+}
+
+// failure is how long the tasks of a program run until they fail, and why; 0: they do not fail.
+func failure(s flink.Spec, needsMemory int64) (time.Duration, flink.Cause) {
+	bug := flink.Cause{Class: "java.lang.ArithmeticException", Message: "/ by zero", By: flink.ByJob}
+	switch s.Jar.EntryClass {
+	case Crashes:
+		return s.CheckpointInterval() * 3 / 10, bug
+	case CrashesLate, CrashesWithState:
+		return s.CheckpointInterval() * 12 / 10, bug
+	}
+	if has, _ := flink.ParseMemory(s.TaskManager.Memory); has < needsMemory {
+		return s.CheckpointInterval() * 15 / 10, flink.Cause{Class: "java.lang.OutOfMemoryError", Message: "Java heap space", By: flink.ByJob}
+	}
+	return 0, flink.Cause{}
+}

@@ -1,0 +1,100 @@
+package sim_test
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+var (
+	command     = regexp.MustCompile("`waterwheel ([^`]+)`")
+	advisesEdit = regexp.MustCompile(`(?i)(change|set) (the spec|flinkVersion)|allowNonRestoredState`)
+	// Giving up the job or all its state is no way out, and nor is a command with a blank that the user cannot fill.
+	noRemedy = regexp.MustCompile(`^delete |--empty|PATH|CLUSTER`)
+)
+
+// remedies are the commands that a text advises, filled in as a user would.
+func (s *scenario) remedies(text string) (lines []string) {
+	path := "PATH"
+	for _, f := range slices.Backward(s.files()) {
+		if sim.RestoreError(s.good[0], f) == nil {
+			path = f.Path
+		}
+	}
+	fill := strings.NewReplacer("PATH", path, "CLUSTER", s.spareCluster(), "GENERATION", fmt.Sprint(s.goodGeneration))
+	for _, m := range command.FindAllStringSubmatch(text, -1) {
+		line := fill.Replace(m[1])
+		if !strings.Contains(line, " ") {
+			line += " " + jobName
+		}
+		down := s.away(s.holder()) && time.Since(s.awaySince[s.holder()]) > time.Minute
+		if !noRemedy.MatchString(line) && (down || !strings.HasPrefix(line, "failover")) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// spareCluster is a working cluster that has no part in the job's move.
+func (s *scenario) spareCluster() string {
+	move := s.job.GetStatus().GetMove()
+	for _, name := range clusterNames {
+		if name != move.GetFrom() && name != move.GetTo() && s.connected(name) {
+			return name
+		}
+	}
+	return "CLUSTER"
+}
+
+// obey runs a command that a text advises. It must be accepted, at the latest after what its own refusal advises.
+func (s *scenario) obey(remedy, text string) {
+	if remedy == "apply -f FILE" {
+		s.setBack(text)
+		return
+	}
+	out, code := s.run("%s", remedy)
+	switch first := command.FindStringSubmatch(out); {
+	case code == 0, strings.Contains(out, "try again"):
+	case first != nil && strings.HasPrefix(first[1], "uncordon"):
+		s.obey(first[1], out)
+		s.obey(remedy, text)
+	default:
+		s.breaks(wayOut, "the advice `waterwheel %s` is refused", remedy)
+	}
+}
+
+// setBack applies the last good program, with the consent that a text asks for.
+func (s *scenario) setBack(text string) {
+	_, code := s.edit(func(spec *flink.Spec) {
+		spec.Jar, spec.AllowNonRestoredState = s.good[0].Jar, strings.Contains(text, "allowNonRestoredState")
+	})
+	if code != 0 {
+		s.breaks(wayOut, "the advice to change the spec is refused")
+	}
+}
+
+// askWhy does any one thing that `why` advises.
+func (s *scenario) askWhy() {
+	why, _ := s.run("why clicks")
+	if lines := s.remedies(why); len(lines) > 0 {
+		s.obey(pick(s, lines...), why)
+	}
+}
+
+// followRemedy does what `why` advises, at each try its next command. It reports whether there is any advice.
+func (s *scenario) followRemedy(try int) bool {
+	why, _ := s.run("why clicks")
+	lines, edits := s.remedies(why), advisesEdit.MatchString(why)
+	if edits {
+		s.setBack(why)
+	}
+	if len(lines) > 0 {
+		s.obey(lines[try%len(lines)], why)
+	}
+	return edits || len(lines) > 0
+}

@@ -1,0 +1,255 @@
+package sim_test
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+const (
+	jobName = "clicks"
+	settle  = 30 * time.Second
+)
+
+var clusterNames = []string{"north", "south", "west"}
+
+// scenario is a user with a job, three clusters that share a state storage, and an oracle that watches.
+type scenario struct {
+	t       *testing.T
+	world   *sim.World
+	storage *sim.Storage
+	oracle  *oracle
+	rand    *rand.Rand
+
+	job            *flinkv1.Job // as last read
+	file           flink.Spec   // that the user applied last
+	versions       int
+	good           []flink.Spec // the last version of which the hub can know that it settled, then the working ones asked for since
+	goodGeneration int32        // of good[0]
+
+	cut, stopped map[string]bool      // by cluster
+	awaySince    map[string]time.Time // the last time
+}
+
+// play starts a job, lets it settle, runs steps, and checks how things end.
+func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r report) {
+	t.Helper()
+	dir, err := os.MkdirTemp("/dev/shm", "waterwheel-sim") //nolint:usetesting // on a disk, most of the time goes into fsync
+	if err != nil {
+		dir = t.TempDir()
+	}
+	defer os.RemoveAll(dir)
+	synctest.Test(t, func(t *testing.T) {
+		s := &scenario{
+			t: t, storage: sim.NewStorage(), oracle: newOracle(), rand: rand.New(rand.NewPCG(0, 0)),
+			cut: map[string]bool{}, stopped: map[string]bool{}, awaySince: map[string]time.Time{},
+		}
+		s.world, err = sim.New(t.Context(), dir, slog.New(slog.DiscardHandler))
+		s.must(err)
+		defer closeWorld(t, s.world)
+		s.begin(first)
+		steps(s)
+		s.end()
+		s.oracle.with(func() { r = s.oracle.report })
+	})
+	return r
+}
+
+// longPath matches what makes paths long, and differs between two plays of a seed.
+var longPath = regexp.MustCompile(`(file:/state/default|checkpoints)/[0-9a-f]{32}/`)
+
+func (r report) String() string { return longPath.ReplaceAllString(strings.Join(r.lines, "\n"), "") }
+
+func (s *scenario) begin(first func(*flink.Spec)) {
+	s.storage.Watch(s.oracle.see)
+	for i, name := range clusterNames {
+		_, err := s.world.Join(s.t.Context(), name, func(m *sim.Member) {
+			m.Place.Tools, m.Place.Storage = true, s.storage
+			m.Link.Beat = time.Millisecond + time.Duration(37+46*i)
+			m.Jitter = func() float64 { return float64(i+1) / 7 }
+			s.oracle.with(func() { s.oracle.clusters[m.Place] = name })
+		})
+		s.must(err)
+	}
+	time.Sleep(time.Second)
+	spec := wire.SpecFromProto(sim.Manifest(jobName, "north", 1).GetSpec())
+	spec.Checkpointing.Interval, spec.Settle, spec.TaskManager.Memory = "10s", settle.String(), "1Gi"
+	s.setProgram(&spec, sim.Works)
+	if first != nil {
+		first(&spec)
+	}
+	spec = flink.Default(spec)
+	s.log("The job has switch: %s, upgradeMode: %s, settle: %s.", spec.Switch, spec.UpgradeMode, spec.Settle)
+	if out, code := s.apply(spec); code != 0 {
+		s.t.Fatal(out)
+	}
+	s.wait(2 * settle)
+}
+
+func (s *scenario) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *scenario) log(format string, args ...any) {
+	s.oracle.with(func() { s.oracle.log(time.Now(), format, args...) })
+}
+
+func (s *scenario) breaks(r rule, format string, args ...any) {
+	s.oracle.with(func() { s.oracle.breaks(r, format, args...) })
+}
+
+// sleep lets time pass, and a little more: the user acts at no instant at which a timer fires.
+func sleep(d time.Duration) {
+	time.Sleep(d + 1009*time.Nanosecond)
+	synctest.Wait()
+}
+
+func (s *scenario) wait(d time.Duration) {
+	sleep(d)
+	before := s.job.GetStatus().GetMessage()
+	s.look()
+	if st := s.job.GetStatus(); st.GetMessage() != before {
+		s.log("    status in %s (%s): %s: %s", st.GetCluster(), st.GetFreshness(), st.GetState(), st.GetMessage())
+	}
+}
+
+// look reads the job, and notes which versions may run in the end.
+func (s *scenario) look() {
+	j, err := s.world.Job(s.t.Context(), jobName)
+	s.must(err)
+	s.job = j
+	st := j.GetStatus()
+	s.oracle.with(func() {
+		e, ok := s.oracle.settled[flink.Run{UID: s.uid(), Term: st.GetTerm(), Run: st.GetRun()}]
+		if _, lost := s.oracle.lostAt[st.GetTerm()]; ok && !lost && st.GetAsOf().AsTime().After(e.At) {
+			s.good, s.goodGeneration = s.good[max(0, s.goodIndex(e.Launch.Spec)):], e.Launch.Generation
+		}
+		for _, c := range st.GetConditions() {
+			if c.GetType() == flink.ConditionMajorUpgrade && strings.Contains(c.GetMessage(), s.oracle.upgradedFrom) {
+				s.oracle.wayBack = s.oracle.upgradedFrom
+			}
+		}
+	})
+	s.askedFor(s.spec())
+}
+
+func (s *scenario) goodIndex(spec flink.Spec) int {
+	return slices.IndexFunc(s.good, func(g flink.Spec) bool { return version(g) == version(spec) })
+}
+
+// askedFor notes a version. One that drops state works if the user gives that state up.
+func (s *scenario) askedFor(spec flink.Spec) {
+	if class := spec.Jar.EntryClass; class == sim.Works || class == sim.DropsState {
+		s.good = append(s.good, spec)
+	}
+}
+
+func (s *scenario) uid() string       { return s.job.GetMetadata().GetUid() }
+func (s *scenario) holder() string    { return s.job.GetStatus().GetCluster() }
+func (s *scenario) spec() flink.Spec  { return wire.SpecFromProto(s.job.GetSpec()) }
+func (s *scenario) files() []sim.File { return s.storage.Files("file:/state/default/" + s.uid()) }
+
+func (s *scenario) member(name string) *sim.Member {
+	return s.world.Agents[slices.Index(clusterNames, name)]
+}
+
+func (s *scenario) setProgram(spec *flink.Spec, class string) {
+	s.versions++
+	spec.Jar.EntryClass, spec.Jar.Args, spec.AllowNonRestoredState = class, []string{fmt.Sprint("v", s.versions)}, false
+}
+
+// edit changes the spec that the hub has.
+func (s *scenario) edit(change func(*flink.Spec)) (string, int) {
+	spec := s.spec()
+	change(&spec)
+	return s.apply(spec)
+}
+
+func (s *scenario) deploy(class string) (string, int) {
+	return s.edit(func(spec *flink.Spec) { s.setProgram(spec, class) })
+}
+
+func (s *scenario) setState(state string) (string, int) {
+	return s.edit(func(spec *flink.Spec) { spec.State = state })
+}
+
+func (s *scenario) apply(spec flink.Spec) (string, int) {
+	out, code := s.withFile("apply -f -", jobName, spec)
+	if code == 0 {
+		s.file = spec
+		s.askedFor(spec)
+	}
+	return out, code
+}
+
+// withFile runs a command that reads a manifest.
+func (s *scenario) withFile(line, name string, spec flink.Spec) (string, int) {
+	j := sim.Manifest(name, "", 1)
+	j.SetSpec(wire.SpecToProto(spec))
+	text, err := protojson.Marshal(j)
+	s.must(err)
+	s.log("$ waterwheel %s  # %s: %s, %s, cluster %q, parallelism %d, snapshots %v %s", line, name, version(spec), spec.State, spec.Cluster,
+		spec.Parallelism, spec.Snapshots, spec.StartFrom.Snapshot)
+	return s.execute(string(text), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder())
+}
+
+// run runs a command line, and tells the oracle what the user has allowed by it.
+func (s *scenario) run(format string, a ...any) (string, int) {
+	line := fmt.Sprintf(format, a...)
+	s.log("$ waterwheel %s", line)
+	args := strings.Fields(line)
+	moves := slices.Contains([]string{"move", "drain", "failover"}, args[0])
+	if moves {
+		args = append(args, "--wait=false")
+	}
+	term, holder := s.job.GetStatus().GetTerm(), s.holder()
+	out, code := s.execute("", args, moves || args[0] == "rebalance")
+	s.oracle.with(func() {
+		switch o, from := s.oracle, slices.Index(args, "--from"); {
+		case code != 0:
+		case from > 0:
+			o.named[args[from+1]]++
+		case args[0] == "snapshot" && args[1] == "delete":
+			o.given[args[3]] = true
+		case args[0] == "failover" && args[1] == holder && s.job.GetStatus().GetMove().GetSince().AsTime().Equal(time.Now()):
+			o.lostAt[term] = cmp.Or(o.lostAt[term], time.Now())
+			if _, ever := s.awaySince[holder]; !ever {
+				o.breaks(runsOnce, "%s is healthy", holder)
+			}
+		}
+	})
+	return out, code
+}
+
+func (s *scenario) moveBeganNow() bool {
+	return s.job.GetStatus().GetMove().GetBeganAt().AsTime().Equal(time.Now())
+}
+
+func (s *scenario) execute(stdin string, args []string, mayMove bool) (string, int) {
+	sleep(0)
+	out, code := s.world.Command(s.t.Context(), stdin, args...)
+	s.log("    exit %d: %s", code, strings.Join(strings.Fields(out), " "))
+	s.look()
+	if s.moveBeganNow() && !mayMove {
+		s.breaks(staysPut, "it leaves for %s", s.job.GetStatus().GetMove().GetTo())
+	}
+	return out, code
+}

@@ -1,0 +1,155 @@
+package sim_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
+)
+
+// verb is something that a user does, or that happens. A command that does not fit the moment is refused, which is a case too.
+type verb struct {
+	weight int
+	do     func(*scenario)
+}
+
+var verbs = []verb{
+	// Edits.
+	{4, func(s *scenario) { s.deploy(sim.Works) }},
+	{6, func(s *scenario) { s.deploy(s.badProgram()) }},
+	{1, func(s *scenario) { s.edit(func(spec *flink.Spec) { spec.Parallelism = 1 + s.rand.Int32N(3) }) }},
+	{1, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true })
+	}},
+	{2, (*scenario).reapply},
+	{1, (*scenario).check},
+	{3, func(s *scenario) { s.run("rollback clicks") }},
+	{1, func(s *scenario) {
+		s.run("rollback clicks --to %d", 1+s.rand.Int32N(s.job.GetMetadata().GetGeneration()))
+	}},
+	{4, (*scenario).suspendOrResume},
+	{2, func(s *scenario) { s.run("restart clicks %s", pick(s, "", "--no-savepoint")) }},
+	{1, func(s *scenario) { s.withSavepoint(func(f sim.File) { s.run("restart clicks --from %s", f.Path) }) }},
+	{3, (*scenario).askWhy},
+
+	// Decisions of the agent.
+	{2, func(s *scenario) { s.needMemory(pick[int64](s, 0, 1025, 1025)) }},
+	{2, func(s *scenario) {
+		s.run("decisions %s clicks", pick(s, "accept", "accept", "undo", "undo", "pause", "resume"))
+	}},
+
+	// Snapshots.
+	{1, func(s *scenario) { s.edit(func(spec *flink.Spec) { spec.Snapshots = pick(s, retentions...) }) }},
+	{2, func(s *scenario) { s.run("snapshot create clicks --timeout 4500ms") }},
+	{1, func(s *scenario) { s.run("snapshot prune clicks --keep %d --wait=false", s.rand.IntN(2)) }},
+	{1, func(s *scenario) {
+		s.withSavepoint(func(f sim.File) { s.run("snapshot delete clicks %s --wait=false", f.Part()) })
+	}},
+	{1, func(s *scenario) { s.withSavepoint(s.export) }},
+	{1, func(s *scenario) { s.withSavepoint(s.clone) }},
+
+	// Moves.
+	{4, func(s *scenario) { s.run("move clicks --to %s", s.other()) }},
+	{1, func(s *scenario) { s.run("move clicks --to %s --dry-run --timeout 500ms", s.other()) }},
+	{2, func(s *scenario) { s.run("move clicks --cancel") }},
+	{1, (*scenario).editAndMove},
+	{2, func(s *scenario) { s.run("drain %s --to %s", s.holder(), s.other()) }},
+	{3, func(s *scenario) { s.run("%s %s", pick(s, "cordon", "uncordon", "uncordon", "uncordon"), s.other()) }},
+	{2, func(s *scenario) { s.failOver(s.other()) }},
+	{4, (*scenario).loseHolder},
+
+	// Faults.
+	{2, func(s *scenario) { s.cutOff(s.anyCluster()) }},
+	{1, func(s *scenario) { s.stopAgent(s.anyCluster()) }},
+	{1, func(s *scenario) { s.powerOff(s.anyCluster()) }},
+	{2, func(s *scenario) { s.stopAgent(s.holder()); s.startAgent(s.holder()) }},
+	{3, func(s *scenario) { s.killFlink(s.anyCluster()) }},
+	{1, func(s *scenario) { s.log("! a task fails"); s.member(s.holder()).Place.FailTask(s.uid()) }},
+	{2, func(s *scenario) { s.restartHub(pick(s, 0, 5*time.Second, time.Minute)) }},
+	{6, func(s *scenario) { s.repair(pick(s, clusterNames...)) }},
+}
+
+var retentions = []flink.Snapshots{{}, {Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 2}}
+
+func pick[T any](s *scenario, of ...T) T { return of[s.rand.IntN(len(of))] }
+
+func (s *scenario) badProgram() string {
+	return pick(s, sim.Throws, sim.DropsState, sim.ChangesType, sim.Crashes, sim.CrashesLate, sim.CrashesWithState)
+}
+
+// other is a cluster that does not have the job.
+func (s *scenario) other() string {
+	return clusterNames[(slices.Index(clusterNames, s.holder())+pick(s, 1, 2))%len(clusterNames)]
+}
+
+func (s *scenario) anyCluster() string { return pick(s, s.holder(), s.other()) }
+
+// reapply is a pipeline that applies the unchanged file, wherever the job is by now.
+func (s *scenario) reapply() {
+	if out, code := s.apply(s.file); code != 0 && strings.Contains(out, "cordoned") && !s.file.Placed() {
+		s.breaks(wayOut, "the unchanged file is refused")
+	}
+}
+
+func (s *scenario) check() {
+	spec := s.spec()
+	s.setProgram(&spec, pick(s, sim.Works, s.badProgram()))
+	s.withFile("apply -f - --dry-run --check --timeout 500ms", jobName, spec)
+}
+
+func (s *scenario) suspendOrResume() {
+	if s.spec().State == flink.StateSuspended {
+		s.setState(flink.StateRunning)
+	} else {
+		s.setState(flink.StateSuspended)
+	}
+}
+
+func (s *scenario) editAndMove() {
+	s.edit(func(spec *flink.Spec) {
+		spec.Cluster, spec.Placement = s.other(), flink.Placement{}
+		s.setProgram(spec, pick(s, sim.Works, s.badProgram()))
+	})
+}
+
+func (s *scenario) failOver(to string) (string, int) {
+	return s.run("failover %s --to %s --confirm-it-is-down", s.holder(), to)
+}
+
+func (s *scenario) loseHolder() {
+	pick(s, s.cutOff, s.cutOff, s.powerOff)(s.holder())
+	s.wait(35 * time.Second)
+	s.failOver(s.other())
+}
+
+func (s *scenario) withSavepoint(use func(sim.File)) {
+	if all := slices.DeleteFunc(s.files(), func(f sim.File) bool { return f.Kind != flink.KindSavepoint }); len(all) > 0 {
+		use(pick(s, all...))
+	}
+}
+
+func (s *scenario) export(f sim.File) {
+	s.run("snapshot export clicks %s --to file:///archive/%[1]s --timeout 500ms", f.Part())
+}
+
+// clone declares a second job, which is to start from a savepoint of the first one some day.
+func (s *scenario) clone(f sim.File) {
+	spec := s.spec()
+	spec.Cluster, spec.Placement, spec.State, spec.StartFrom.Snapshot = s.anyCluster(), flink.Placement{}, flink.StateSuspended, f.Path
+	if _, code := s.withFile("apply -f -", fmt.Sprint("clone-", s.rand.Uint32()), spec); code != 0 {
+		return
+	}
+	s.wait(2 * time.Second)
+	unaware := slices.DeleteFunc(slices.Clone(clusterNames), s.connected)
+	s.oracle.with(func() { s.oracle.pinned[f.Path] = unaware })
+}
+
+func (s *scenario) connected(cluster string) bool {
+	resp, err := s.world.Clusters.GetCluster(s.t.Context(), adminv1.GetClusterRequest_builder{Name: cluster}.Build())
+	s.must(err)
+	return !s.away(cluster) && resp.GetCluster().GetConnected()
+}
