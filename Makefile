@@ -107,23 +107,26 @@ e2e: need-docker-flink-tests ## tests against a real API server, and Helm with r
 
 # A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
 FAULTS := Partition|Recovery|Random|Failover|Move
+STATE := SQL|Snapshots|ACutOff|RunningVersion|Program
 TUNING := Healing|Scaling
 CLUSTER := Kubectl|Outage|JobManager|Why
 INSTALL := Helm|Certificates|Pod
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(TUNING))'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING))'
+scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
-scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(FAULTS)|$(CLUSTER)|$(INSTALL))'
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL))'
+scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
-PARTS := packages release host-jobs host-faults host-tuning kind-jobs kind-faults kind-cluster kind-install
+PARTS := packages release host-jobs host-state host-faults host-tuning kind-jobs kind-state kind-faults kind-cluster kind-install
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on each Flink version; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs,$(PART)),python)
+	.ci/require flink tests $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(LONG_VERSIONS:%='long-$p VERSION=%'),long-$p))
 
 long-%:
