@@ -2,9 +2,11 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // Limits of a JobManager that ends again and again before it has its job back. What
@@ -52,6 +54,18 @@ func (p *facts) crashed(c *RunRecord, s flink.RunObserved) bool {
 	}
 	since := p.now.Sub(k.Since)
 	return k.Times >= crashTimes && since >= c.patience() || k.Times > 1 && since >= silentAfter && p.changed(c)
+}
+
+// fatalCrash is why a JobManager ends again and again, if no further start can help; empty: one may.
+func fatalCrash(jm flink.Process) string {
+	if !jm.Ended || jm.Restarts == 0 {
+		return ""
+	}
+	_, words, _ := strings.Cut(jm.Reason, ": ")
+	if v := failure.Classify(failure.Parse(words), failure.InLog); v.Kind == failure.Permanent {
+		return v.Sentence + " (its JobManager " + jm.Reason + ")"
+	}
+	return ""
 }
 
 // patience is for how long a run's JobManager may end again and again.

@@ -1,0 +1,32 @@
+package plan
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+func TestChangedSQLIsToldWhatWroteItsState(t *testing.T) {
+	run := func(n int32, table string) *RunRecord {
+		r := &RunRecord{Run: flink.Run{Term: 1, Run: n}}
+		r.Spec.SQL = "INSERT INTO " + table + " SELECT 1"
+		return r
+	}
+	var p ledger
+	p.m.Current = run(1, "north")
+	p.m.Snapshot = flink.Snapshot{Run: p.m.Current.Run, Path: "s3://b/stop"}
+	told := func(r *RunRecord, snapshot string) bool {
+		return strings.Contains(p.programOf(r, snapshot).Args[1], "north")
+	}
+	if told(run(2, "north"), "s3://b/stop") || told(run(2, "south"), "s3://b/foreign") {
+		t.Error("unchanged SQL, or SQL that starts from another snapshot, is given a writer")
+	}
+	for _, next := range []*RunRecord{run(2, "south"), run(3, "west")} { // run 2 writes no snapshot
+		inCheck := told(next, "s3://b/stop")
+		p.begin(next, "s3://b/stop", "")
+		if atStart := told(next, next.Intended); !inCheck || !atStart {
+			t.Errorf("run %s knows the writer in its check: %v, at its start: %v", next.Run, inCheck, atStart)
+		}
+	}
+}
