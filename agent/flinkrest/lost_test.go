@@ -47,3 +47,20 @@ func TestAnOlderRunChecksTheProgramAlone(t *testing.T) {
 		t.Errorf("asked for %s alone", class)
 	}
 }
+
+func TestAnUncheckedProgramNeverRuns(t *testing.T) {
+	w := newWorld(t, "2.3.0").says(plan, 500, `{"errors":["java.lang.ClassNotFoundException: dev.waterwheel.launcher.CheckSetup\n"]}`).says(run, 200, `{}`)
+	_, err := client().Plan(t.Context(), w.URL, flink.Program{EntryClass: "M", Unchecked: true}, "s3://b/chk-7")
+	if class := w.body(plan)["entryClass"]; err != nil || class != "dev.waterwheel.launcher.CheckSetup" {
+		t.Errorf("in the Flink of an older agent the check ran %s: %v", class, err)
+	}
+}
+
+func TestTheReportOfSQLIsBounded(t *testing.T) {
+	lines := strings.Repeat(`\"line 7: keeps\\nits state\",`, 1000) + `\"last\"`
+	w := newWorld(t, "2.3.0").says(plan, 200, `{"plan":{"name":"{\"statements\":[`+lines+`]}"}}`).says(run, 200, `{}`)
+	got, err := client().Plan(t.Context(), w.URL, flink.Program{EntryClass: flink.SQLRunner}, "")
+	if r := got.Report; err != nil || len(r) > flink.MaxReport || !strings.HasPrefix(r, "line 7: keeps its state\n") || !strings.HasSuffix(r, " more\n") {
+		t.Errorf("%v: %d bytes: %s", err, len(r), r)
+	}
+}

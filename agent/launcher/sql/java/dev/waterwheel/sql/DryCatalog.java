@@ -133,7 +133,9 @@ final class DryCatalog implements InvocationHandler {
             }
             return false;
         } else if (verb.equals("drop")) {
-            changed.put(key, null);
+            if (exists) {
+                changed.put(key, null);
+            }
             return exists;
         } else if (verb.equals("rename") && kind.equals("table")) {
             ObjectPath from = (ObjectPath) args[0];

@@ -28,7 +28,7 @@ final class Report {
         session.changes.pending.forEach(statement -> lines.add("line " + statement.line + ": changes a lasting catalog at the start; a rollback does not undo that"));
         if (session.changes.unplannable()) {
             lines.add("not checked: the job reads a table that the start creates or changes, so its state is compared only then");
-        } else if (matching != null && snapshot.unreadable.isEmpty()) {
+        } else if (snapshot.unreadable.isEmpty()) {
             Set<String> tables = new LinkedHashSet<>(matching.after.inserts.keySet());
             matching.losses.forEach(loss -> tables.add(loss.table));
             tables.forEach(table -> lines.add(statements(table) + ": " + verdict(table, snapshot)));

@@ -56,16 +56,17 @@ public final class Sql {
             refuseLoss(session, matching);
             store.markDone(done);
             if (!session.changes.pending.isEmpty()) {
+                if (!session.changes.unplannable()) {
+                    session.job(); // a wrong sink fails here, while the catalogs are unchanged
+                }
                 session = new Session(config, script, CatalogChanges.real(done, store));
                 matching = match(before, session);
                 refuseLoss(session, matching);
             }
             done.addAll(session.changes.ran);
             store.markDone(done);
-            if (matching != null) {
-                matching.after.done = done;
-                store.write(matching.after);
-            }
+            matching.after.done = done;
+            store.write(matching.after);
         }
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
         env.executeAsync(session.job().graph);
@@ -79,9 +80,11 @@ public final class Sql {
         return saved != null ? saved : RebuiltPlan.of(snapshot, config, script, start);
     }
 
-    /** Gives each operator the id of the state that it takes. Null: the job has no state, or cannot be planned yet. */
+    /** Gives each operator the id of the state that it takes. Null: the job cannot be planned yet. */
     private Matching match(Plan before, Session session) {
-        if (session.batch || session.changes.unplannable()) {
+        if (session.batch) {
+            return new Matching(before, new Plan(), snapshot); // it takes no state
+        } else if (session.changes.unplannable()) {
             return null;
         }
         Operators operators = new Operators(session, before);
