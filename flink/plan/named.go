@@ -32,6 +32,17 @@ func (p *ledger) startNamed(r *RunRecord) {
 	p.startedFrom(r.Intended)
 }
 
+// dropMissingNamed ends a restart that was refused for its missing snapshot, when an edit follows and the job knows its own
+// state. Otherwise that edit and all later ones would be refused for the same snapshot.
+func (p *ledger) dropMissingNamed() {
+	c, f, k := p.m.Current, p.m.Refused, p.seen.SnapshotCheck
+	missing := p.namesStart() && k != nil && k.Path == p.order.RestartFrom && k.Err == "" && !k.Exists
+	knowsState := c != nil && c.Run.Term == p.order.Term && (c.End == nil || c.End.Listed && !p.m.Snapshot.IsZero())
+	if missing && knowsState && f != nil && f.Restart == p.order.Restart {
+		p.namedIsBehind()
+	}
+}
+
 // namedPath is where the restart has its run start from; empty: from nothing.
 func (p *facts) namedPath() string {
 	if p.order.StartsEmpty() {
@@ -102,7 +113,11 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 	case k == nil || k.Path != path:
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:
-		p.refuse(nil, "SnapshotMissing", noSnapshotThere, named, path)
+		other := ""
+		if path == p.order.RestartFrom && p.m.Current == nil { // it came with a move: the job has no state of its own here
+			other = restartFromOther + p.anyOther()
+		}
+		p.refuse(nil, "SnapshotMissing", noSnapshotThere+"%s", named, path, other)
 		return again
 	}
 	return nil

@@ -26,6 +26,7 @@ type StableRecord struct {
 	Version
 	Snapshot flink.Snapshot // its newest when a later version took over, which may have started without state
 	Untried  bool           `json:",omitzero"` // it settled in another cluster, and nothing of the job has run here yet
+	Failing  flink.Run      `json:",omitzero"` // of a later version, which fails more often than once in each settle time
 }
 
 // settleVersion records that the version which runs has settled, also while a newer one is checked or refused.
@@ -80,7 +81,7 @@ func (p *facts) onTrial(c *RunRecord) bool {
 		until = f.At // it may take long to end after that
 	}
 	young := until.Sub(c.PhaseSince) < returnWithin*c.Spec.SettleTime()
-	return s != nil && young && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+	return s != nil && (young || s.Failing == c.Run) && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }
 
 // returns reports whether the last good version is to run, since the wanted one failed. Not so where a person has to say from
@@ -113,9 +114,11 @@ func (p *facts) before() Version {
 // giveUpFailing ends a run whose tasks fail again and again before its version has settled.
 func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	j := p.look(c).REST.Job
-	switch {
-	case j == nil || j.Restarts <= mayFail || j.Cause == nil:
+	if j == nil || j.Restarts <= mayFail || j.Cause == nil {
 		return nil
+	}
+	p.noteFailing(c, *j)
+	switch {
 	case p.standsIn(c):
 		p.standInFailed(c)
 	case !p.unsettled(c) || p.refused():
@@ -127,6 +130,16 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 		return p.cancel(c, endsTuned, c.Run)
 	}
 	return p.cancel(c, endsFailing, c.Run, p.m.Stable.Generation)
+}
+
+// noteFailing keeps a run on trial that has failed ever since its start, however late the agent sees that.
+func (p *ledger) noteFailing(c *RunRecord, j flink.JobObserved) {
+	s, settle := p.m.Stable, c.Spec.SettleTime()
+	often := p.now.Sub(j.Cause.At) < settle && int64(p.now.Sub(c.PhaseSince)/settle) < int64(j.Restarts)
+	if often && s != nil && !flink.SameRun(s.Spec, c.Spec) {
+		p.m.Stable = new(*s)
+		p.m.Stable.Failing = c.Run
+	}
 }
 
 // keepStableSnapshot remembers what the last good version left, when its run is over.

@@ -161,6 +161,7 @@ func (f *RefusedRecord) needsSnapshot() bool {
 // resetForOrder drops what was held against an older order, or against a place that
 // was smaller, and lets a run of an equal spec stand for the new generation.
 func (p *ledger) resetForOrder() {
+	p.dropMissingNamed()
 	if w := p.asked(); p.m.Wanted != w {
 		p.m.Wanted = w
 		p.m.Failures, p.m.RetryAt, p.m.GaveUp = 0, time.Time{}, ""
