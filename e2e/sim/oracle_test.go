@@ -44,6 +44,7 @@ type oracle struct {
 	settled   map[flink.Run]sim.Event
 	lostAt    map[int32]time.Time // terms that a failover gave up: what they write later does not count
 	named     map[string]int      // how often a restart named a path, and no run has continued from it
+	obeys     flink.Run           // started from such a path, and has saved nothing yet
 	given     map[string]bool     // parts that the user wants deleted
 	pinned    map[string][]string // the startFrom of another job, and the clusters that cannot know of it
 
@@ -113,8 +114,9 @@ func (o *oracle) see(e sim.Event) {
 
 func (o *oracle) commit(f sim.File) {
 	from := o.working[f.Run].File.Path
-	if _, lost := o.lostAt[f.Run.Term]; !lost && o.named[from] > 0 && o.newest(f.Run.Term).Run != f.Run {
+	if _, lost := o.lostAt[f.Run.Term]; !lost && o.obeys == f.Run {
 		o.named[from]--
+		o.obeys = flink.Run{}
 	}
 	o.committed = append(o.committed, f)
 }
@@ -147,6 +149,7 @@ func (o *oracle) checkStart(e sim.Event) {
 	}
 	switch want := o.newest(run.Term); {
 	case o.named[from.Path] > 0:
+		o.obeys = run
 	case !from.IsZero() && from.CompletedAt.IsZero(): // it is missing, so the run does nothing
 	case from.Intermediate:
 		o.breaks(newestState, "%s committed nothing", from.Path)

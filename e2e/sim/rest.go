@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -68,7 +69,13 @@ func (r REST) ReadNewest(context.Context, string, string, string) (flink.Snapsho
 func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot string) (g flink.Graph, err error) {
 	err = r.call(endpoint, func(c *cluster) error {
 		g.Vertices = []flink.Vertex{{ID: "count", Name: "count", Parallelism: p.Parallelism}}
-		switch f, ok := r.place.Storage.files[flink.NormalizePath(snapshot)]; {
+		f, ok := r.place.Storage.files[flink.NormalizePath(snapshot)]
+		if directory, _, checkpoint := strings.Cut(snapshot, "/chk-"); checkpoint && !ok { // the launcher takes the newest beside it
+			if beside := r.place.Storage.below(directory); len(beside) > 0 {
+				f, ok = beside[0], true
+			}
+		}
+		switch {
 		case snapshot != "" && !ok:
 			g.Unread = "no such directory"
 		case f.Operators > operators(c.launch.Spec):

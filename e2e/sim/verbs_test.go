@@ -123,7 +123,11 @@ func (s *scenario) failOver(to string) (string, int) {
 func (s *scenario) loseHolder() {
 	pick(s, s.cutOff, s.cutOff, s.powerOff)(s.holder())
 	s.wait(35 * time.Second)
-	s.failOver(s.other())
+	to := s.other()
+	if s.rand.IntN(2) == 0 {
+		s.run("uncordon %s", to)
+	}
+	s.failOver(to)
 }
 
 func (s *scenario) withSavepoint(use func(sim.File)) {
@@ -133,7 +137,7 @@ func (s *scenario) withSavepoint(use func(sim.File)) {
 }
 
 func (s *scenario) export(f sim.File) {
-	s.run("snapshot export clicks %s --to file:///archive/%[1]s --timeout 500ms", f.Part())
+	s.run("snapshot export clicks %s --to file:///archive/%[1]s --timeout 1500ms", f.Part())
 }
 
 // clone declares a second job, which is to start from a savepoint of the first one some day.

@@ -3,6 +3,7 @@ package move
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"time"
 
@@ -58,6 +59,7 @@ type Move struct {
 	Snapshot                     string      `json:",omitempty"` // that the job starts from next; empty: without state
 	SnapshotAt                   time.Time   `json:",omitzero"`  // of a Rescue: what the job did since is done again
 	Below                        string      `json:",omitempty"` // of a Rescue: the job's directory in the state storage
+	EarlierTerm                  int32       `json:",omitzero"`  // of a Rescue: a term that was lost before, if the job has saved nothing since
 	Chosen                       string      `json:",omitempty"` // of a Rescue: a person's choice instead of Snapshot, or flink.FromNothing
 	Unusable                     string      `json:",omitempty"` // of a Rescue: the last snapshot that the job could not start from, and
 	UnusableWhy                  string      `json:",omitempty"` // the reason
@@ -162,6 +164,9 @@ func (m Move) prepared(f Facts) Move {
 	switch {
 	case m.Canceled:
 		return m.to(Undoing, f, canceled)
+	case told && !c.Passed && m.outlived(f.Source) && !m.late(f, PrepareWithin):
+		m.Snapshot = f.Source.Snapshot.Path
+		m.Asked++
 	case told && !c.Passed:
 		return m.to(Undoing, f, c.Message)
 	case told && m.Kind == Trial:
@@ -174,6 +179,12 @@ func (m Move) prepared(f Facts) Move {
 		return m.to(Undoing, f, fmt.Sprintf("the other cluster was not ready within %s: %s", PrepareWithin, orNothing(f.Target.Message)))
 	}
 	return m
+}
+
+// outlived reports whether the run has ended whose checkpoint the target was to check. Flink deletes its checkpoints at a stop.
+func (m Move) outlived(source flink.Status) bool {
+	_, checkpoint := flink.CheckpointID(m.Snapshot)
+	return checkpoint && !source.Snapshot.IsZero() && path.Dir(source.Snapshot.Path) != path.Dir(m.Snapshot)
 }
 
 func (m Move) released(f Facts) Move {
@@ -209,6 +220,9 @@ func (m Move) started(f Facts) Move {
 	up := (t.State == flink.Running || t.State == flink.Finished) && t.Restored.Proven
 	if f.Suspended {
 		up = t.State == flink.Suspended && t.Situation != "Standby"
+	}
+	if m.Kind == Rescue && t.State == flink.Failed && termOf(t.Snapshot.Path) == m.ArrivalTerm() && t.Snapshot.Path != m.StartsFrom() {
+		up = true // it ran unseen, and its state is newer than any that the lost cluster left
 	}
 	var why string
 	switch {

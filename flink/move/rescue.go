@@ -35,6 +35,8 @@ func (m Move) found(f Facts) Move {
 		}
 		m.Snapshot, m.SnapshotAt, m.Ready = path, at, true
 		return m.to(Starting, f, "")
+	case told && c.Passed && m.Below == "":
+		return m.askAgain(f, "the lost cluster never reported where it keeps the job's state")
 	case told && !c.Passed:
 		return m.askAgain(f, c.Message)
 	case m.late(f, PrepareWithin):
@@ -73,9 +75,11 @@ func (m Move) newest(have flink.Inventory, f Facts) (path string, at time.Time, 
 	if best, ok := retain.Newest(have.Stored)[m.Term]; ok {
 		return best.Path, best.At, true
 	}
+	if best, ok := retain.Newest(have.Stored)[m.EarlierTerm]; ok && m.EarlierTerm > 0 {
+		return best.Path, best.At, true
+	}
 	ours := m.Below != "" && strings.HasPrefix(m.Snapshot, m.Below+"/")
 	there := slices.ContainsFunc(have.Stored, func(s flink.Stored) bool { return strings.HasPrefix(m.Snapshot, m.Below+"/"+s.Name+"/") })
-	_, part, _ := flink.PartOf(m.Snapshot)
-	unlisted := have.More > 0 && flink.Stored{Name: part}.Term() < m.Term // an old one that the term began with
+	unlisted := have.More > 0 && termOf(m.Snapshot) < m.Term // an old one that the term began with
 	return m.Snapshot, m.SnapshotAt, !ours || there || unlisted
 }

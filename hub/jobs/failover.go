@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -64,6 +65,35 @@ func (s *Service) restartFailover(t *store.Txn, j store.Job, from string) (store
 	to, _ := t.Cluster(j.Move.To)
 	err := s.retarget(t, &j, to)
 	return j, err
+}
+
+// repeatFailover has the newest snapshot looked for again, if the job needs the one that a failover found and that is gone.
+func (s *Service) repeatFailover(ctx context.Context, uid string) error {
+	view := s.store.View()
+	j, _ := view.Job(uid)
+	a, _ := view.Assignment(uid)
+	if _, ok := s.toRepeat(j, a); !ok {
+		return nil
+	}
+	audit := store.Audit{Who: "hub", Verb: "job.rescue", Object: object(j.Tenant, j.Name)}
+	_, err := s.changeMove(ctx, audit, j.Tenant, j.Name, func(t *store.Txn, j *store.Job, a flink.Assignment) error {
+		m, ok := s.toRepeat(*j, a)
+		if !ok {
+			return nil
+		}
+		t.Note("again, since its snapshot is gone: " + m.Snapshot)
+		m.ID, m.To, m.Arrival, m.TargetRestart = freshID(*j, t.Now()), a.ClusterUID, nextTerm(j, a), j.Restart+1
+		j.Moves, j.Move = allMoves(*j), new(move.Begin(m, t.Now()))
+		return s.carryOut(t, j, a)
+	})
+	return err
+}
+
+func (s *Service) toRepeat(j store.Job, a flink.Assignment) (move.Move, bool) {
+	if j.Move == nil || j.Deleting || j.Moving() || failsOver(j) || j.Trial != nil && j.Trial.Phase == move.Preparing {
+		return move.Move{}, false
+	}
+	return move.Repeat(allMoves(j), j.Job, s.said(a.ClusterUID, j.UID, a.Term).Status)
 }
 
 // redirect sends a failover to the cluster that a person named.

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,7 +25,8 @@ func (s *Service) Heard(uid string) {
 }
 
 // SaveFallbacks saves, until ctx ends, which version runs in place of a refused spec. An agent that loses its records then learns
-// it from its order. An edit that works causes no write. failed is told of a write that failed; it is tried again.
+// it from its order. An edit that works causes no write. It also repeats a failover whose snapshot is reported missing.
+// failed is told of a write that failed; it is tried again.
 func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
@@ -40,7 +42,7 @@ func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 		s.reported = map[string]bool{}
 		s.mu.Unlock()
 		for _, uid := range slices.Sorted(maps.Keys(uids)) {
-			if err := s.saveFallback(ctx, uid); err != nil && ctx.Err() == nil {
+			if err := errors.Join(s.saveFallback(ctx, uid), s.repeatFailover(ctx, uid)); err != nil && ctx.Err() == nil {
 				failed(err)
 				s.Heard(uid)
 				timer.Reset(movesRetry)

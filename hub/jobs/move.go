@@ -218,9 +218,7 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 	if from, _ := t.Cluster(a.ClusterUID); from.State == store.ClusterRemoved || from.Banned {
 		d.kind = move.Rescue // nobody is left to be asked
 	}
-	if j.Move != nil {
-		j.Moves = append(slices.Clone(j.Moves[max(0, len(j.Moves)+1-maxMoves):]), *j.Move)
-	}
+	j.Moves = allMoves(*j)
 	if j.Trial != nil && j.Trial.To == d.to.UID {
 		j.Trial = nil // its run there can take the job over
 	}
@@ -228,6 +226,14 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 	j.Move = &m
 	t.Note("to " + d.to.Name)
 	return s.carryOut(t, j, a)
+}
+
+// allMoves are the last moves of a job, the newest last.
+func allMoves(j store.Job) []move.Move {
+	if j.Move == nil {
+		return j.Moves
+	}
+	return append(slices.Clone(j.Moves[max(0, len(j.Moves)+1-maxMoves):]), *j.Move)
 }
 
 // nextTerm is a term that no cluster ever had of a job: one that was asked before may have something left of that time.
@@ -254,15 +260,25 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 	}
 	if d.kind == move.Rescue {
 		m.SnapshotAt, m.StopsAt = said.Snapshot.CompletedAt, said.AsOf
-		m.Below, _, _ = strings.Cut(said.CheckpointsDir, "/"+j.UID+"/")
-		if m.Below != "" {
-			m.Below += "/" + j.UID
-		}
 	}
 	if from := s.arrivedWith(t, *j); from != "" {
 		m.Snapshot, m.SnapshotAt = from, time.Time{}
 	}
+	if d.kind == move.Rescue {
+		m.Below = directoryOf(j.UID, said.CheckpointsDir, row.Status.Links.SavepointsDir, m.Snapshot)
+		m = m.After(j.Moves)
+	}
 	return move.Begin(m, t.Now())
+}
+
+// directoryOf is a job's directory in the state storage, by the first of some paths that lies in it; empty: none does.
+func directoryOf(uid string, paths ...string) string {
+	for _, p := range paths {
+		if root, _, ok := strings.Cut(p, "/"+uid+"/"); ok {
+			return root + "/" + uid
+		}
+	}
+	return ""
 }
 
 // arrivedWith is the snapshot that a move gave a job, as long as the job's cluster has reported none; empty: there is no such one.
