@@ -30,7 +30,8 @@ func TestFailoverThatIsBlocked(t *testing.T) {
 	env.Run(t, "restart", job.Name, "--from", savepoint+"-absent")
 	job.Spec.Class = class
 	env.RunWith(t, job.Manifest(), "apply", "-f", "-")
-	job.WaitWhy(t, "`waterwheel restart "+job.Name+" --from PATH`")
+	job.WaitWhy(t, "-absent")
+	job.WaitWhy(t, "`waterwheel restart JOB --from PATH`")
 
 	env.Run(t, "restart", job.Name, "--from", savepoint, "--wait", timeout)
 	job.Spec.Cluster = target

@@ -24,7 +24,7 @@ func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
 	variant := func(n string) string {
 		return regexp.MustCompile(`\{([^|}]*)\|([^|}]*)\|([^|}]*)}`).ReplaceAllString(string(text), n)
 	}
-	changed := strings.Fields("files sums by_key computed counted big windows joined nearby top_two latest so_far merged removed")
+	changed := strings.Fields("files sums by_key computed counted big windows joined nearby top_two latest so_far merged earliest unnested removed")
 	verdicts := func(verdict string, others ...string) []string {
 		for _, table := range changed {
 			others = append(others, "INSERT INTO "+table+": "+verdict)

@@ -18,9 +18,11 @@ CREATE TABLE top_two LIKE sums;
 CREATE TABLE latest LIKE sums;
 CREATE TABLE so_far LIKE sums;
 CREATE TABLE merged LIKE sums;
+CREATE TABLE earliest LIKE sums;
+CREATE TABLE unnested LIKE sums;
 CREATE TABLE removed LIKE sums;
 CREATE TABLE added LIKE sums;
-{|INSERT INTO added SELECT k, MIN(a), MIN(b) FROM orders GROUP BY k;|}
+{|INSERT INTO added SELECT k, MIN(e), 0 FROM orders, UNNEST(ARRAY[a, 1]) AS t(e) GROUP BY k;|}
 INSERT INTO files SELECT k, a FROM orders {|WHERE b > 0|};
 INSERT INTO sums SELECT k, {SUM(a), SUM(b)|SUM(a) AS x, SUM(b) + 1|SUM(b), SUM(a)} FROM orders GROUP BY k;
 INSERT INTO by_key SELECT {k|k|b}, MAX(a), 0 FROM orders {|WHERE b > 0|} GROUP BY {k|k|b};
@@ -40,4 +42,7 @@ INSERT INTO latest SELECT k, {a|a|b}, 0
 INSERT INTO so_far SELECT k, {MAX|MAX|MIN}(a) OVER (PARTITION BY k ORDER BY p), 0 FROM orders {|WHERE b > 0|};
 INSERT INTO merged SELECT k, MAX(a), 0
   FROM (SELECT k, a FROM {orders|back|orders} UNION ALL SELECT k, {a|a|b} FROM {back|orders|back}) GROUP BY k;
+INSERT INTO earliest SELECT k, a, 0
+  FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY {k|k|a} ORDER BY p) AS n FROM back) WHERE n = 1 {|AND b > 0|};
+INSERT INTO unnested SELECT k, MAX(e), 0 FROM orders, UNNEST(ARRAY[a, {b|b|k}]) AS t(e) {|WHERE e > 0|} GROUP BY k;
 {INSERT INTO removed SELECT k, AVG(a), 0 FROM back GROUP BY k;|INSERT INTO removed SELECT k, AVG(a), 0 FROM back GROUP BY k;|}

@@ -55,7 +55,7 @@ final class Lineage {
         this.inputs = inputs;
         kind = node.getClass().getSimpleName().replace("StreamExec", "");
         type = LogicalTypeUtils.toRowType(Reflect.call(node, "getOutputType"));
-        description = Reflect.call(node, "getDescription");
+        description = Reflect.<String>call(node, "getDescription").replaceAll("\\$cor\\d+", ""); // counted through all statements
         table = Tables.of(node);
         String identity = table == null ? "" : tables.get(Tables.name(table)).identity;
         meaning = Plan.digest(kind, derive(identity));
@@ -94,6 +94,9 @@ final class Lineage {
             append(resolveNames(attribute(description, "joinType") + attribute(description, "correlate")), List.of());
         } else if (kind.equals("WindowTableFunction")) {
             append(resolveNames(description), List.of());
+        } else if (kind.equals("Deduplicate") && description.contains("keep=[FirstRow]") && description.contains("order=[PROCTIME]")) {
+            append(resolveNames(operation()), List.of());
+            return origin; // it remembers only the keys
         } else if (kind.endsWith("Aggregate") && !kind.contains("Over")) {
             return List.of(inputs.get(0).origin, resolveNames(operation()), layout());
         } else {
