@@ -17,6 +17,8 @@ func (p *facts) writerOf(snapshot string, r *RunRecord) *SQLWriter {
 	w := p.m.Writer
 	if c := p.m.Current; c != nil && c.Run == p.m.Snapshot.Run {
 		w = &SQLWriter{Snapshot: p.m.Snapshot.Path, SQL: c.Spec.SQL}
+	} else if uid, _, _ := flink.PartOf(snapshot); c == nil && p.m.Stable != nil && uid == p.order.UID {
+		w = &SQLWriter{Snapshot: snapshot, SQL: p.m.Stable.Spec.SQL} // the job comes from another cluster, with an edit
 	}
 	if w == nil || w.Snapshot != snapshot || w.SQL == "" || w.SQL == r.Spec.SQL {
 		return nil

@@ -30,3 +30,16 @@ func TestChangedSQLIsToldWhatWroteItsState(t *testing.T) {
 		}
 	}
 }
+
+func TestSQLThatMovesWithAnEditIsToldWhatWroteItsState(t *testing.T) {
+	var p ledger
+	var edited RunRecord
+	p.order.UID, p.m.Stable = "uid", &StableRecord{}
+	p.m.Stable.Spec.SQL, edited.Spec.SQL = "old", "new"
+	if w := p.writerOf("s3://b/default/uid/savepoints/t1-r1-0/savepoint-1", &edited); w == nil || w.SQL != "old" {
+		t.Errorf("the writer is %+v", w)
+	}
+	if w := p.writerOf("s3://b/default/other/savepoints/t1-r1-0/savepoint-1", &edited); w != nil {
+		t.Errorf("the snapshot of another job has the writer %+v", w)
+	}
+}
