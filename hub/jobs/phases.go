@@ -128,6 +128,16 @@ func (s *Service) carryOutTrial(t *store.Txn, j *store.Job) error {
 	return nil
 }
 
+// endTrial ends the check of another cluster for a job that is deleted. Once the job is gone, nothing would end the run there.
+func (s *Service) endTrial(t *store.Txn, j *store.Job) error {
+	m := j.Trial
+	if m == nil || m.Phase != move.Preparing {
+		return nil
+	}
+	j.Trial = nil
+	return s.dismiss(t, tombstone(*j), m.To, m.ArrivalTerm())
+}
+
 // put writes a job without an order.
 func (s *Service) put(t *store.Txn, j store.Job) {
 	j.UpdatedAt = t.Now()

@@ -95,6 +95,9 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 		if err := s.endMove(t, &j, policy); err != nil {
 			return err
 		}
+		if err := s.endTrial(t, &j); err != nil {
+			return err
+		}
 		policy := policyFor(j, policy)
 		if !j.Deleting {
 			j.DeletedAt = t.Now()
