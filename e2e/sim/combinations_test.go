@@ -11,48 +11,76 @@ import (
 // combinations are short scenarios in which features meet. The oracle and the ending of TestMix judge them.
 var combinations = []struct {
 	name  string
-	first func(*flink.Spec)
 	steps func(*scenario)
 }{
-	{"a suspended job moves twice", nil, func(s *scenario) {
+	{"a failover follows a refused edit", func(s *scenario) {
+		s.deploy(sim.Throws)
+		s.wait(5 * time.Second)
+		s.powerOff("north")
+	}},
+	{"a rollback follows a move", func(s *scenario) {
+		s.deploy(sim.Works)
+		s.wait(2 * settle)
+		s.moveTo("south")
+		s.run("rollback clicks")
+	}},
+	{"retention in a lost cluster meets the savepoint of its successor", func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Snapshots = flink.Snapshots{Every: "1m", Keep: 1} })
+		s.wait(5 * time.Second)
+		s.loseTo("south")
+		s.setState(flink.StateSuspended)
+		s.wait(4 * time.Minute)
+	}},
+	{"a suspended job moves twice", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)
 		s.moveTo("south")
 		s.moveTo("west")
 	}},
-	{"a stop deletes the checkpoint that a move checks", nil, func(s *scenario) {
+	{"a stop deletes the checkpoint that a move checks", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.moveTo("south")
 	}},
-	{"an edit follows a restart from a missing snapshot", nil, func(s *scenario) {
+	{"an edit follows a restart from a missing snapshot", func(s *scenario) {
 		s.run("restart clicks --from file:/nowhere")
 		s.wait(5 * time.Second)
 	}},
-	{"a version fails while its agent is down", nil, func(s *scenario) {
+	{"a version fails while its agent is down", func(s *scenario) {
 		s.deploy(sim.CrashesLate)
 		s.wait(5 * time.Second)
 		s.stopAgent("north")
 		s.wait(4 * settle)
 		s.startAgent("north")
 	}},
-	{"the lost cluster discards the checkpoint of a suspended job", nil, func(s *scenario) {
+	{"the lost cluster discards the checkpoint of a suspended job", func(s *scenario) {
 		s.cutOff("north")
 		s.setState(flink.StateSuspended)
 		s.loseTo("south")
 		s.wait(time.Minute)
 	}},
-	{"the lost cluster discards the checkpoint that a crash needs", nil, func(s *scenario) {
+	{"the lost cluster discards the checkpoint that a crash needs", func(s *scenario) {
 		s.loseTo("south")
 		s.powerOff("south")
 		s.wait(time.Minute)
 		s.repair("south")
 	}},
-	{"the lost cluster discards the checkpoint of a second failover", nil, func(s *scenario) {
+	{"the lost cluster discards the checkpoint of a second failover", func(s *scenario) {
 		s.loseTo("south")
 		s.powerOff("south")
 		s.loseTo("west")
 	}},
-	{"a cluster is lost in which the job never ran", nil, func(s *scenario) {
+	{"a job is deleted while another cluster is checked for it", func(s *scenario) {
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.stopAgent("south")
+		s.run("move clicks --to south --dry-run --timeout 100ms")
+		s.deleteJob()
+		sleep(settle)
+		s.startAgent("south")
+		sleep(settle)
+		s.leavesNothing()
+	}},
+	{"a cluster is lost in which the job never ran", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)
 		s.moveTo("south")
@@ -63,7 +91,7 @@ var combinations = []struct {
 func TestCombinations(t *testing.T) {
 	t.Parallel()
 	for _, c := range combinations {
-		t.Run(c.name, func(t *testing.T) { play(t, c.first, c.steps).check(t) })
+		t.Run(c.name, func(t *testing.T) { play(t, nil, c.steps).check(t) })
 	}
 }
 

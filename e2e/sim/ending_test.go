@@ -28,7 +28,8 @@ func (s *scenario) end() {
 		s.repair(name)
 	}
 	if ok && s.takesEdit() {
-		s.isDeleted()
+		s.deleteJob()
+		s.leavesNothing()
 	}
 }
 
@@ -132,8 +133,11 @@ func (s *scenario) takesEdit() bool {
 	return ok
 }
 
-func (s *scenario) isDeleted() {
-	s.until(func() bool { _, code := s.run("delete job clicks"); return code == 0 })
+func (s *scenario) deleteJob() {
+	s.deleted = s.until(func() bool { _, code := s.run("delete job clicks"); return code == 0 })
+}
+
+func (s *scenario) leavesNothing() {
 	for began := time.Now(); ; sleep(5*time.Second + time.Since(began)/2) {
 		var left []string
 		for _, m := range s.world.Agents {

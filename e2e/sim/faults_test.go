@@ -65,8 +65,9 @@ func (s *scenario) repair(cluster string) {
 
 func (s *scenario) restartHub(down time.Duration) {
 	s.log("! the hub stops for %s", down)
+	began := time.Now()
 	s.must(s.world.StopHub())
-	sleep(down)
+	sleep(down + 2*time.Second - time.Since(began)%(2*time.Second)) // net/http ends at a random moment
 	s.must(s.world.StartHub(s.t.Context()))
 }
 

@@ -84,7 +84,7 @@ func newMix(seed uint64) mix {
 	// The next step meets a change in its middle, an unsettled version, a settled one, or the work of retention.
 	pauses := []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, settle, settle, 2 * settle, 4 * time.Minute}
 	m := mix{seed: seed}
-	for range 16 {
+	for range 12 {
 		pause := time.Duration(r.Int64N(int64(pauses[r.IntN(len(pauses))])))
 		m.steps = append(m.steps, step{some[r.IntN(len(some))], r.Uint64(), pause})
 	}

@@ -38,6 +38,7 @@ type scenario struct {
 
 	job            *flinkv1.Job // as last read
 	file           flink.Spec   // that the user applied last
+	deleted        bool
 	versions       int
 	good           []flink.Spec // the last version of which the hub can know that it settled, then the working ones asked for since
 	goodGeneration int32        // of good[0]
@@ -64,7 +65,9 @@ func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r repor
 		defer closeWorld(t, s.world)
 		s.begin(first)
 		steps(s)
-		s.end()
+		if !s.deleted {
+			s.end()
+		}
 		s.oracle.with(func() { r = s.oracle.report })
 	})
 	return r
@@ -116,9 +119,9 @@ func (s *scenario) breaks(r rule, format string, args ...any) {
 	s.oracle.with(func() { s.oracle.breaks(r, format, args...) })
 }
 
-// sleep lets time pass, and a little more: the user acts at no instant at which a timer fires.
+// sleep lets time pass, and a few beats of the links more. So the next step races with no timer and no message.
 func sleep(d time.Duration) {
-	time.Sleep(d + 1009*time.Nanosecond)
+	time.Sleep(d + 3001009*time.Nanosecond)
 	synctest.Wait()
 }
 

@@ -37,10 +37,14 @@ var verbs = []verb{
 	{3, (*scenario).askWhy},
 
 	// Decisions of the agent.
-	{2, func(s *scenario) { s.needMemory(pick[int64](s, 0, 1025, 1025)) }},
+	{1, func(s *scenario) { s.needMemory(pick[int64](s, 0, 1025, 1025)) }},
 	{2, func(s *scenario) {
-		s.run("decisions %s clicks", pick(s, "accept", "accept", "undo", "undo", "pause", "resume"))
+		s.needMemory(1025)
+		s.wait(50 * time.Second) // healing decides about now
+		s.waitAMoment()
+		pick(s, s.decide, s.decide, s.leave)()
 	}},
+	{2, (*scenario).decide},
 
 	// Snapshots.
 	{1, func(s *scenario) { s.edit(func(spec *flink.Spec) { spec.Snapshots = pick(s, retentions...) }) }},
@@ -61,6 +65,8 @@ var verbs = []verb{
 	{3, func(s *scenario) { s.run("%s %s", pick(s, "cordon", "uncordon", "uncordon", "uncordon"), s.other()) }},
 	{2, func(s *scenario) { s.failOver(s.other()) }},
 	{4, (*scenario).loseHolder},
+	{4, (*scenario).disturbMove},
+	{3, func(s *scenario) { s.deploy(s.badProgram()); s.waitAMoment(); s.leave() }},
 
 	// Faults.
 	{2, func(s *scenario) { s.cutOff(s.anyCluster()) }},
@@ -93,6 +99,10 @@ func (s *scenario) reapply() {
 	if out, code := s.apply(s.file); code != 0 && strings.Contains(out, "cordoned") && !s.file.Placed() {
 		s.breaks(wayOut, "the unchanged file is refused")
 	}
+}
+
+func (s *scenario) decide() {
+	s.run("decisions %s clicks", pick(s, "accept", "accept", "undo", "undo", "pause", "resume"))
 }
 
 func (s *scenario) check() {
@@ -128,6 +138,25 @@ func (s *scenario) loseHolder() {
 		s.run("uncordon %s", to)
 	}
 	s.failOver(to)
+}
+
+// waitAMoment waits for any step of a change or a move that has just begun.
+func (s *scenario) waitAMoment() {
+	s.wait(time.Duration(s.rand.Int64N(int64(2500 * time.Millisecond))))
+}
+
+func (s *scenario) leave() {
+	pick(s, s.loseHolder, s.editAndMove, func() { s.run("move clicks --to %s", s.other()) })()
+}
+
+// disturbMove has a fault meet a move in its middle, which steps at random times seldom do.
+func (s *scenario) disturbMove() {
+	s.leave()
+	s.waitAMoment()
+	if m := s.job.GetStatus().GetMove(); m != nil {
+		kill, cancel := func(c string) { s.killFlink(c) }, func(string) { s.run("move clicks --cancel") }
+		pick(s, s.cutOff, s.stopAgent, s.powerOff, kill, cancel)(pick(s, m.GetFrom(), m.GetTo(), m.GetTo()))
+	}
 }
 
 func (s *scenario) withSavepoint(use func(sim.File)) {

@@ -103,7 +103,6 @@ func (w *World) LoseHub(ctx context.Context) error {
 	if err := errors.Join(w.StopHub(), os.RemoveAll(w.cfg.Dir)); err != nil {
 		return err
 	}
-	w.transport.CloseIdleConnections()
 	return w.newHub(ctx)
 }
 
@@ -124,7 +123,10 @@ func (w *World) StartHub(ctx context.Context) error {
 }
 
 // StopHub ends the hub and waits for its end.
-func (w *World) StopHub() error { return w.stop() }
+func (w *World) StopHub() error {
+	w.transport.CloseIdleConnections()
+	return w.stop()
+}
 
 // start runs f in a goroutine; the returned func ends it and returns its error.
 func start(ctx context.Context, f func(context.Context) error) func() error {
