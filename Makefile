@@ -169,8 +169,9 @@ test-package: ## install from dist/ and run a job; test the packed charts
 	go test -count=1 ./e2e/charts -packed '$(CURDIR)/dist'
 
 .PHONY: explore
-explore: ## property tests with random seeds
+explore: ## property tests with random seeds, and 2,000 seeds of the simulation; SEEDS=1-500 chooses those
 	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000
+	first=$$((RANDOM * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + 1999)))
 
 CHECKS := check-tidy check-generated lint
 
