@@ -48,7 +48,7 @@ func lostUnderFaults(ctx context.Context, t *testing.T, dir string, seed uint64)
 		t.Fatalf("seed %d: %v, %v", seed, resp, err)
 	}
 	for range 2 {
-		time.Sleep(time.Duration(r.IntN(10000)) * time.Millisecond)
+		time.Sleep(time.Duration(r.IntN(3000)) * time.Millisecond)
 		away := time.Duration(r.IntN(40)) * time.Second
 		if r.IntN(2) == 0 {
 			err = w.StopHub()

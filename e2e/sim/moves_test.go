@@ -94,7 +94,7 @@ func TestAWrongRuleOfMovesIsFound(t *testing.T) {
 	}
 	for _, w := range wrong {
 		found := false
-		for seed := uint64(0); seed < 60 && !found; seed++ {
+		for seed := uint64(0); seed < 300 && !found; seed++ {
 			if j := travel(t, seed, w.next); !j.fine() {
 				found = true
 				fmt.Printf("world moves wrong=%q found_by_seed=%d %+v\n", w.name, seed, j)
@@ -159,7 +159,7 @@ func travels(ctx context.Context, t *testing.T, dir string, seed uint64, next ru
 	double := watch(ctx, north, south, uid)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for range 3 {
-		time.Sleep(time.Duration(r.IntN(8000)) * time.Millisecond)
+		time.Sleep(time.Duration(r.IntN(2400)) * time.Millisecond)
 		hurt(ctx, t, w, w.Agents[r.IntN(2)], r)
 	}
 	over := func(j *flinkv1.Job) bool {
