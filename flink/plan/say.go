@@ -50,7 +50,8 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		p.describe(&status, c)
 	} else if p.order.Spec.StateStorage.Root != "" { // a failover looks there, also for a run that the hub never heard of
 		status.Links.SavepointsDir = config.DirsOf(p.order.Spec, p.order.Tenant, flink.Run{UID: p.order.UID}, "").Savepoints
-	} else if p.suspend() {
+	}
+	if p.m.Current == nil && p.suspend() {
 		status.ObservedGeneration = p.order.Generation
 	}
 	ready := s.ready && status.ObservedGeneration == p.order.Generation
