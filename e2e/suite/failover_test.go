@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -29,6 +30,10 @@ func TestFailover(t *testing.T) {
 	if !testing.Short() { // the job returns by its manifest
 		uncordon()
 		job.Spec.Cluster = lost
+		framework.Eventually(t, "the cluster to report its clean-up", func(ctx context.Context) error {
+			_, err := env.Client.Run(ctx, job.Manifest(), "apply", "-f", "-")
+			return err
+		})
 		env.RunWith(t, job.Manifest(), "apply", "-f", "-", "--wait", timeout)
 		waitMoved(t, job, lost)
 	}
