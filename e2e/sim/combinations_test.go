@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +31,20 @@ var combinations = []struct {
 		s.loseTo("south")
 		s.setState(flink.StateSuspended)
 		s.wait(4 * time.Minute)
+	}},
+	{"a stopped job is set back to a Flink that cannot read its state", func(s *scenario) {
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.State = "1.20", flink.StateRunning })
+		s.wait(10 * time.Second)
+		s.says("Flink 1.20 cannot read the state of Flink 2.3")
+	}},
+	{"a version that cannot return is tried twice", func(s *scenario) {
+		s.deploy(sim.CrashesWithState)
+		s.wait(2 * settle)
+		s.run("restart clicks")
+		s.wait(2 * settle)
+		s.says("/savepoints/t1-r1-0/") // the way back is still the state from before the change
 	}},
 	{"a suspended job moves twice", func(s *scenario) {
 		s.setState(flink.StateSuspended)
@@ -92,6 +107,12 @@ func TestCombinations(t *testing.T) {
 	t.Parallel()
 	for _, c := range combinations {
 		t.Run(c.name, func(t *testing.T) { play(t, nil, c.steps).check(t) })
+	}
+}
+
+func (s *scenario) says(want string) {
+	if why, _ := s.run("why clicks"); !strings.Contains(why, want) {
+		s.t.Errorf("why says %q, want %q in it", why, want)
 	}
 }
 

@@ -45,8 +45,11 @@ func (p *ledger) forgetOld(c *RunRecord) {
 	}
 }
 
-// setBack says how a job goes on that a later Flink may be unable to restore; empty: that is not the case.
+// setBack says how a job goes on that another major version of Flink may be unable to restore; empty: that is not the case.
 func (p *facts) setBack(c *RunRecord) string {
+	if own := c.Spec.FlinkVersion; c.Phase != PhaseProven && flink.Newer(c.Reads, own) {
+		return ". " + fmt.Sprintf(flinkTooOld, own, c.Reads, p.order.Name, own)
+	}
 	if c.Phase == PhaseProven || !flink.Newer(c.Spec.FlinkVersion, c.Reads) {
 		return ""
 	}

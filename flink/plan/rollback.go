@@ -144,7 +144,8 @@ func (p *ledger) noteFailing(c *RunRecord, j flink.JobObserved) {
 
 // keepStableSnapshot remembers what the last good version left, when its run is over.
 func keepStableSnapshot(p *pass, c *RunRecord) *Plan {
-	if s := p.m.Stable; s != nil && flink.SameRun(s.Spec, c.Spec) && s.Snapshot != p.m.Snapshot {
+	ran := !c.RunningAt.IsZero() || p.m.Snapshot.Run == c.Run // else the newest snapshot may be that of a failed version
+	if s := p.m.Stable; s != nil && flink.SameRun(s.Spec, c.Spec) && s.Snapshot != p.m.Snapshot && (ran || s.Snapshot.IsZero()) {
 		p.stableLeft(p.m.Snapshot)
 	}
 	return nil
