@@ -46,6 +46,15 @@ var combinations = []struct {
 		s.wait(2 * settle)
 		s.says("/savepoints/t1-r1-0/") // the way back is still the state from before the change
 	}},
+	{"a move is canceled after its new version has saved state", func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Cluster = "south"; s.setProgram(spec, sim.CrashesWithState) })
+		for i := 0; i < 100 && s.member("south").Place.Working(s.uid()) == 0; i++ {
+			sleep(50 * time.Millisecond)
+		}
+		s.run("move clicks --cancel")
+		s.wait(settle)
+		s.says("allowNonRestoredState")
+	}},
 	{"a suspended job moves twice", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

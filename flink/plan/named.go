@@ -20,7 +20,8 @@ func (p *ledger) startNamed(r *RunRecord) {
 	if !p.namesStart() || r.Restart != p.order.Restart || r.Intended != p.namedPath() {
 		return
 	}
-	if c := p.m.Current; c != nil && c.End != nil && c.End.Listed {
+	// The state of an earlier term is no way back: the job has run in another cluster since.
+	if c := p.m.Current; c != nil && c.End != nil && c.End.Listed && c.Run.Term == r.Run.Term {
 		r.Instead, r.InsteadKnown = p.m.Snapshot, true
 	}
 	p.m.StartedFrom = p.order.Restart
