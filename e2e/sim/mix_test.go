@@ -126,7 +126,7 @@ func (m mix) play(t *testing.T) report {
 // shrink leaves out each step without which the same rule is still the first to break.
 func (m mix) shrink(t *testing.T, r report) report {
 	t.Helper()
-	for i := len(m.steps) - 1; i >= 0; i-- {
+	for i := range slices.Backward(m.steps) {
 		shorter := mix{m.seed, slices.Delete(slices.Clone(m.steps), i, i+1)}
 		if got := shorter.play(t); len(got.broken) > 0 && got.broken[0] == r.broken[0] {
 			m, r = shorter, got

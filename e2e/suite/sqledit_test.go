@@ -110,7 +110,7 @@ func TestSQLThatNeedsAnOrderIsRefusedWithItsLine(t *testing.T) {
 	env := setup(t)
 	const tables = `SET 'execution.runtime-mode' = 'batch';
 CREATE TABLE staged (id BIGINT) WITH ('connector' = 'filesystem', 'path' = '$(OUT)/staged', 'format' = 'json');
-CREATE TABLE same_files LIKE staged; CREATE VIEW seen AS SELECT * FROM same_files;
+CREATE TABLE same_files LIKE staged; CREATE VIEW seen AS SELECT id FROM same_files;
 CREATE TABLE report WITH ('path' = '$(OUT)/report') LIKE staged;
 INSERT INTO staged VALUES (1), (2), (3);
 `
