@@ -54,19 +54,6 @@ func copied(t *testing.T, env *framework.Env, job *framework.Job, name string) [
 	return ids
 }
 
-// checkEdit runs `diff --check`, which must print all texts, and returns what it printed.
-func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) string {
-	t.Helper()
-	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	out = fmt.Sprint(out, err)
-	for _, text := range want {
-		if !strings.Contains(out, text) {
-			t.Fatalf("the check does not print %q:\n%s", text, out)
-		}
-	}
-	return out
-}
-
 func TestSQLStateFollowsItsStatement(t *testing.T) {
 	env := setup(t)
 	first := map[string]int{"north": 1, "south": 900_001, "west": 500_001}
