@@ -120,7 +120,7 @@ scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
-PARTS := packages release host-jobs host-state host-faults host-tuning kind-jobs kind-state kind-faults kind-cluster kind-install
+PARTS := packages explore release host-jobs host-state host-faults host-tuning kind-jobs kind-state kind-faults kind-cluster kind-install
 PART ?= $(PARTS)
 
 .PHONY: test-long
@@ -132,9 +132,9 @@ test-long: ## all scenarios on each Flink version; one part of at most 30 minute
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-release
-long-packages:
-	@$(STEPS) test-unshortened explore
+.PHONY: long-packages long-explore long-release
+long-packages: test-unshortened
+long-explore: explore
 long-release:
 	@$(STEPS) package test-package 'bench-hub FLAGS=-quick'
 
@@ -148,7 +148,8 @@ test-unit: ## the tests of all packages
 
 .PHONY: test-unshortened
 test-unshortened:
-	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale)')
+	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale|e2e/sim)')
+	$(GOTEST) ./e2e/sim # the race detector makes its simulated hours take too long
 
 .PHONY: test-flink
 test-flink: ## edit, rollback, partition, move, failover and SQL on real Flink; VERSION=1.20
