@@ -26,8 +26,9 @@ func tryOut(p *pass, c *RunRecord) *Plan {
 		}
 		pl = t.first(editing, t.m.Current)
 	}
+	done := t.cameTo()
 	p.tried(t)
-	if t.cameTo() || pl == nil || pl == again {
+	if done || pl == nil || pl == again {
 		return nil
 	}
 	return p.say(Trying, flink.Running, fmt.Sprintf(triesSpec, p.worksSince(c), pl.Status.Message),
