@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink/memory"
+	"github.com/waterwheel-io/waterwheel/flink/version"
 )
 
 // DefaultCheckpointInterval is how often a job takes a checkpoint unless its spec says otherwise.
@@ -19,7 +20,7 @@ const defaultCPU = "0.5"
 // FlinkVersions are the values that spec.flinkVersion may have, oldest first.
 func FlinkVersions() []string { return slices.Clone(flinkVersions) }
 
-var flinkVersions = []string{"1.20", "2.3"}
+var flinkVersions = version.Names()
 
 // Default fills in what a spec leaves open, and writes quantities in one form. It changes nothing that the spec says.
 // Default(Default(s)) equals Default(s).

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/version"
 )
 
 // Archive is the package that holds a distribution, pinned.
@@ -30,39 +32,24 @@ type release struct {
 //go:embed maven-2.3.0.txt
 var mavenJars230 string
 
-// releases is the table of pinned versions, oldest first. Older versions are
-// published as source archives, newer ones as wheels, with different insides.
-var releases = []release{
-	{
-		version: "1.20.5",
-		archive: Archive{
-			Requirement: "apache-flink-libraries==1.20.5",
-			File:        "apache_flink_libraries-1.20.5.tar.gz",
-			Bytes:       231_999_354,
-			SHA256:      "e6aee62ea1a1fe7b32e28894ad079f3f1a50a372a4caac3df52405267f4228c8",
-			lib:         "apache_flink_libraries-1.20.5/deps/lib",
-		},
-		// An older patch's plugins run in 1.20.5: they meet it at stable interfaces only.
-		plugins: `
-org.apache.flink:flink-s3-fs-hadoop:1.20.1 cc028d89fdb51aba820c732c76941df0b5eb1916
-org.apache.flink:flink-metrics-prometheus:1.20.1 07e9766b246b6ba03ac1c3bfbdd9d413776d4414
-`,
-	},
-	{
-		version: "2.3.0",
-		archive: Archive{
-			Requirement: "apache-flink-libraries==2.3.0",
-			File:        "apache_flink_libraries-2.3.0-py2.py3-none-any.whl",
-			Bytes:       329_139_814,
-			SHA256:      "38ece876553286b3a285cf344c2d2038f8a7ca10da5df54d5107250386d64151",
-			lib:         "pyflink/lib",
-		},
-		maven: mavenJars230,
-		plugins: `
-org.apache.flink:flink-s3-fs-hadoop:2.3.0 9d0f8a8ba636a3fc8f9e81be909f06deb0fdead9
-org.apache.flink:flink-metrics-prometheus:2.3.0 03065b6c2396d42eb7ad8ef3c7745d1b1de25461
-`,
-	},
+// releases are the pinned versions, oldest first.
+var releases = downloads(version.All())
+
+func downloads(versions []version.Release) (table []release) {
+	for _, v := range versions {
+		base := "apache_flink_libraries-" + v.Full
+		r := release{version: v.Full, plugins: strings.Join(v.Plugins, "\n"), archive: Archive{
+			Requirement: "apache-flink-libraries==" + v.Full, File: base + ".tar.gz", Bytes: v.Bytes, SHA256: v.SHA256, lib: base + "/deps/lib",
+		}}
+		if v.Wheel {
+			r.archive.File, r.archive.lib = base+"-py2.py3-none-any.whl", "pyflink/lib"
+		}
+		if v.Full == "2.3.0" {
+			r.maven = mavenJars230
+		}
+		table = append(table, r)
+	}
+	return table
 }
 
 // Versions lists the Flink versions that Fetch knows, oldest first.

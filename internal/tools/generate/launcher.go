@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
@@ -14,18 +13,19 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/javajar"
 )
 
-// launcherJars compiles the agent's Java parts against each supported Flink, to see that each has what they use.
+// launcherJars compiles the agent's Java parts against the newest and the oldest Flink, to see that both have what they use.
+// TestFlinkVersion in e2e/suite does that for those between.
 func launcherJars(ctx context.Context, jdk flinkdist.JDK) (map[string][]byte, error) {
 	work, err := os.MkdirTemp("", "waterwheel-launcher-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(work)
-	jars := map[string][]byte{}
+	jars, versions := map[string][]byte{}, flinkdist.Versions()
 	for dir, name := range map[string]string{"agent/launcher": launcher.FileName, "agent/launcher/sql": sql.FileName} {
 		fresh := filepath.Join(work, name)
 		// The oldest comes last: its jar stays.
-		for _, version := range slices.Backward(flinkdist.Versions()) {
+		for _, version := range []string{versions[len(versions)-1], versions[0]} {
 			if err := build(ctx, jdk, version, filepath.Join(dir, "java"), fresh); err != nil {
 				return nil, fmt.Errorf("build %s for Flink %s: %w", name, version, err)
 			}
