@@ -217,7 +217,7 @@ func (f *faults) runtime(s Spec) {
 }
 
 func (f *faults) version(v string) {
-	supported := "supported are " + strings.Join(flinkVersions, " and ")
+	supported := "supported are " + strings.Join(flinkVersions, ", ")
 	if slices.Contains(flinkVersions, v) {
 		return
 	}
@@ -226,7 +226,7 @@ func (f *faults) version(v string) {
 		return
 	}
 	for _, known := range flinkVersions {
-		if rest, ok := strings.CutPrefix(strings.TrimPrefix(v, "v"), known); ok && (rest == "" || rest[0] == '.') {
+		if rest, ok := strings.CutPrefix(strings.ReplaceAll(strings.TrimPrefix(v, "v"), "_", "."), known); ok && (rest == "" || rest[0] == '.') {
 			f.add("spec.flinkVersion", v, fmt.Sprintf("write %q: major and minor only (%s)", known, supported))
 			return
 		}

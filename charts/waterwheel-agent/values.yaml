@@ -62,7 +62,7 @@ stateStorage:
 largestPod: ""
 
 flink:
-  # Image for each Flink version. Empty: {"2.3": flink:2.3-java17, "1.20": flink:1.20-java17}.
+  # Image for each Flink version, such as {"2.2": flink:2.2-java21}. Empty: flink:VERSION-java17 for all supported versions.
   images: {}
   imagePullPolicy: IfNotPresent
   # CPU limit of a process, as a multiple of its request.

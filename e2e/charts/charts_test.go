@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub"
 )
 
@@ -147,7 +148,10 @@ func theAgentReadsItsFile(t *testing.T, r rendered) {
 			k.Secrets.Identity != rbac.IdentitySecret || k.Records != rbac.RecordsMap || k.Election.Lease != rbac.ElectionLease {
 			t.Errorf("%s: the file names other objects than it may touch: %+v", c, k)
 		}
-		images := map[string]string{"2.3": "flink:2.3-java17", "1.20": "flink:1.20-java17"}
+		images := map[string]string{}
+		for _, version := range flink.FlinkVersions() {
+			images[version] = "flink:" + version + "-java17"
+		}
 		if c.values == "full" { // a version that its owner did not name is not there
 			images = map[string]string{"2.3": "registry.example.org/flink:2.3.0"}
 		}

@@ -184,7 +184,7 @@ func TestValuesMeanTheSame(t *testing.T) {
 	if s := spec("  taskManager: {replicas: 3}\n  flinkConfiguration: {taskmanager: {numberOfTaskSlots: 4}}\n" + jar); s.Parallelism != 12 || s.TaskManager.Slots != 4 {
 		t.Errorf("%d tasks, %d slots", s.Parallelism, s.TaskManager.Slots)
 	}
-	for in, want := range map[string]string{"v1_17": "1.20", "v1_20": "1.20", "v2_0": "2.3", "v2_4": "2.3", "v3_0": "", "x": ""} {
+	for in, want := range map[string]string{"v1_17": "1.20", "v1_20": "1.20", "v2_0": "2.0", "v2_1": "2.1", "v2_2": "2.2", "v2_4": "2.3", "v3_0": "", "x": ""} {
 		r := converted(t, "f", head+"spec:\n  flinkVersion: "+in+"\n"+jar)
 		if got := r.Jobs[0].Spec.FlinkVersion; got != want {
 			t.Errorf("%s is %q, want %q", in, got, want)

@@ -15,7 +15,7 @@ func (c *conversion) image() {
 	c.adopt("spec.image", &c.Spec.Image, "kubernetes.container.image.ref", "kubernetes.container.image")
 	n := spec.get("flinkVersion")
 	if n == nil || !n.leaf {
-		c.tell("spec.flinkVersion", cmp.Or(n, spec, c.cluster), "spec.flinkVersion", "is missing: set it to "+strings.Join(flink.FlinkVersions(), " or "), true)
+		c.tell("spec.flinkVersion", cmp.Or(n, spec, c.cluster), "spec.flinkVersion", "is missing: set it to one of "+strings.Join(flink.FlinkVersions(), ", "), true)
 		return
 	}
 	c.text("spec.flinkVersion", n, &c.Spec.FlinkVersion)
@@ -23,7 +23,7 @@ func (c *conversion) image() {
 	c.Spec.FlinkVersion = nearest(written)
 	switch {
 	case c.Spec.FlinkVersion == "":
-		c.need("spec.flinkVersion", n, "is no version of Flink: set spec.flinkVersion to "+strings.Join(flink.FlinkVersions(), " or "))
+		c.need("spec.flinkVersion", n, "is no version of Flink: set spec.flinkVersion to one of "+strings.Join(flink.FlinkVersions(), ", "))
 	case c.Spec.FlinkVersion != written:
 		text := "Flink " + written + " is not supported, and " + c.Spec.FlinkVersion + " is the nearest version"
 		if c.Spec.Image != "" {

@@ -64,7 +64,9 @@ before an upgrade and may need it. */ -}}
 
 {{- /* Not defaults of values: Helm would merge them into whatever is given, and a version would be on offer that nobody named. */ -}}
 {{- define "agent.flinkImages" -}}
-{{- toYaml (.Values.flink.images | default (dict "2.3" "flink:2.3-java17" "1.20" "flink:1.20-java17")) -}}
+{{- $official := dict -}}
+{{- range list "1.20" "2.0" "2.1" "2.2" "2.3" }}{{ $_ := set $official . (printf "flink:%s-java17" .) }}{{ end -}}
+{{- toYaml (.Values.flink.images | default $official) -}}
 {{- end }}
 
 {{- /* OpenShift chooses each pod's user, and refuses pods that name another. */ -}}
