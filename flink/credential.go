@@ -44,11 +44,8 @@ var credentialWords = []string{
 // credentialPrefixes begin such names where the end is somebody's own word.
 var credentialPrefixes = []string{"fs-azure-account-key-"}
 
-// reference is a value that stands for something kept elsewhere, and references are those within a longer text.
-var (
-	reference  = regexp.MustCompile(`^\$(\{[^{}]+\}|\([^()]+\))$`)
-	references = regexp.MustCompile(`\$(\{[^{}]+\}|\([^()]+\))`)
-)
+// references stand for something that is kept elsewhere.
+var references = regexp.MustCompile(`\$(\{[^{}]+\}|\([^()]+\))`)
 
 // secretUnder reports whether a value is a secret when its name is a usual one for secrets: it neither refers to one nor
 // is the answer to a question, as in --use-token=true.
@@ -106,7 +103,7 @@ func credentialName(name string) bool {
 func assignsCredential(text string) bool {
 	for word := range strings.FieldsSeq(text) {
 		name, value, assigned := strings.Cut(word, "=")
-		if assigned && value != "" && !reference.MatchString(value) && credentialName(strings.TrimLeft(name, "-")) {
+		if assigned && secretUnder(value) && credentialName(strings.TrimLeft(name, "-")) {
 			return true
 		}
 	}

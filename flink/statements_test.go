@@ -21,6 +21,7 @@ func TestStatementsAreCheckedBeforeTheyReachFlink(t *testing.T) {
 	}{
 		"statements":             {withSQL("SET 'table.exec.state.ttl' = '1 h';\nSET 'pipeline.name' = 'x';\n" + insert), ""},
 		"a variable":             {withSQL("CREATE TABLE u (a INT) WITH ('password' = '$(DB_PASSWORD)');\n" + insert), ""},
+		"a login":                {withSQL(`CREATE TABLE u (a INT) WITH ('properties.sasl.jaas.config' = 'a.PlainLoginModule required username="job" password="$(P)";');` + insert), ""},
 		"a column of secrets":    {withSQL(insert + "INSERT INTO t SELECT a.password FROM a JOIN b ON a.password = b.password WHERE a.api_key = b.api_key"), ""},
 		"a query":                {withSQL(insert + "SELECT 1"), "spec.sql: line 3, column 1: SELECT shows its rows to nobody"},
 		"a password":             {withSQL("CREATE TABLE u (a INT) WITH (\n'password' = 'hunter2');\n" + insert), "spec.sql: line 2, column 14: looks like the value of a secret"},
