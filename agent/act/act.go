@@ -35,6 +35,11 @@ type Flink interface {
 	Fetching(ctx context.Context, endpoint string) string
 }
 
+// nativeStopper is a Flink that can also stop a job with a savepoint in the format of its state backend.
+type nativeStopper interface {
+	StopNative(ctx context.Context, endpoint, jobID, triggerID, directory string) error
+}
+
 // Actor carries out actions. It may be used from many goroutines.
 type Actor struct {
 	runtime Runtime
@@ -99,7 +104,11 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 			return d.fetching(ctx, e, a.Submission.Program, out, err)
 		})
 	case plan.StopJob:
-		return at(seen, a.Run, func(e string) error { return d.flink.Stop(ctx, e, a.JobID, a.TriggerID, a.Directory) })
+		stop := d.flink.Stop
+		if f, ok := d.flink.(nativeStopper); ok && a.Native {
+			stop = f.StopNative
+		}
+		return at(seen, a.Run, func(e string) error { return stop(ctx, e, a.JobID, a.TriggerID, a.Directory) })
 	case plan.CancelJob:
 		return at(seen, a.Run, func(e string) error { return d.flink.Cancel(ctx, e, a.JobID) })
 	}

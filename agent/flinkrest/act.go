@@ -159,6 +159,12 @@ func (c *Client) Stop(ctx context.Context, endpoint, jobID, triggerID, directory
 	return wrap("stop with savepoint", c.savepoint(ctx, endpoint, jobID, "/stop", triggerID, body))
 }
 
+// StopNative is Stop with a savepoint in the format of the job's state backend.
+func (c *Client) StopNative(ctx context.Context, endpoint, jobID, triggerID, directory string) error {
+	body := map[string]any{"targetDirectory": directory, "drain": false, "triggerId": triggerID, "formatType": "NATIVE"}
+	return wrap("stop with savepoint", c.savepoint(ctx, endpoint, jobID, "/stop", triggerID, body))
+}
+
 // savepoint triggers a savepoint, in the format that the job's state backend can write.
 func (c *Client) savepoint(ctx context.Context, endpoint, jobID, path, triggerID string, body map[string]any) error {
 	if c.onlyNative(ctx, endpoint, jobID) {

@@ -32,6 +32,7 @@ type StopJob struct {
 	JobID     string
 	TriggerID string
 	Directory string
+	Native    bool // in the format of the state backend
 }
 
 // CancelJob cancels the run's job; its retained checkpoints stay.

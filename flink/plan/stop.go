@@ -78,7 +78,8 @@ func (p *pass) withoutCancel(c *RunRecord) *Plan {
 }
 
 func (p *facts) stopAction(c *RunRecord) Action {
-	return StopJob{Run: c.Run, JobID: c.Run.JobID(), TriggerID: c.StopTrigger, Directory: c.StopDir}
+	native := flink.TakesNativeSavepoint(c.Spec, p.order.Spec) || p.order.Annotations[flink.NativeSavepointAnnotation] != ""
+	return StopJob{Run: c.Run, JobID: c.Run.JobID(), TriggerID: c.StopTrigger, Directory: c.StopDir, Native: native && !p.order.Deleted}
 }
 
 // waitForSavepoint waits for a stop with savepoint that is under way.

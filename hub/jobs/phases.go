@@ -1,8 +1,10 @@
 package jobs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -32,7 +34,7 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 		j.Fallback = interrupted(*j)
 		j.Restart, j.RestartFrom, j.Unsaved = m.SourceRestart, "", false
 		s.put(t, *j)
-		return s.tell(t, paused(*j), source)
+		return s.tell(t, s.leaving(*j), source)
 	case move.Starting:
 		err := s.arrive(t, j, target)
 		if m.Kind != move.Rescue || m.Replaces() {
@@ -181,6 +183,17 @@ func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
 func paused(j store.Job) flink.Job {
 	j.Spec.State, j.Requests = flink.StateSuspended, nil
 	return j.Job
+}
+
+// leaving is a job that stops for its move.
+func (s *Service) leaving(j store.Job) flink.Job {
+	job, running := paused(j), j.RunningSpec()
+	recent, known := s.takesFallback(j.Move.From, j.UID) // an older agent may refuse annotations
+	if recent && known && flink.TakesNativeSavepoint(running, *cmp.Or(j.Move.Spec, &running)) {
+		job.Annotations = map[string]string{flink.NativeSavepointAnnotation: "true"}
+		maps.Copy(job.Annotations, j.Annotations)
+	}
+	return job
 }
 
 // tombstone is a job that a cluster is to forget. Nothing of it runs there then.
