@@ -86,16 +86,19 @@ func newestPointer(cm *corev1.ConfigMap) int64 {
 }
 
 // renewed is when a leader last renewed its lease, by the clock of its node; zero when that cannot be read.
-func renewed(cm *corev1.ConfigMap) time.Time {
-	var record struct {
-		RenewTime string `json:"renewTime"`
-	}
+func renewed(cm *corev1.ConfigMap) time.Time { return leaseOf(cm).RenewTime }
+
+// leaderRecord is the lease of a run's leading JobManager.
+type leaderRecord struct {
+	HolderIdentity string    `json:"holderIdentity"`
+	AcquireTime    time.Time `json:"acquireTime"`
+	RenewTime      time.Time `json:"renewTime"`
+}
+
+// leaseOf is zero if the ConfigMap has no readable lease.
+func leaseOf(cm *corev1.ConfigMap) (record leaderRecord) {
 	if err := json.Unmarshal([]byte(cm.Annotations[leaderAnnotation]), &record); err != nil {
-		return time.Time{}
+		return leaderRecord{}
 	}
-	t, err := time.Parse(time.RFC3339Nano, record.RenewTime)
-	if err != nil {
-		return time.Time{}
-	}
-	return t
+	return record
 }

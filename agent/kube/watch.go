@@ -304,6 +304,7 @@ func (r *Runtime) Run(ctx context.Context, wake func(uid string)) error {
 		all.Go(func() { s.run(ctx) })
 	}
 	all.Go(func() { r.keepKeys(ctx) })
+	all.Go(func() { r.releaseLeases(ctx) })
 	all.Wait()
 	return context.Cause(ctx)
 }

@@ -332,7 +332,7 @@ func (c *cluster) flinkMaps(run flink.Run, checkpoints ...int64) {
 	} {
 		cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
 			Name: name, Labels: render.HighAvailabilitySelector(run),
-			Annotations: map[string]string{"control-plane.alpha.kubernetes.io/leader": `{"holderIdentity":"a","leaseDuration":15.0,"acquireTime":"2026-01-02T03:04:05.678901Z","renewTime":"2026-01-02T03:14:05.678901Z","leaderTransitions":1}`},
+			Annotations: map[string]string{"control-plane.alpha.kubernetes.io/leader": `{"holderIdentity":"a","leaseDuration":15.0,"acquireTime":"2126-01-02T03:04:05.678901Z","renewTime":"2026-01-02T03:14:05.678901Z","leaderTransitions":1}`},
 		}, Data: data}
 		if _, err := c.admin.CoreV1().ConfigMaps(c.namespace).Create(c.t.Context(), cm, metav1.CreateOptions{}); err != nil {
 			c.t.Fatal(err)

@@ -18,6 +18,7 @@ type FlinkJob struct {
 	Started     time.Time // by this JobManager process
 	Checkpoints int       // completed since then
 	Latest      int64     // number of the newest completed one
+	StateBytes  int64     // its size
 	Restores    int
 	Restored    string // path of the snapshot; empty: none
 }
@@ -38,8 +39,11 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 	var checkpoints struct {
 		Counts struct{ Completed, Restored int }
 		Latest struct {
-			Completed struct{ ID int64 }
-			Restored  struct {
+			Completed struct {
+				ID    int64
+				Bytes int64 `json:"state_size"`
+			}
+			Restored struct {
 				Path string `json:"external_path"`
 			}
 		}
@@ -51,7 +55,7 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 	err := GetJSON(ctx, client, url+"/checkpoints", &checkpoints)
 	f := FlinkJob{
 		ID: s.Flink.JobID, State: job.State, Running: job.State == "RUNNING" && len(job.Vertices) > 0, Started: time.UnixMilli(job.Start),
-		Checkpoints: checkpoints.Counts.Completed, Latest: checkpoints.Latest.Completed.ID,
+		Checkpoints: checkpoints.Counts.Completed, Latest: checkpoints.Latest.Completed.ID, StateBytes: checkpoints.Latest.Completed.Bytes,
 		Restores: checkpoints.Counts.Restored, Restored: NormalPath(checkpoints.Latest.Restored.Path),
 	}
 	for _, v := range job.Vertices {
