@@ -14,27 +14,31 @@ type Figures struct {
 	CheckpointTook  float64 // the last one, in seconds
 	CheckpointBytes float64
 	Restarts        float64 // since its JobManager has it
+	LagSeconds      float64 // age of the oldest record that waits
+	LagAtLeast      bool    // Lag and LagSeconds are lower bounds
 }
 
 // Unmeasured are figures of which nothing is known.
 func Unmeasured(at time.Time) Figures {
 	return Figures{
 		At: at, Records: -1, Lag: -1, Busy: -1, BackPressure: -1, Heap: -1, CPU: -1, CheckpointTook: -1, CheckpointBytes: -1, Restarts: -1,
+		LagSeconds: -1,
 	}
 }
 
 // Each gives every figure to do, in a fixed order.
 func (f *Figures) Each(do func(*float64)) {
-	for _, v := range []*float64{&f.Records, &f.Lag, &f.Busy, &f.BackPressure, &f.Heap, &f.CPU, &f.CheckpointTook, &f.CheckpointBytes, &f.Restarts} {
+	for _, v := range []*float64{&f.Records, &f.Lag, &f.Busy, &f.BackPressure, &f.Heap, &f.CPU, &f.CheckpointTook, &f.CheckpointBytes, &f.Restarts, &f.LagSeconds} {
 		do(v)
 	}
 }
 
-// Gauges are the metrics that a job is asked for: by the id of each vertex. They stay the same as long as its run does.
+// Gauges are the metrics that a job is asked for: by the id of each vertex. Sources add some while they run.
 type Gauges []Gauge
 
 // Gauge is what one vertex is asked for.
 type Gauge struct {
-	Vertex string
-	Names  []string // as Flink has them
+	Vertex     string
+	Names      []string // as Flink has them
+	Partitions int32    // that it reads from Kafka; 0: none are known
 }

@@ -38,6 +38,7 @@ var exported = []*prometheus.Desc{
 	describe("checkpoint_seconds", "How long the last checkpoint took."),
 	describe("checkpoint_bytes", "Size of the last checkpoint."),
 	describe("restarts", "Restarts since the JobManager has the job."),
+	describe("lag_seconds", "Age of the oldest record that waits in front of the job's sources."),
 }
 
 var leftOut = prometheus.NewDesc("waterwheel_jobs_not_exported", "Jobs whose figures are left out here, since there are too many.", nil, nil)

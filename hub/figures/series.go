@@ -8,7 +8,7 @@ import (
 )
 
 // values is how many figures flink.Figures.Each gives.
-const values = 9
+const values = 10
 
 // Lengths of what is kept.
 const (

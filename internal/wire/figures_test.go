@@ -9,12 +9,24 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
+func TestTheLagOfAnOlderAgentIsALowerBoundWithoutATime(t *testing.T) {
+	f := flink.Figures{Lag: 157}
+	p := FiguresToProto(f)
+	if got := FiguresFromProto(p); got != f {
+		t.Errorf("%+v, want %+v", got, f)
+	}
+	p.ClearLagSeconds()
+	if got := FiguresFromProto(p); got.LagSeconds >= 0 || !got.LagAtLeast {
+		t.Errorf("%+v", got)
+	}
+}
+
 // TestTheFiguresOfAJobAreSmall: 10,000 jobs send them every 10 seconds.
 func TestTheFiguresOfAJobAreSmall(t *testing.T) {
 	const most = 40_000 // bytes of one job in an hour
 	f := flink.Figures{
 		At: time.Unix(1_800_000_000, 123_456_789), Records: 1234.5, Lag: 98_765, Busy: 0.4321, BackPressure: 0.1234, Heap: 0.5678, CPU: 0.9876,
-		CheckpointTook: 1.234, CheckpointBytes: 123_456_789, Restarts: 3,
+		CheckpointTook: 1.234, CheckpointBytes: 123_456_789, Restarts: 3, LagSeconds: 12.5, LagAtLeast: true,
 	}
 	got := proto.Size(FiguresToProto(f)) * int(time.Hour/(10*time.Second))
 	t.Logf("bytes_per_job_and_hour=%d", got)

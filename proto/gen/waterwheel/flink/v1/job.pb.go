@@ -4003,6 +4003,10 @@ type Figures struct {
 	xxx_hidden_CheckpointTook  float64                `protobuf:"fixed64,8,opt,name=checkpoint_took,json=checkpointTook"`
 	xxx_hidden_CheckpointBytes float64                `protobuf:"fixed64,9,opt,name=checkpoint_bytes,json=checkpointBytes"`
 	xxx_hidden_Restarts        float64                `protobuf:"fixed64,10,opt,name=restarts"`
+	xxx_hidden_LagSeconds      float64                `protobuf:"fixed64,11,opt,name=lag_seconds,json=lagSeconds"`
+	xxx_hidden_LagAtLeast      bool                   `protobuf:"varint,12,opt,name=lag_at_least,json=lagAtLeast"`
+	XXX_raceDetectHookData     protoimpl.RaceDetectHookData
+	XXX_presence               [1]uint32
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -4102,6 +4106,20 @@ func (x *Figures) GetRestarts() float64 {
 	return 0
 }
 
+func (x *Figures) GetLagSeconds() float64 {
+	if x != nil {
+		return x.xxx_hidden_LagSeconds
+	}
+	return 0
+}
+
+func (x *Figures) GetLagAtLeast() bool {
+	if x != nil {
+		return x.xxx_hidden_LagAtLeast
+	}
+	return false
+}
+
 func (x *Figures) SetAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_At = v
 }
@@ -4142,6 +4160,15 @@ func (x *Figures) SetRestarts(v float64) {
 	x.xxx_hidden_Restarts = v
 }
 
+func (x *Figures) SetLagSeconds(v float64) {
+	x.xxx_hidden_LagSeconds = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 12)
+}
+
+func (x *Figures) SetLagAtLeast(v bool) {
+	x.xxx_hidden_LagAtLeast = v
+}
+
 func (x *Figures) HasAt() bool {
 	if x == nil {
 		return false
@@ -4149,8 +4176,20 @@ func (x *Figures) HasAt() bool {
 	return x.xxx_hidden_At != nil
 }
 
+func (x *Figures) HasLagSeconds() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 10)
+}
+
 func (x *Figures) ClearAt() {
 	x.xxx_hidden_At = nil
+}
+
+func (x *Figures) ClearLagSeconds() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 10)
+	x.xxx_hidden_LagSeconds = 0
 }
 
 type Figures_builder struct {
@@ -4174,6 +4213,10 @@ type Figures_builder struct {
 	CheckpointBytes float64
 	// Since the JobManager has the job.
 	Restarts float64
+	// Age of the oldest record that waits. Older agents do not set it.
+	LagSeconds *float64
+	// The lag, in records and in seconds, is a lower bound.
+	LagAtLeast bool
 }
 
 func (b0 Figures_builder) Build() *Figures {
@@ -4190,6 +4233,11 @@ func (b0 Figures_builder) Build() *Figures {
 	x.xxx_hidden_CheckpointTook = b.CheckpointTook
 	x.xxx_hidden_CheckpointBytes = b.CheckpointBytes
 	x.xxx_hidden_Restarts = b.Restarts
+	if b.LagSeconds != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 12)
+		x.xxx_hidden_LagSeconds = *b.LagSeconds
+	}
+	x.xxx_hidden_LagAtLeast = b.LagAtLeast
 	return m0
 }
 
@@ -6314,7 +6362,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x12\n" +
 	"\x04spec\x18\x02 \x01(\tR\x04spec\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\tR\x05value\x12\x1a\n" +
-	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\xb0\x02\n" +
+	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\xfa\x02\n" +
 	"\aFigures\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x18\n" +
 	"\arecords\x18\x02 \x01(\x01R\arecords\x12\x10\n" +
@@ -6326,7 +6374,11 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0fcheckpoint_took\x18\b \x01(\x01R\x0echeckpointTook\x12)\n" +
 	"\x10checkpoint_bytes\x18\t \x01(\x01R\x0fcheckpointBytes\x12\x1a\n" +
 	"\brestarts\x18\n" +
-	" \x01(\x01R\brestarts\"\xba\x01\n" +
+	" \x01(\x01R\brestarts\x12&\n" +
+	"\vlag_seconds\x18\v \x01(\x01B\x05\xaa\x01\x02\b\x01R\n" +
+	"lagSeconds\x12 \n" +
+	"\flag_at_least\x18\f \x01(\bR\n" +
+	"lagAtLeast\"\xba\x01\n" +
 	"\x04Home\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x129\n" +
 	"\n" +
