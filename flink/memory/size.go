@@ -104,22 +104,13 @@ func (a *asked) peek(key string) int64 {
 	return n
 }
 
-// units are the suffixes that Flink takes, in bytes.
-var units = map[string]int64{
-	"": 1, "b": 1, "bytes": 1, "k": 1 << 10, "kb": 1 << 10, "kibibytes": 1 << 10, "m": mib, "mb": mib, "mebibytes": mib,
-	"g": 1 << 30, "gb": 1 << 30, "gibibytes": 1 << 30, "t": 1 << 40, "tb": 1 << 40, "tebibytes": 1 << 40,
-}
-
 // parseSize reads a size as Flink does, in MiB, rounded up.
 func parseSize(text string) (int64, bool) {
-	text = strings.ToLower(strings.TrimSpace(text))
-	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyz ")
-	unit, known := units[strings.TrimSpace(text[len(digits):])]
-	n, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil || !known || n < 0 || n > most*mib/unit {
+	n, ok := option.ParseSize(strings.TrimPrefix(strings.TrimSpace(text), "+"))
+	if !ok || n > most*mib {
 		return 0, false
 	}
-	return (n*unit + mib - 1) / mib, true
+	return (n + mib - 1) / mib, true
 }
 
 func clamp(v, lo, hi int64) int64 { return min(max(v, lo), hi) }

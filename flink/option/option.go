@@ -1,9 +1,12 @@
 package option
 
 import (
-	_ "embed"
+	"bytes"
+	"embed"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/version"
 )
 
 // Kind is what becomes of a setting.
@@ -40,8 +43,8 @@ func Of(key string) Decision {
 
 // Replacement is the key that replaced an old one, which Flink still reads; empty: none did.
 func Replacement(key string) string {
-	for _, options := range versions {
-		if now, old := strings.CutPrefix(options[key], "= "); old {
+	for _, name := range slices.Backward(version.Names()) {
+		if now, old := strings.CutPrefix(versions[name][key], "= "); old {
 			return now
 		}
 	}
@@ -84,24 +87,27 @@ func Replaced(version, key string) (old []string) {
 	return old
 }
 
-// The options of each supported version: a line has a key, a tab, and its default; or "= " and the key that replaced it.
-var (
-	//go:embed flink-1.20.txt
-	options120 string
-	//go:embed flink-2.3.txt
-	options23 string
+// lists have the options of each supported version. A line has a key, its default and perhaps its type, with tabs between them;
+// or a key, a tab, "= " and the key that replaced it.
+//
+//go:embed flink-*.txt
+var lists embed.FS
 
-	versions = map[string]map[string]string{"1.20": parse(options120), "2.3": parse(options23)}
-)
+// versions have the rest of each line by version and key.
+var versions = readLists()
 
-func parse(list string) map[string]string {
-	options := make(map[string]string)
-	for line := range strings.Lines(list) {
-		if key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t"); ok && !strings.HasPrefix(line, "#") {
-			options[key] = value
+func readLists() map[string]map[string]string {
+	all := map[string]map[string]string{}
+	for _, name := range version.Names() {
+		list, _ := lists.ReadFile("flink-" + name + ".txt") // a test names a missing list
+		all[name] = make(map[string]string, bytes.Count(list, []byte("\n")))
+		for line := range strings.Lines(string(list)) {
+			if key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t"); ok && !strings.HasPrefix(line, "#") {
+				all[name][key] = value
+			}
 		}
 	}
-	return options
+	return all
 }
 
 // Missing reports whether a Flink version lacks an option that another one has. Versions are written as in a spec.
@@ -122,7 +128,7 @@ func Missing(version, key string) bool {
 // its first word is none of Flink's own.
 func Resembling(version, key string) []string {
 	first, _, dotted := strings.Cut(key, ".")
-	if _, has := versions[version][key]; has || !dotted || !closed[first] {
+	if _, has := versions[version][key]; has || !dotted || !closed[first] || slices.ContainsFunc(open, func(group string) bool { return fits(group, key) }) {
 		return nil
 	}
 	var options []string
@@ -131,5 +137,6 @@ func Resembling(version, key string) []string {
 			options = append(options, option)
 		}
 	}
+	slices.Sort(options)
 	return options
 }

@@ -60,8 +60,11 @@ var passed = []string{
 var closed = map[string]bool{
 	"blob": true, "classloader": true, "cluster": true, "execution": true, "heartbeat": true, "jobmanager": true, "pekko": true,
 	"pipeline": true, "rest": true, "restart-strategy": true, "slot": true, "slotmanager": true, "state": true, "task": true,
-	"taskmanager": true, "web": true,
+	"table": true, "taskmanager": true, "web": true,
 }
+
+// open are the groups below those words that belong to connectors and plugins.
+var open = []string{"table.catalog-store.", "table.exec.hive.", "table.exec.iceberg."}
 
 // carried are options that package config writes under the name of the version that runs.
 var carried = map[string]bool{

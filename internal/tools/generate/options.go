@@ -45,10 +45,10 @@ func options(ctx context.Context, java, version string) ([]byte, error) {
 		return nil, err
 	}
 	var out, errs bytes.Buffer
-	cmd := exec.CommandContext(ctx, java, "-Xmx512m", source, filepath.Join(dist.Lib, "flink-dist-"+dist.Version+".jar"))
+	cmd := exec.CommandContext(ctx, java, "-Xmx512m", "-XX:TieredStopAtLevel=1", source, dist.Lib, dist.Version, dir)
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, errs.String())
 	}
-	return append([]byte("# Options of Flink "+version+", written by `make options`. A value after = is the key that replaced this one.\n"), out.Bytes()...), nil
+	return append([]byte("# Options of Flink "+version+", written by `make options`: key, default, type. A value after = is the key that replaced this one.\n"), out.Bytes()...), nil
 }
