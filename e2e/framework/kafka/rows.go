@@ -1,0 +1,62 @@
+package kafka
+
+import (
+	"fmt"
+	"time"
+)
+
+// Row is a row of a job's output: a number of the input, and the job's running count of its key.
+type Row struct {
+	N       int64     `json:"n"`
+	Count   int64     `json:"c"`
+	Value   []byte    `json:"-"`
+	Arrived time.Time `json:"-"`
+}
+
+// Rows are in the order of their arrival.
+type Rows []Row
+
+// Report compares output with input.
+type Report struct {
+	Sent, Missing, Duplicate int64
+	Wrong                    int64 // rows with a wrong count, as after a loss of state, or that were never sent
+}
+
+func (r Report) String() string {
+	return fmt.Sprintf("sent=%d wrong=%d missing=%d duplicate=%d", r.Sent, r.Wrong, r.Missing, r.Duplicate)
+}
+
+// Compare checks the rows against an input of so many.
+func (rows Rows) Compare(sent int64) Report {
+	report, seen := Report{Sent: sent, Missing: sent}, make([]bool, sent)
+	for _, r := range rows {
+		switch {
+		case r.N < 0 || r.N >= sent:
+			report.Wrong++
+		case seen[r.N]:
+			report.Duplicate++
+		default:
+			seen[r.N] = true
+			report.Missing--
+			if r.Count != r.N/Keys+1 {
+				report.Wrong++
+			}
+		}
+	}
+	return report
+}
+
+// LongestGap is the longest time without a new row between two moments. A gap that is open at the first counts whole.
+func (rows Rows) LongestGap(since, until time.Time) (gap time.Duration) {
+	last := since
+	for _, r := range rows {
+		if r.Arrived.After(until) {
+			break
+		}
+		if r.Arrived.After(since) {
+			gap = max(gap, r.Arrived.Sub(last))
+		}
+		last = r.Arrived
+	}
+	return max(gap, until.Sub(last))
+}

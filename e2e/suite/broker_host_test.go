@@ -1,0 +1,15 @@
+//go:build e2e && !kind
+
+package suite
+
+import (
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+)
+
+// startKafka starts a broker that the jobs of both clusters reach.
+func startKafka(t *testing.T, o kafka.Options) *kafka.Broker {
+	t.Helper()
+	return kafka.Start(t, o)
+}
