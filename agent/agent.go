@@ -206,6 +206,12 @@ func (a *Agent) wire(p place) error {
 	if a.enrol, err = enrol.New(member); err != nil {
 		return err
 	}
+	var measured <-chan struct{}
+	if f, ok := deps.Flink.(figures.Flink); ok {
+		a.figures = figures.New(f, a.view.running, a.log)
+		a.tasks = append(a.tasks, run.Task{Name: "figures", Run: a.figures.Run})
+		measured = a.figures.Ready()
+	}
 	a.session, err = session.New(session.Config{
 		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Jitter: deps.Jitter, Rotated: a.enrol.Rotated(),
 		Credentials: credentials.NewTLS(identity.ClientTLS(identity.Client{Source: a.enrol.Source(), TrustDomain: a.cfg.Hub.TrustDomain})),
@@ -219,14 +225,11 @@ func (a *Agent) wire(p place) error {
 				p.site.Refused()
 			}
 		},
-		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
+		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
+		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {
 		return err
-	}
-	if f, ok := deps.Flink.(figures.Flink); ok {
-		a.figures = figures.New(f, a.view.running, a.log)
-		a.tasks = append(a.tasks, run.Task{Name: "figures", Run: a.figures.Run})
 	}
 	decides := tuner.New(func(uid string) []flink.Load {
 		if a.figures == nil {

@@ -54,10 +54,12 @@ func (v *view) all() []seenJob {
 func (v *view) running() []figures.Running {
 	var out []figures.Running
 	for _, j := range v.all() {
-		if s := j.status; s.State == flink.Running && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
+		s := j.status
+		hasTasks := s.State == flink.Running || s.State == flink.Upgrading || s.State == flink.Failing
+		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
 				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term,
-				Scaled: j.order.Spec.Autoscale.Does() != flink.TuningOff,
+				Scaled: s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})
 		}
 	}

@@ -13,12 +13,14 @@ import (
 
 // Bounds of the cost.
 const (
-	every   = 10 * time.Second // for each job; Flink's own metrics are as old
-	atOnce  = 4                // jobs that are looked at together
-	patient = 5 * time.Second  // for one look
-	kept    = 7                // figures of a job: a minute of them
-	loads   = 30               // of a job that is scaled: five minutes
-	renewed = 5 * time.Minute  // after which it is asked again which metrics a job has: its parallelism may be another one
+	every    = 10 * time.Second // for each job
+	atOnce   = 16               // jobs that are looked at together; most of a look is waiting
+	patient  = 5 * time.Second  // for one look
+	kept     = 7                // figures of a job: a minute of them
+	loads    = 30               // of a job that is scaled: five minutes
+	renewed  = 4                // looks after which the names of metrics are listed again: a source may have more partitions
+	settling = 3                // looks after a start, which each list the names
+	outdated = 25 * time.Second // after which figures that cannot be renewed are withdrawn
 )
 
 // Running is a job that runs.
@@ -40,24 +42,25 @@ type Sampler struct {
 	flink   Flink
 	running func() []Running
 	log     *slog.Logger
+	ready   chan struct{}
 
 	mu   sync.Mutex // guards jobs
 	jobs map[string]*job
 }
 
 type job struct {
-	of      Running
-	gauges  flink.Gauges
-	askedAt time.Time // for gauges
-	window  []flink.Figures
-	taken   int // of window, by Take
-	counted flink.Counted
-	loads   []flink.Load
+	of     Running
+	gauges flink.Gauges
+	steady int // looks since its tasks started
+	window []flink.Figures
+	taken  int // of window, by Take
+	meter  meter
+	loads  []flink.Load
 }
 
 // New makes a Sampler of the jobs that running lists.
 func New(f Flink, running func() []Running, log *slog.Logger) *Sampler {
-	return &Sampler{flink: f, running: running, log: log, jobs: map[string]*job{}}
+	return &Sampler{flink: f, running: running, log: log, ready: make(chan struct{}, 1), jobs: map[string]*job{}}
 }
 
 // Run measures until ctx ends.
@@ -83,6 +86,10 @@ func (s *Sampler) Run(ctx context.Context) error {
 			})
 		}
 		done.Wait()
+		select {
+		case s.ready <- struct{}{}:
+		default:
+		}
 	}
 }
 
@@ -93,8 +100,11 @@ func (s *Sampler) keepOnly(all []Running) {
 	next := make(map[string]*job, len(all))
 	for _, r := range all {
 		j := s.jobs[r.UID]
-		if j == nil || j.of != r {
+		if j == nil || j.of.JobID != r.JobID || j.of.Endpoint != r.Endpoint || j.of.Term != r.Term {
 			j = &job{of: r}
+		}
+		if !r.Scaled {
+			j.loads = nil
 		}
 		next[r.UID] = j
 	}
@@ -107,40 +117,47 @@ func (s *Sampler) look(ctx context.Context, r Running) error {
 	s.mu.Lock()
 	j := s.jobs[r.UID]
 	s.mu.Unlock()
-	if time.Since(j.askedAt) > renewed { // only this goroutine looks at the job now
-		g, err := s.flink.Gauges(ctx, r.Endpoint, r.JobID)
-		if err != nil {
-			return err
-		}
-		j.gauges, j.askedAt = g, time.Now()
-	}
-	f, counted, err := s.measure(ctx, r, j.gauges)
-	if err != nil {
-		j.askedAt = time.Time{} // its vertices may be others by now
-		return err
-	}
+	f, load, err := s.measure(ctx, r, j) // only this goroutine looks at the job now
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l, ok := counted.Since(j.counted); ok {
-		l.Heap, l.CPU = f.Heap, f.CPU
-		j.loads = append(j.loads, l)
+	if err != nil {
+		if n := len(j.window); n == 0 || time.Since(j.window[n-1].At) < outdated {
+			return err
+		}
+		f = flink.Unmeasured(time.Now())
+	}
+	if r.Scaled && len(load.Vertices) > 0 {
+		j.loads = append(j.loads, load)
 		j.loads = j.loads[max(0, len(j.loads)-loads):]
 	}
-	j.counted = counted
 	j.window = append(j.window, f)
 	if over := len(j.window) - kept; over > 0 {
 		j.window, j.taken = j.window[over:], max(j.taken-over, 0)
 	}
-	return nil
+	return err
 }
 
-func (s *Sampler) measure(ctx context.Context, r Running, g flink.Gauges) (flink.Figures, flink.Counted, error) {
-	if r.Scaled {
-		return s.flink.Load(ctx, r.Endpoint, r.JobID, g)
+func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures, flink.Load, error) {
+	if j.steady < settling || j.steady%renewed == 0 || j.meter.expectsNames() {
+		g, err := s.flink.Gauges(ctx, r.Endpoint, r.JobID)
+		if err != nil {
+			return flink.Figures{}, flink.Load{}, err
+		}
+		j.gauges = g
 	}
-	f, err := s.flink.Figures(ctx, r.Endpoint, r.JobID, g)
-	return f, flink.Counted{}, err
+	f, counted, err := s.flink.Load(ctx, r.Endpoint, r.JobID, j.gauges)
+	if err != nil {
+		return f, flink.Load{}, err
+	}
+	f, load := j.meter.next(f, counted)
+	if j.steady++; len(load.Vertices) == 0 {
+		j.steady = 0
+	}
+	return f, load, nil
 }
+
+// Ready gets a value when Take may have something new.
+func (s *Sampler) Ready() <-chan struct{} { return s.ready }
 
 // Loads are what the current run of a job that is scaled did lately, oldest first.
 func (s *Sampler) Loads(uid string) []flink.Load {

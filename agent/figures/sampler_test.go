@@ -89,3 +89,48 @@ func TestOneJobThatDoesNotAnswerHoldsUpNoOther(t *testing.T) {
 		}
 	})
 }
+
+// lateKafka has a source that gets its first record, and with that its metric of lag, at one time. It stops answering at another.
+type lateKafka struct {
+	flinks
+	first, gone time.Time
+}
+
+func (k lateKafka) Gauges(context.Context, string, string) (flink.Gauges, error) {
+	if time.Now().Before(k.first) {
+		return nil, nil
+	}
+	return flink.Gauges{{Names: []string{"pendingRecords"}}}, nil
+}
+
+func (k lateKafka) Load(_ context.Context, _, _ string, g flink.Gauges) (flink.Figures, flink.Counted, error) {
+	now := time.Now()
+	if now.After(k.gone) {
+		return flink.Figures{}, flink.Counted{}, errors.New("no answer")
+	}
+	v := flink.VertexCounted{Source: true, Partitions: 2, Records: max(now.Sub(k.first).Seconds(), 0), Lag: -1, Clock: flink.TaskClock{Elapsed: float64(now.Unix())}}
+	if len(g) > 0 {
+		v.Lag = 7
+	}
+	return flink.Unmeasured(now), flink.Counted{At: now, Vertices: []flink.VertexCounted{v}}, nil
+}
+
+func TestLagComesWithTheFirstRecordAndGoesWithFlink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := lateKafka{first: time.Now().Add(105 * time.Second), gone: time.Now().Add(205 * time.Second)}
+		s := figures.New(k, func() []figures.Running { return []figures.Running{{UID: "a"}} }, slog.New(slog.DiscardHandler))
+		go s.Run(t.Context())
+		newest := func(at time.Time) flink.Figures {
+			time.Sleep(time.Until(at))
+			<-s.Ready()
+			all := s.Take(1)[0].Figures
+			return all[len(all)-1]
+		}
+		if f := newest(k.first.Add(20 * time.Second)); f.Lag != 7 {
+			t.Errorf("after the first record: %+v", f)
+		}
+		if f := newest(k.gone.Add(30 * time.Second)); f != flink.Unmeasured(f.At) {
+			t.Errorf("without answers: %+v", f)
+		}
+	})
+}

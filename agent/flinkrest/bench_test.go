@@ -17,7 +17,7 @@ func BenchmarkOneHundredJobsAreMeasured(b *testing.B) {
 	const vertices = 4
 	var job []string
 	for i := range vertices {
-		job = append(job, fmt.Sprintf(`{"id":"v%d","name":"v","parallelism":4,"metrics":{"read-records":900,"accumulated-busy-time":5000.5,"accumulated-backpressured-time":0}}`, i))
+		job = append(job, fmt.Sprintf(`{"id":"v%d","name":"v","parallelism":4,"tasks":{"RUNNING":4},"metrics":{"read-records":900,"accumulated-busy-time":5000.5,"accumulated-backpressured-time":0}}`, i))
 	}
 	answers := map[string]string{
 		"/jobs/j":                  `{"vertices":[` + strings.Join(job, ",") + `]}`,

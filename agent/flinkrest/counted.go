@@ -1,77 +1,116 @@
 package flinkrest
 
 import (
-	"bytes"
-	"context"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// metric is a number of Flink, which writes one that it does not know as "NaN". That is -1 here.
-type metric float64
-
-func (m *metric) UnmarshalJSON(text []byte) error {
-	value, err := strconv.ParseFloat(string(bytes.Trim(text, `"`)), 64)
-	if err != nil || !(value >= 0) { // NaN too
-		value = -1
-	}
-	*m = metric(value)
-	return nil
+// countsAnswer is a job with the counters of its vertices. Each vertex comes after its inputs.
+type countsAnswer struct {
+	Vertices []vertexCounts `json:"vertices"`
+	Plan     struct {
+		Nodes []struct {
+			ID     string        `json:"id"`
+			Inputs []vertexInput `json:"inputs"`
+		} `json:"nodes"`
+	} `json:"plan"`
 }
 
-// seconds of a metric in milliseconds.
-func (m metric) seconds() float64 {
-	if m < 0 {
-		return -1
-	}
-	return float64(m) / perSecond
+type vertexInput struct {
+	ID       string `json:"id"`
+	Strategy string `json:"ship_strategy"`
 }
 
-// count reads what the vertices of a job have done since they started, with one request.
-func (c *Client) count(ctx context.Context, endpoint, jobID string) (flink.Counted, error) {
-	var job struct {
-		Vertices []struct {
-			ID          string `json:"id"`
-			Name        string `json:"name"`
-			Parallelism int32  `json:"parallelism"`
-			Metrics     struct {
-				Read         metric `json:"read-records"`
-				Busy         metric `json:"accumulated-busy-time"`
-				BackPressure metric `json:"accumulated-backpressured-time"`
-			} `json:"metrics"`
-		} `json:"vertices"`
-	}
-	if err := c.get(ctx, endpoint, jobPath(jobID, ""), &job); err != nil {
-		return flink.Counted{}, wrap("read the job", err)
-	}
-	all := flink.Counted{At: time.Now()}
-	for _, v := range job.Vertices {
-		all.Vertices = append(all.Vertices, flink.VertexCounted{
-			ID: v.ID, Name: v.Name, Parallelism: v.Parallelism, Records: float64(v.Metrics.Read),
-			Busy: v.Metrics.Busy.seconds(), BackPressure: v.Metrics.BackPressure.seconds(), MostBusy: -1, Lag: -1,
-		})
-	}
-	return all, nil
+type vertexCounts struct {
+	ID          string `json:"id"`
+	Name        string `json:"name"`
+	Status      string `json:"status"`
+	Parallelism int32  `json:"parallelism"`
+	Tasks       struct {
+		Running int32 `json:"RUNNING"`
+	} `json:"tasks"`
+	Metrics struct {
+		Complete     bool   `json:"read-records-complete"`
+		Read         metric `json:"read-records"`
+		Busy         metric `json:"accumulated-busy-time"`
+		BackPressure metric `json:"accumulated-backpressured-time"`
+		Idle         metric `json:"accumulated-idle-time"`
+	} `json:"metrics"`
 }
 
-// ofTasks adds what the metrics of its tasks tell of a vertex. A source reads no records from another vertex: it counts what
-// it emits.
-func ofTasks(seen []aggregate, v *flink.VertexCounted) {
-	emits := 0.0
-	for _, m := range seen {
-		switch {
-		case m.ID == task[0]:
-			v.MostBusy = m.Max / perSecond
-		case strings.HasSuffix(m.ID, counted):
-			v.Source, emits = true, emits+m.Sum
-		case strings.HasSuffix(m.ID, pending):
-			v.Lag = max(v.Lag, 0) + m.Sum
+func (v vertexCounts) source() bool { return strings.HasPrefix(v.Name, "Source: ") }
+
+func (v vertexCounts) finished() bool { return v.Status == "FINISHED" }
+
+// partitions says for each vertex how many partitions of Kafka reach it. One with any other input has none.
+func (a countsAnswer) partitions(g flink.Gauges) map[string]int32 {
+	all, inputs := map[string]int32{}, map[string][]vertexInput{}
+	for _, v := range g {
+		all[v.Vertex] = v.Partitions
+	}
+	for _, n := range a.Plan.Nodes {
+		inputs[n.ID] = n.Inputs
+	}
+	for _, v := range a.Vertices {
+		for _, in := range inputs[v.ID] {
+			if in.Strategy == "BROADCAST" { // each subtask gets all of it, so it divides no work
+				continue
+			}
+			if in.Strategy != "FORWARD" || all[in.ID] == 0 {
+				all[v.ID] = 0
+				break
+			}
+			all[v.ID] += all[in.ID]
 		}
 	}
-	if v.Source {
-		v.Records = emits
+	return all
+}
+
+// counted is what a vertex has done, by the metrics of its tasks. Without them it has the older counters of the job's answer.
+func (v vertexCounts) counted(seen []aggregate) flink.VertexCounted {
+	c := flink.VertexCounted{
+		ID: v.ID, Name: v.Name, Source: v.source(), Parallelism: v.Parallelism,
+		Records: -1, Busy: -1, BackPressure: -1, MostBusy: -1, Lag: -1, RecordAge: -1,
 	}
+	if v.Tasks.Running == 0 {
+		return c
+	}
+	tasks, idle, emitted := float64(v.Tasks.Running), -1.0, -1.0
+	if m := v.Metrics; m.Complete {
+		c.Records, c.Busy, c.BackPressure, idle = float64(m.Read), m.Busy.seconds(), m.BackPressure.seconds(), m.Idle.seconds()
+	}
+	clock := flink.TaskClock{LeastIdle: -1, LeastIdleTotal: -1}
+	for _, m := range seen {
+		switch m.name() {
+		case busyLately:
+			c.MostBusy, clock.MeanBusy = m.Max.seconds(), m.Sum.seconds()/tasks
+		case idleLately:
+			clock.LeastIdle = m.Min.seconds()
+		case busyTotal:
+			c.Busy = m.Sum.seconds()
+		case blockedTotal:
+			c.BackPressure = m.Sum.seconds()
+		case idleTotal:
+			idle, clock.LeastIdleTotal = m.Sum.seconds(), m.Min.seconds()
+		case readTotal:
+			c.Records = float64(m.Sum)
+		case emittedTotal:
+			c.Source, emitted = true, m.Sum.plus(emitted)
+		case pending:
+			c.Lag = m.Sum.plus(c.Lag)
+		case ageAtEmit, ageAtFetch:
+			c.RecordAge = max(c.RecordAge, m.Max.seconds())
+		}
+	}
+	if c.Source { // it reads from no other vertex
+		c.Records = emitted
+	}
+	if min(c.Busy, c.BackPressure, idle) < 0 { // a legacy source, or a task that still restores its state and shows as busy
+		c.MostBusy = -1
+		return c
+	}
+	clock.Elapsed = (c.Busy + c.BackPressure + idle) / tasks
+	c.Clock = clock
+	return c
 }

@@ -90,6 +90,8 @@ type Config struct {
 	// Figures are what was measured of at most so many jobs since the last call. They are sent when nothing else is to be said.
 	// nil: nothing is measured.
 	Figures func(most int) []Measured
+	// FiguresReady has them sent before the next Tick. It may be nil.
+	FiguresReady <-chan struct{}
 
 	AgentVersion string
 	Metrics      *telemetry.Agent // nil: none

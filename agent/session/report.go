@@ -211,7 +211,7 @@ func (s *stream) fly(rows []feed.Report) {
 	s.out.flight = append(s.out.flight, sentFrame{seq: s.out.seq + 1, reports: slices.Clone(rows)})
 }
 
-// reportFigures sends what was measured since the last Tick, in one frame. The rest has to wait for the next one, or is lost.
+// reportFigures sends what was measured since the last time, in one frame. The rest has to wait for the next one, or is lost.
 func (s *stream) reportFigures() (sent bool, err error) {
 	if !s.out.meant || s.c.cfg.Figures == nil {
 		return false, nil

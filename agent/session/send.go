@@ -47,6 +47,8 @@ func (s *stream) transmit() error {
 			return nil
 		case <-timer.C:
 		case <-s.c.kick:
+		case <-s.c.cfg.FiguresReady:
+			s.out.meant = true
 		}
 	}
 }

@@ -1,0 +1,105 @@
+package figures
+
+import (
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// meter turns the counts of one run into rates and lag. It has no effects.
+type meter struct {
+	last     flink.Counted
+	restarts float64
+	keptUp   map[string]time.Time // when each source last read all that arrived
+}
+
+// next takes a count, and the figures that were read with it. The load has no vertices if it is unfit for decisions.
+func (m *meter) next(f flink.Figures, c flink.Counted) (flink.Figures, flink.Load) {
+	before, restarted := m.last, f.Restarts > m.restarts
+	m.last = c
+	if f.Restarts >= 0 {
+		m.restarts = f.Restarts
+	}
+	// Flink's own rates are over a minute, also for a task that is younger: it shows as slow and busy.
+	f.Records, f.Busy = -1, -1
+	l, ok := c.Since(before)
+	if !ok || restarted {
+		m.keptUp = map[string]time.Time{}
+		f.LagAtLeast = f.Lag >= 0
+		return f, flink.Load{}
+	}
+	l.Heap, l.CPU, f.Lag = f.Heap, f.CPU, -1
+	complete := true
+	for i := range l.Vertices {
+		v, was := &l.Vertices[i], before.Vertices[i]
+		f.Busy = max(f.Busy, v.MostBusy)
+		if v.Source {
+			v.LagSeconds = m.age(*v, was, c.Vertices[i].RecordAge, l)
+			addSource(&f, *v)
+			complete = complete && (v.Rate >= 0 || max(was.Records, c.Vertices[i].Records) < 0)
+		}
+	}
+	f.LagAtLeast = f.LagAtLeast && max(f.Lag, f.LagSeconds) >= 0
+	if !complete {
+		return f, flink.Load{}
+	}
+	return f, l
+}
+
+func addSource(f *flink.Figures, v flink.VertexLoad) {
+	if v.Rate >= 0 {
+		f.Records = max(f.Records, 0) + v.Rate
+	}
+	if v.Lag >= 0 || v.Partitions > 0 && v.Rate == 0 { // Kafka's source counts from its first record on
+		f.Lag = max(f.Lag, 0) + max(v.Lag, 0)
+	}
+	f.LagSeconds = max(f.LagSeconds, v.LagSeconds)
+	f.LagAtLeast = f.LagAtLeast || v.Lag < 0 || v.LagAtLeast()
+}
+
+// age is for how many seconds the oldest record has waited in front of a source; -1: not known.
+func (m *meter) age(v flink.VertexLoad, was flink.VertexCounted, recordAge float64, l flink.Load) float64 {
+	const inFlight = 2 // seconds of records that wait also for a job that keeps up
+	if v.Rate < 0 || v.Lag < 0 && recordAge < 0 {
+		return -1
+	}
+	byCount := ageByCount(v, was.Lag, l.Over)
+	behind := v.LagAtLeast() || v.Saturated && v.Lag < 0 || (v.Saturated || v.Rate > 0) && v.Lag > inFlight*v.Rate
+	if !behind { // recordAge says nothing then: it stands still while no record comes
+		if v.Rate > 0 && was.Records > 0 { // otherwise it may have waited for its connection
+			m.keptUp[v.ID] = l.At.Add(-l.Over)
+		}
+		return byCount
+	}
+	if recordAge < 0 {
+		return byCount
+	}
+	if at, ok := m.keptUp[v.ID]; ok { // a record's timestamp can be much older than its arrival
+		return min(recordAge, l.At.Sub(at).Seconds())
+	}
+	return recordAge
+}
+
+// ageByCount is how long it took the waiting records to arrive, at the present rate; -1: not known.
+func ageByCount(v flink.VertexLoad, lagBefore float64, over time.Duration) float64 {
+	arriving := v.Rate
+	if lagBefore >= 0 {
+		arriving += max(v.Lag-lagBefore, 0) / over.Seconds()
+	}
+	switch {
+	case v.Lag <= 0:
+		return 0
+	case arriving == 0:
+		return -1
+	}
+	return v.Lag / arriving
+}
+
+// expectsNames reports whether a source has metrics that were not listed yet.
+func (m *meter) expectsNames() bool {
+	return slices.ContainsFunc(m.last.Vertices, func(v flink.VertexCounted) bool {
+		timed := v.Clock.Elapsed > 0 // a legacy source never tells its lag
+		return v.Source && (v.Records < 0 || v.Partitions > 0 && timed && v.Records > 0 && v.Lag < 0)
+	})
+}
