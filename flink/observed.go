@@ -275,6 +275,9 @@ type Cause struct {
 	Message string // innermost message, one line, bounded
 	Top     string // outermost class, when it says more
 	By      string // who failed, ByState or ByJob; empty: not known
+	Network string `json:",omitzero"` // class and message of a link of the chain that is a network error; empty: none is
+	Outer   string `json:",omitzero"` // message of an outer exception, when it says more
+	Task    string `json:",omitzero"` // name of the task or operator that failed; empty: not known
 	At      time.Time
 }
 

@@ -14,6 +14,10 @@ type Sign struct {
 	Whole  int64  `json:",omitzero"` // restarts that the run had counted then
 	Source string `json:",omitzero"` // the process that failed, such as "JobManager" or "TaskManager"; empty: the job
 
+	// Of failures that count only while the job makes no progress.
+	Digest int64     `json:",omitzero"` // of the newest one's innermost class and message
+	Up     time.Time `json:",omitzero"` // when all tasks were first seen to run after it
+
 	// Of a user's rule only.
 	Row    int    `json:",omitzero"` // failures after the last completed checkpoint
 	Due    bool   `json:",omitzero"` // the condition was true at the newest failure

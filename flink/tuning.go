@@ -136,7 +136,7 @@ const (
 	Undone   Outcome = "Undone"   // it did not, or a person undid it
 	Accepted Outcome = "Accepted" // the spec says the same by now
 	Replaced Outcome = "Replaced" // the spec, or a later decision, says something else by now
-	Stopped  Outcome = "Stopped"  // the job was stopped for good, its state kept
+	Stopped  Outcome = "Stopped"  // the job was stopped, its state kept
 )
 
 // Decision is what an agent decided about a job by itself.
@@ -239,7 +239,7 @@ type Tuning struct {
 	Last      int32      `json:",omitzero"`  // number of the newest decision
 	Decisions []Decision `json:",omitempty"` // at most MaxDecisions, oldest first
 	Signs     []Sign     `json:",omitempty"` // of failures
-	Hopeless  *Hopeless  `json:",omitempty"` // nil: the job may run
+	Hopeless  *Hopeless  `json:",omitempty"` // the last stop, until the job works again
 	Term      int32      `json:",omitzero"`  // of the order that was seen last
 	Asked     Asked      `json:",omitzero"`  // of the order that was seen last
 	Edited    time.Time  `json:",omitzero"`  // when that changed
@@ -250,6 +250,9 @@ type Asked struct{ Generation, Restart int32 }
 
 // Hopeless is a run that fails in a way that no setting cures: it is stopped with its state kept.
 type Hopeless struct {
-	Run Run
-	Why string // and what to do, in one sentence
+	Run     Run
+	Why     string    // and what to do, in one sentence
+	Stops   int       `json:",omitzero"` // in a row, with this one
+	RetryAt time.Time `json:",omitzero"` // when the next run starts; zero: when a person asks
+	Gives   string    `json:",omitzero"` // Room.Gives at the stop: with another one the job starts at once
 }

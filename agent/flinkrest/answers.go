@@ -198,6 +198,7 @@ type exceptionsAnswer struct {
 		Entries []struct {
 			Name  string `json:"exceptionName"`
 			Stack string `json:"stacktrace"`
+			Task  string `json:"taskName"`
 			At    int64  `json:"timestamp"`
 		} `json:"entries"`
 	} `json:"exceptionHistory"`
@@ -211,12 +212,12 @@ func (a exceptionsAnswer) newest() *flink.Cause {
 		if best != nil && !at.After(best.At) {
 			continue
 		}
-		c := cause(e.Name, e.Stack)
+		c := cause(e.Name, e.Stack, e.Task)
 		c.At = at
 		best = &c
 	}
 	if best == nil && a.Root != "" {
-		c := cause("", a.Root)
+		c := cause("", a.Root, "")
 		c.At = millis(a.RootAt)
 		best = &c
 	}
@@ -259,7 +260,7 @@ func (a triggerAnswer) trigger(id string) *flink.Trigger {
 		t.Location = flink.NormalizePath(a.Operation.Location)
 	}
 	if f := a.Operation.Failure; f != nil {
-		c := cause(f.Class, f.Stack)
+		c := cause(f.Class, f.Stack, "")
 		t.Failure = &c
 		if m := savepointInText.FindStringSubmatch(f.Stack); m != nil && strings.Contains(f.Stack, "StopWithSavepointStoppingException") {
 			t.Location = flink.NormalizePath(m[1])
@@ -269,8 +270,8 @@ func (a triggerAnswer) trigger(id string) *flink.Trigger {
 }
 
 // cause is the innermost cause of a stack text; class is what stands beside the text, should that say nothing.
-func cause(class, stack string) flink.Cause {
-	c := failure.Innermost(failure.Parse(stack))
+func cause(class, stack, task string) flink.Cause {
+	c := failure.OfJob(stack, task)
 	if c.Class == "" && c.Message == "" {
 		c.Class = failure.OneLine(class)
 	}

@@ -80,6 +80,9 @@ type answerError struct {
 
 func (e *answerError) Error() string {
 	cause := telling(e.Chain)
+	if v := failure.Classify(e.Chain, failure.AtStart); v.Away() && !v.OfMachine() {
+		return fmt.Sprintf("%s (%s)", v.Sentence, cause.String())
+	}
 	if s := cause.String(); s != "" {
 		return fmt.Sprintf("http %d: %s", e.Status, s)
 	}

@@ -156,6 +156,7 @@ func Innermost(chain []Link) flink.Cause {
 	}
 	last := chain[len(chain)-1]
 	c := flink.Cause{Class: last.Class, Message: last.Message, By: last.By}
+	_, c.Network = network(chain[:len(chain)-1])
 	for _, l := range chain[:len(chain)-1] {
 		if l.Class != "" && l.Class != last.Class && !slices.Contains(generic, l.Class) {
 			c.Top = l.Class
@@ -170,12 +171,16 @@ func OneLine(s string) string {
 	if len(s) > 8*MaxMessage {
 		s = s[:8*MaxMessage]
 	}
-	s = strings.Join(strings.Fields(strings.ToValidUTF8(s, "?")), " ")
-	if len(s) <= MaxMessage {
+	return clip(strings.Join(strings.Fields(strings.ToValidUTF8(s, "?")), " "), MaxMessage)
+}
+
+// clip cuts a text to at most limit bytes.
+func clip(s string, limit int) string {
+	if len(s) <= limit {
 		return s
 	}
 	const more = "…"
-	cut := MaxMessage - len(more)
+	cut := limit - len(more)
 	for cut > 0 && !utf8.RuneStart(s[cut]) {
 		cut--
 	}

@@ -56,6 +56,11 @@ func (v Verdict) Away() bool {
 	return v.Kind == Transient && (v.OfStorage() || v.ID == "connection-refused")
 }
 
+// Outside reports whether the cause lies outside the job and its spec, so that it can end without a change of the job.
+func (v Verdict) Outside() bool {
+	return v.Away() || v.OfStorage() && v.ID != "storage-plugin"
+}
+
 // Or is v, or kind when the table did not know.
 func (v Verdict) Or(kind Kind) Kind {
 	if v.Kind == Unknown {
@@ -97,14 +102,17 @@ func Telling(chain []Link, where Where) flink.Cause {
 	return Innermost(chain)
 }
 
-// Classify finds the first row that matches a chain read at a place.
+// Classify finds the first row that matches a chain read at a place. A network error anywhere in the chain wins over a
+// permanent row, except that of a missing topic: there the broker has answered.
 func Classify(chain []Link, where Where) Verdict {
-	for _, r := range rows {
-		if r.find(chain, where) >= 0 {
-			return Verdict{ID: r.ID, Kind: r.Kind, Sentence: r.Sentence}
-		}
+	var r Row
+	if i := slices.IndexFunc(rows, func(r Row) bool { return r.find(chain, where) >= 0 }); i >= 0 {
+		r = rows[i]
 	}
-	return Verdict{}
+	if n, _ := network(chain); n.ID != "" && r.Kind != Transient && r.ID != noTopic {
+		r = n
+	}
+	return Verdict{ID: r.ID, Kind: r.Kind, Sentence: r.Sentence}
 }
 
 // ClassifyCause is Classify for what an observation keeps of a chain.
@@ -116,11 +124,14 @@ func ClassifyCause(c *flink.Cause, where Where) Verdict {
 	if c.Top != "" {
 		chain = slices.Insert(chain, 0, Link{Class: c.Top, By: c.By})
 	}
+	if c.Network != "" {
+		chain = append(chain, parseLink(c.Network))
+	}
 	return Classify(chain, where)
 }
 
 // Rows returns a copy of the table, in the order in which it is searched.
-func Rows() []Row { return slices.Clone(rows) }
+func Rows() []Row { return slices.Concat(rows, networkRows) }
 
 // find is the first link of a chain that the row matches, -1 when there is none.
 func (r Row) find(chain []Link, where Where) int {
@@ -135,14 +146,14 @@ func (r Row) find(chain []Link, where Where) int {
 	})
 }
 
-// matchesClass compares whole class names, or their last parts for names without a package.
+// matchesClass compares the ends of class names, so that a shaded class matches too.
 func matchesClass(names []string, class string) bool {
 	if len(names) == 0 {
 		return true
 	}
-	simple := class[strings.LastIndexAny(class, ".$")+1:]
 	return slices.ContainsFunc(names, func(n string) bool {
-		return n == class || n == simple && !strings.Contains(n, ".")
+		head, ok := strings.CutSuffix(class, n)
+		return ok && (head == "" || strings.HasSuffix(head, ".") || strings.HasSuffix(head, "$"))
 	})
 }
 

@@ -143,7 +143,7 @@ func TestInnermostIsTheLastCauseOfTheRecordedChain(t *testing.T) {
 			want = flink.Cause{Class: "org.apache.flink.runtime.checkpoint.CheckpointException", Message: inner}
 		}
 		got := failure.Innermost(failure.Parse(f.stack()))
-		got.Top, got.By = "", ""
+		got.Top, got.By, got.Network = "", "", ""
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: (-recorded +parsed)\n%s", path, diff)
 		}

@@ -52,7 +52,7 @@ func TestAProgramInPythonIsNamedByItsPlace(t *testing.T) {
 	const stack = `org.apache.flink.client.program.ProgramInvocationException: The main method caused an error: spec.python: line 5, column 3: TEXT
 Caused by: dev.waterwheel.launcher.PythonException: spec.python: line 5, column 3: TEXT
 	at dev.waterwheel.launcher.Python.told(Python.java:99)`
-	for text, id := range map[string]string{"NameError: name 'x' is not defined": "python-program", "ConnectionError: refused": ""} {
+	for text, id := range map[string]string{"NameError: name 'x' is not defined": "python-program", "ConnectionError: refused": "connection-refused", "KeyError: 7": ""} {
 		cause := failure.Telling(failure.Parse(strings.ReplaceAll(stack, "TEXT", text)), failure.AtStart)
 		if got, want := cause.String(), "spec.python: line 5, column 3: "+text; got != want {
 			t.Errorf("got %q, want %q", got, want)

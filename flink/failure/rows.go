@@ -90,6 +90,13 @@ var rows = withConnectors([]Row{
 		Sentence: "main() waits for the result of its job, which a streaming job never has; leave the result alone",
 	},
 	{
+		ID:       "initializer-failed",
+		Classes:  []string{"NoClassDefFoundError", "ExceptionInInitializerError"},
+		Texts:    []string{"Could not initialize class", " [in thread "},
+		Kind:     Transient,
+		Sentence: "the static initializer of a class failed, and Java runs it again only in a new run; check what it connects to or reads",
+	},
+	{
 		ID:       "bad-artifact",
 		Classes:  []string{"ClassNotFoundException", "NoClassDefFoundError", "NoSuchMethodError", "NoSuchFieldError", "UnsupportedClassVersionError", "InvalidClassException", "IncompatibleClassChangeError"},
 		Kind:     Permanent,
@@ -486,16 +493,10 @@ var rows = withConnectors([]Row{
 		Kind:     Transient,
 		Sentence: "a message between Flink's processes is larger than they may send; raise pekko.framesize",
 	},
-	{
-		ID:       "connection-refused",
-		Classes:  []string{"java.net.ConnectException", "java.net.SocketException", "NoRouteToHostException", "SocketTimeoutException"},
-		Kind:     Transient,
-		Sentence: "an address the job needs does not answer; retrying",
-	},
 
-	// What the program reads. These rows stand behind those of connections: a source that does not answer can sound the same.
+	// What the program reads.
 	{
-		ID: "service-no-topic", Where: []Where{AtRunning, InLog},
+		ID: noTopic, Where: []Where{AtRunning, InLog},
 		Classes:  []string{"UnknownTopicOrPartitionException", "UnknownTopicIdException"},
 		Kind:     Permanent,
 		Sentence: "a Kafka topic that the program uses does not exist; create it, or correct its name in the program",
@@ -506,6 +507,13 @@ var rows = withConnectors([]Row{
 		By:       flink.ByJob,
 		Kind:     Permanent,
 		Sentence: "a file or directory that the program uses does not exist; create it, or correct its name in the program",
+	},
+	{
+		ID: "service-error-page", Where: []Where{AtStart, AtRunning, InLog},
+		Classes:  []string{"JsonParseException"},
+		Texts:    []string{"Unexpected character ('<'"},
+		Kind:     Permanent,
+		Sentence: "the job got HTML or XML instead of JSON; check whether a service answers with an error page, or remove the record",
 	},
 	{
 		ID: "record-unreadable", Where: []Where{AtRunning, InLog},

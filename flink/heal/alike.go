@@ -12,7 +12,7 @@ import (
 func Alike(a, b []flink.Sign, now time.Time) bool {
 	return slices.ContainsFunc(a, func(s flink.Sign) bool {
 		r := ruleFor(s.ID, s.Source)
-		if !r.acts() || now.Sub(s.Last) > fresh {
+		if !r.lasting() || now.Sub(s.Last) > fresh {
 			return false
 		}
 		other, ok := r.newest(b)

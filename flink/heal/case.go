@@ -17,6 +17,7 @@ type Case struct {
 	Alike     int                 // other jobs of the cluster that failed in the same way lately, see Alike
 	Jobs      int                 // jobs of the cluster
 	Most      int64               // bytes that a TaskManager may get at most: flink.Spec.MostMemory of the user's own spec
+	Retried   bool                // the job was stopped, and has not worked since
 	Now       time.Time
 }
 
@@ -27,6 +28,7 @@ type Remedy struct {
 	Evidence string         // what was counted and read, in words
 	Changes  []flink.Change // of the spec: Before is what Case.Spec says
 	Stop     string         // not empty: no setting cures the job. It is to be stopped with its state kept, and this says why and what to correct
+	Retry    Retry          // of a job that is stopped
 	Holds    string         // not empty: why no remedy is tried, and what a person can do
 	ProvenBy time.Duration  // how long after the change the failure must have stayed away
 }

@@ -12,6 +12,7 @@ import (
 const (
 	dailyChanges = 4                // of a job
 	fresh        = 10 * time.Minute // a failure that is older is no reason to change anything now
+	retryShare   = 4                // a job that is tried again after a stop may fail for this part of the usual time
 	fewAlike     = 3                // jobs that fail alike are the cluster's trouble, if they are a third of its jobs
 )
 
@@ -22,8 +23,28 @@ func Decide(c Case) Remedy {
 	if c.Spec.Healing.Does() == flink.TuningOff || trying {
 		return Remedy{}
 	}
+	return c.first(c.rules())
+}
+
+// DecideStop is Decide for a job whose settings cannot be changed now: it only finds out whether to stop it.
+func DecideStop(c Case) Remedy {
+	return c.first(slices.DeleteFunc(c.rules(), func(r rule) bool { return r.stop == "" }))
+}
+
+// Escalate is the next remedy after a decision that was just undone since its failure came back; zero: there is none.
+// Carried out at once, it spares the job a run with the values that are known to fail.
+func Escalate(c Case, undone flink.Decision) Remedy {
+	r := c.ruleOf(undone)
+	if s, ok := r.failedAgain(c, undone); ok {
+		return r.remedy(c, s)
+	}
+	return Remedy{}
+}
+
+// first is the remedy of the first rule that acts, or else why the first one that applies does not.
+func (c Case) first(rules []rule) Remedy {
 	var held Remedy
-	for _, r := range c.rules() {
+	for _, r := range rules {
 		i := slices.IndexFunc(c.Signs, func(s flink.Sign) bool { return r.fires(c, s) })
 		if i < 0 {
 			continue
@@ -41,11 +62,21 @@ func Decide(c Case) Remedy {
 
 // fires reports whether a sign has enough failures for the rule, and recent ones.
 func (r rule) fires(c Case, s flink.Sign) bool {
-	goesOn := r.inRow && progressed(c.Run, s.Last)
+	if c.Retried && r.retry != (Retry{}) {
+		r.lasts /= retryShare
+	}
+	goesOn := len(r.cures) > 0 && c.cured(r, s)
 	if j := c.Run.REST.Job; r.user && r.stop != "" && j != nil {
 		goesOn = j.Latest.CompletedAt.After(s.Last)
 	}
 	return r.covers(s.ID, s.Source) && s.Count >= r.times && s.Last.Sub(s.First) >= r.lasts && c.Now.Sub(s.Last) <= fresh && !goesOn && (!r.user || s.Due || s.Broken != "")
+}
+
+// cured reports whether a remedy of the rule was proven after the newest failure of a sign.
+func (c Case) cured(r rule, s flink.Sign) bool {
+	return slices.ContainsFunc(c.Decisions, func(d flink.Decision) bool {
+		return d.Rule == r.id && d.Outcome == flink.Proven && d.EndedAt.After(s.Last)
+	})
 }
 
 // remedy is what the rule does about a sign.
@@ -59,12 +90,12 @@ func (r rule) remedy(c Case, s flink.Sign) Remedy {
 		m.Holds = r.holds
 		return m
 	}
-	if !r.user && c.Alike >= fewAlike && 3*c.Alike >= c.Jobs {
+	if !r.user && r.lasting() && c.Alike >= fewAlike && 3*c.Alike >= c.Jobs {
 		m.Holds = fmt.Sprintf("%d other jobs of the cluster fail in the same way, so no job is changed: look for the cause in the cluster or in a service that they share", c.Alike)
 		return m
 	}
 	if r.stop != "" {
-		m.Stop = fmt.Sprintf(r.stop, s.Said)
+		m.Stop, m.Retry = fmt.Sprintf(r.stop, s.Said), r.retry
 		return m
 	}
 	m.Changes, m.Holds = r.change(c)
@@ -142,7 +173,7 @@ func (r rule) evidence(s flink.Sign) string {
 	}
 	row := ""
 	if r.inRow {
-		row = ", no checkpoint completed between them"
+		row = ", no progress between them"
 	}
 	return fmt.Sprintf("%d failures%s within %s%s; the newest: %s", s.Count, where, s.Last.Sub(s.First).Round(time.Second), row, s.Said)
 }

@@ -57,7 +57,7 @@ func TestARemedyThatHelpsIsProvenAndTheNextStepFollowsIt(t *testing.T) {
 			t.Errorf("%+v", d)
 		}
 	}
-	if r, _ := repeat(s, taskManager, heapError); r.Acts() || !strings.Contains(r.Holds, "spec.taskManager.memory") {
+	if r, _ := repeatWorking(s, taskManager, heapError); r.Acts() || !strings.Contains(r.Holds, "spec.taskManager.memory") {
 		t.Errorf("above the limit: %+v", r)
 	}
 }
@@ -98,17 +98,27 @@ func TestAChangeForWhichThereIsNoRoomIsUndone(t *testing.T) {
 }
 
 func TestAChangeThatBringsAnotherFailureIsUndone(t *testing.T) {
-	for text, want := range map[string]flink.Outcome{"com.example.Broken: no": flink.Undone, "java.net.ConnectException: Connection refused": flink.Trying} {
+	for _, c := range []struct {
+		first, then string
+		want        flink.Outcome
+	}{
+		{askError, "com.example.Broken: no", flink.Undone},
+		{askError, "java.net.ConnectException: Connection refused", flink.Trying},
+		{heapError, "com.example.Broken: no", flink.Proven}, // the memory before is known to be too little
+	} {
 		s := newStory("2.3")
-		r, _ := repeat(s, taskManager, heapError)
+		r, _ := repeat(s, "", c.first)
 		s.carriesOut(r)
 		s.works(time.Minute)
 		for range 6 {
 			s.pass(time.Minute)
-			s.fails(text)
+			s.fails(c.then)
 		}
-		if d := s.judges(); d.Outcome != want {
-			t.Errorf("%s: %+v", text, d)
+		if d := s.judges(); d.Outcome != c.want {
+			t.Errorf("%s: %+v", c.then, d)
+		}
+		if r := Decide(s.Case); c.want == flink.Proven && len(r.Changes) > 0 {
+			t.Errorf("a remedy for a failure that is cured: %+v", r)
 		}
 	}
 }
@@ -117,7 +127,7 @@ func TestManyJobsThatFailAlikeAreNotChanged(t *testing.T) {
 	for _, text := range []string{askError, "java.lang.ClassNotFoundException: com.example.Click"} {
 		s := newStory("2.3")
 		s.Alike, s.Jobs = 10, 20
-		if r, _ := repeat(s, "", text); r.Acts() || !strings.Contains(r.Holds, "10 other jobs") {
+		if r, _ := repeatWorking(s, "", text); r.Acts() || !strings.Contains(r.Holds, "10 other jobs") {
 			t.Errorf("%+v", r)
 		}
 		s.Alike = 2

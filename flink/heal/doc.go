@@ -6,7 +6,8 @@
 //
 // The rules are a table, see rules. Those of users come before it, see ofUsers. It promises that nothing is changed after a
 // first failure, that one change is tried at a time, that a change which did not
-// help is not repeated, and that a job is only stopped for what no restart cures.
+// help is not repeated, and that a job is only stopped for what no restart cures: never
+// for a network error.
 //
 // It is pure and imports flink, its subpackages and the standard library only.
 package heal

@@ -1,6 +1,7 @@
 package heal
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ type failed struct {
 	class      string // of the exception; empty: none is known
 	message    string
 	again      bool // another sign of the failure before it
+	network    bool // something does not answer
 	at         time.Time
 	whole      int64 // restarts that the run has counted; of a process, how many of its kind have ended like this
 }
@@ -41,7 +43,7 @@ func ofJob(signs []flink.Sign, run flink.RunObserved, now time.Time) []failed {
 		}
 	}
 	if c := j.Cause; c != nil {
-		f := failed{source: "", said: shortened(c.String()), class: c.Class, message: c.Message, at: c.At, whole: int64(j.Restarts)}
+		f := failed{source: "", said: failure.Context(*c) + shortened(c.String()), class: c.Class, message: c.Message, at: c.At, whole: int64(j.Restarts)}
 		seen := !c.At.After(last) || now.Sub(c.At) > oneDay
 		if c.At.IsZero() { // Flink does not say when a job failed for good: each run does that once
 			f.at, seen = now, slices.Contains(said, f.said)
@@ -53,32 +55,32 @@ func ofJob(signs []flink.Sign, run flink.RunObserved, now time.Time) []failed {
 	return expired(j, last, now)
 }
 
-// kindsOf are the signs of a job's failure: its kind, and perhaps that a record causes it.
+// kindsOf are the signs of a job's failure: its kind, and sameFailure if a restart may only repeat it.
 func kindsOf(f failed, c *flink.Cause) []failed {
-	f.id = failure.ClassifyCause(c, failure.AtRunning).ID
-	if f.id != "" {
+	v := failure.ClassifyCause(c, failure.AtRunning)
+	f.id = cmp.Or(v.ID, unclassified)
+	if v.Kind == failure.Transient && !slices.Contains(ofProgram, v.ID) {
+		f.network = v.Away()
 		return []failed{f}
 	}
-	f.id = unclassified
-	if !ofRecord(c) {
-		return []failed{f}
+	same := f
+	same.id, same.again = sameFailure, true
+	return []failed{f, same}
+}
+
+// withRepeats adds sameFailure to the ends of processes, for those of TaskManagers that the program may cause.
+func withRepeats(ends []failed) []failed {
+	var same failed
+	for _, f := range ends {
+		if f.source == taskManager && slices.Contains(ofProgram, f.id) {
+			f.id, f.again, f.whole = sameFailure, true, same.whole+f.whole
+			same = f
+		}
 	}
-	record := f
-	record.id, record.again = sameRecord, true
-	return []failed{f, record}
-}
-
-// recordErrors are exceptions that a program throws for what it was given, not for a service that is away.
-var recordErrors = []string{
-	"NullPointerException", "ClassCastException", "ArithmeticException", "NumberFormatException", "DateTimeParseException", "DateTimeException",
-	"IndexOutOfBoundsException", "ArrayIndexOutOfBoundsException", "StringIndexOutOfBoundsException", "NegativeArraySizeException",
-	"InputMismatchException", "NoSuchElementException", "IllegalArgumentException", "IllegalStateException", "UnsupportedOperationException",
-}
-
-// ofRecord reports whether a record that the program was given is the likely cause of its exception.
-func ofRecord(c *flink.Cause) bool {
-	name, java := strings.CutPrefix(c.Class, "java.")
-	return java && c.By == flink.ByJob && slices.Contains(recordErrors, name[strings.LastIndexByte(name, '.')+1:])
+	if same.id == "" {
+		return ends
+	}
+	return append(ends, same)
 }
 
 // checkpointLimit is Flink's own limit for a checkpoint.
@@ -121,7 +123,10 @@ func ofProcesses(run flink.RunObserved, now time.Time) []failed {
 	for _, p := range run.TaskManagers {
 		add(taskManager, p)
 	}
-	return all
+	if run.Shared != nil && len(run.Shared.Jobs) > 0 {
+		return all // another job may cause them
+	}
+	return withRepeats(all)
 }
 
 // unremarkable are codes of a process that ended well, or that somebody ended; -1 is one that nobody knows.

@@ -2,6 +2,7 @@ package heal
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -25,7 +26,7 @@ func Judge(c Case, d flink.Decision) (flink.Outcome, string) {
 	}
 	r := c.ruleOf(d)
 	changed := carries(c, d)
-	if s, ok := r.newest(c.Signs); ok && changed && s.Run == c.Run.Run && s.Last.After(d.At) {
+	if s, ok := r.failedAgain(c, d); ok && changed {
 		return flink.Undone, noHelp + "the job failed in the same way again (" + s.Said + ")"
 	}
 	works := changed && working(c.Run)
@@ -35,12 +36,24 @@ func Judge(c Case, d flink.Decision) (flink.Outcome, string) {
 		return flink.Proven, fmt.Sprintf("the failure has not come back for %s", promised)
 	case !works && c.Now.Sub(d.At) >= startWithin && noRoom(c.Run):
 		return flink.Undone, noHelp + "the cluster has no room for the job with these changes"
+	case !works && changed && r.addsMemory() && newTrouble(c, d) != "": // less memory would only bring the first failure back
+		return flink.Proven, "the failure has not come back, but the job fails in another way (" + newTrouble(c, d) + ")"
 	case !works && newTrouble(c, d) != "":
 		return flink.Undone, noHelp + "since then the job fails in another way (" + newTrouble(c, d) + ")"
 	case !works && !c.Now.Before(d.ProvenBy.Add(promised)):
 		return flink.Undone, noHelp + "the job has not worked with these changes"
 	}
 	return flink.Trying, ""
+}
+
+// failedAgain is the rule's failure, if the current run had it after a decision.
+func (r rule) failedAgain(c Case, d flink.Decision) (flink.Sign, bool) {
+	s, ok := r.newest(c.Signs)
+	return s, ok && s.Run == c.Run.Run && s.Last.After(d.At)
+}
+
+func (r rule) addsMemory() bool {
+	return slices.ContainsFunc(r.cures, func(c cure) bool { _, is := c.(grow); return is })
 }
 
 // carries reports whether the current run was started with the changes of a decision.
@@ -71,7 +84,7 @@ const newTroubleTimes = 5
 func newTrouble(c Case, d flink.Decision) string {
 	for _, s := range c.Signs {
 		r := ruleFor(s.ID, s.Source)
-		if (r.acts() || r.holds != "") && s.First.After(d.At) && s.Count >= newTroubleTimes && c.Now.Sub(s.Last) <= fresh {
+		if (r.acts() && s.ID != sameFailure || s.ID == unclassified) && s.First.After(d.At) && s.Count >= newTroubleTimes && c.Now.Sub(s.Last) <= fresh {
 			return s.Said
 		}
 	}

@@ -1,6 +1,7 @@
 package heal
 
 import (
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -23,8 +24,8 @@ func Notice(had []flink.Sign, run flink.RunObserved, users []flink.HealingRule, 
 		if over(s, run, now) {
 			continue
 		}
-		if ruleFor(s.ID, s.Source).inRow && ended(run.REST.Job) {
-			s.Count = 0
+		if ruleFor(s.ID, s.Source).inRow {
+			s = noteProgress(s, run.REST.Job, now)
 		}
 		signs = append(signs, s)
 	}
@@ -40,6 +41,9 @@ func Notice(had []flink.Sign, run flink.RunObserved, users []flink.HealingRule, 
 			theirs, ignored = match(theirs, users, f, run)
 		}
 		signs = count(signs, f, run, ignored)
+		if f.network {
+			excuse(signs)
+		}
 	}
 	for len(signs) > flink.MaxSigns {
 		oldest := slices.MinFunc(signs, func(a, b flink.Sign) int { return a.Last.Compare(b.Last) })
@@ -55,6 +59,15 @@ func Forgive(signs []flink.Sign) []flink.Sign {
 		signs[i].Count = 0
 	}
 	return signs
+}
+
+// excuse ends the counts that lead to a stop: during an outage, clients also fail in ways that do not name the network.
+func excuse(signs []flink.Sign) {
+	for i, s := range signs {
+		if r := ruleFor(s.ID, s.Source); r.inRow && r.stop != "" {
+			signs[i].Count = 0
+		}
+	}
 }
 
 // calm is for how long a new run has to work without a failure that no rule tries to cure, until it counts as over.
@@ -114,7 +127,14 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 		signs, i = append(signs, flink.Sign{ID: f.id, Source: f.source, First: f.at}), len(signs)
 	}
 	s, r := &signs[i], ruleFor(f.id, f.source)
-	if s.Count == 0 || f.at.Sub(s.Last) > r.within || r.inRow && progressed(run, s.Last) || r.same && f.said != s.Said {
+	if r.inRow {
+		digest := int64(crc32.ChecksumIEEE([]byte(f.class + f.message)))
+		if digest != s.Digest && saved(*s, run.REST.Job) >= movedOnAfter {
+			s.Count = 0
+		}
+		s.Digest, s.Up = digest, time.Time{}
+	}
+	if s.Count == 0 || f.at.Sub(s.Last) > r.within {
 		s.Count, s.First = 0, f.at
 	}
 	s.Count++
@@ -126,10 +146,4 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 		s.Saved = j.Completed
 	}
 	return signs
-}
-
-// progressed reports whether the job has completed a checkpoint since then, or may have.
-func progressed(run flink.RunObserved, since time.Time) bool {
-	j := run.REST.Job
-	return j == nil || j.Unread || j.CheckpointEvery < 0 || j.Latest.CompletedAt.After(since)
 }

@@ -83,24 +83,6 @@ func TestAProcessThatSomebodyEndedIsNoFailure(t *testing.T) {
 	}
 }
 
-func TestACheckpointEndsWhatIsCountedInARow(t *testing.T) {
-	s := newStory("2.3")
-	for range 3 {
-		s.fails(ownError)
-		s.pass(time.Second)
-	}
-	s.works(time.Minute)
-	s.fails(ownError)
-	if row, all := s.counted(sameRecord), s.counted(unclassified); row != 1 || all != 4 {
-		t.Errorf("counted %d in a row and %d in all, want 1 and 4", row, all)
-	}
-	s.pass(time.Second)
-	s.fails("java.lang.IllegalStateException: test failure at 51\n" + ownFrame)
-	if row := s.counted(sameRecord); row != 1 {
-		t.Errorf("another record counts as the same: %d", row)
-	}
-}
-
 func TestAFailureIsForgottenOnceItStaysAway(t *testing.T) {
 	s := newStory("2.3")
 	s.fails(heapError)

@@ -14,9 +14,9 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
-// transient are texts of failures that can pass: each row of the table that says so, and exceptions that it does not know.
+// transient are texts of failures of the network and of Flink's own processes.
 func transient() []string {
-	texts := []string{"com.example.Broken: no", "java.lang.RuntimeException: the service answered 503", "java.sql.SQLException: closed"}
+	var texts []string
 	for _, row := range failure.Rows() {
 		class, message := "java.lang.Exception", "no"
 		if len(row.Classes) > 0 {
@@ -29,7 +29,7 @@ func transient() []string {
 			class = "org.example." + class
 		}
 		text := class + ": " + message
-		if failure.Classify(failure.Parse(text), failure.AtRunning).Kind == failure.Transient {
+		if v := failure.Classify(failure.Parse(text), failure.AtRunning); v.Kind == failure.Transient && !slices.Contains(ofProgram, v.ID) {
 			texts = append(texts, text)
 		}
 	}

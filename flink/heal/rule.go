@@ -17,8 +17,7 @@ type rule struct {
 	times  int           // it needs so many failures,
 	within time.Duration // each at most this long after the one before,
 	lasts  time.Duration // and at least this long from the first to the last
-	inRow  bool          // a completed checkpoint ends the count
-	same   bool          // a failure with another text ends the count
+	inRow  bool          // progress or a network error ends the count
 
 	hiddenBy []string // signs of what the failure may only follow from: no change while there is a recent one
 	cures    []cure   // weakest first
@@ -26,6 +25,7 @@ type rule struct {
 
 	user  bool   // a user wrote it
 	stop  string // why the job is stopped and what to correct; %s is the newest failure
+	retry Retry  // of a job that it stops
 	holds string // why the job is left to Flink, and what a person can do
 }
 

@@ -1,16 +1,25 @@
 package heal
 
-import "time"
+import (
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+)
 
 // Signs that package failure has no row for.
 const (
 	unclassified = "unclassified"  // an exception that its table does not know
-	sameRecord   = "same-record"   // one of these that a record causes, in the same words each time
+	sameFailure  = "same-failure"  // any failure that neither the network nor Flink's own processes cause
 	processEnded = "process-ended" // a process that ended by itself, for an unknown reason
 )
 
 // outOfMemory are the signs of a process without memory.
 var outOfMemory = []string{"out-of-heap", "out-of-metaspace", "out-of-direct-memory", "out-of-memory", "container-memory"}
+
+// ofProgram are the failures that can pass, but that a program can also cause after each restart.
+var ofProgram = append([]string{
+	processEnded, "initializer-failed", "no-such-program", "python-worker", "program-port-taken", "service-broken", "out-of-threads", "frame-size",
+}, outOfMemory...)
 
 // rules is the table, in the order in which it is searched: a rule further down may be about what follows from one further up.
 var rules = []rule{
@@ -95,42 +104,54 @@ var rules = []rule{
 		},
 	},
 
-	// What no restart and no setting cures. The numbers say how long it may take until it is there again.
+	// What no restart and no setting cures. Rules that know the cause need less time than the last one, which takes any.
 	{
 		id: "missing-class", symptom: "the program lacks a class or method",
 		signs: []string{"bad-artifact"}, // a checkpoint between two failures brings no class
-		times: 5, within: time.Hour, lasts: 5 * time.Minute,
+		times: 5, within: time.Hour, lasts: 3 * time.Minute,
 		stop: "a class or method that the program needs is missing (%s): rebuild the jar for this Flink and Java version",
 	},
 	{
 		id: "state-mismatch", symptom: "the program cannot read the job's state",
 		signs: []string{"state-mismatch", "state-type", "max-parallelism", "parallelism-above-state", "parallelism-above-program"}, inRow: true,
-		times: 3, within: time.Hour, lasts: 5 * time.Minute,
+		times: 3, within: time.Hour, lasts: 3 * time.Minute,
 		stop: "the program no longer fits the job's state (%s): go back to the program and parallelism that wrote it",
 	},
 	{
 		id: "unreadable-record", symptom: "a record cannot be read",
 		signs: []string{"record-unreadable"}, inRow: true,
-		times: 5, within: time.Hour, lasts: 15 * time.Minute,
+		times: 3, within: time.Hour, lasts: 3 * time.Minute, retry: rarely,
 		stop: "the job fails at a record that it cannot read (%s): have the program skip such records, or remove this one",
 	},
 	{
-		id: "same-record", symptom: "the program fails at the same record after each restart",
-		signs: []string{sameRecord}, inRow: true, same: true,
-		times: 10, within: time.Hour, lasts: 30 * time.Minute,
-		stop: "the program fails at the same record after each restart (%s): correct the program, or remove the record",
+		id: "error-page", symptom: "the job gets HTML or XML instead of JSON",
+		signs: []string{"service-error-page"}, inRow: true,
+		times: 3, within: time.Hour, lasts: 3 * time.Minute, retry: soon,
+		stop: "the job gets HTML or XML instead of JSON (%s): check whether a service answers with an error page, or remove the record",
+	},
+	{
+		id: "failed-initializer", symptom: "the static initializer of a class fails",
+		signs: []string{"initializer-failed"}, inRow: true,
+		times: 3, within: time.Hour, lasts: 3 * time.Minute, retry: soon,
+		stop: "the static initializer of a class fails (%s): check what it connects to or reads",
 	},
 	{
 		id: "missing-source", symptom: "a topic, bucket or file that the job uses does not exist",
-		signs: []string{"service-no-topic", "service-no-bucket", "input-missing"}, inRow: true,
-		times: 10, within: time.Hour, lasts: 30 * time.Minute,
+		signs: []string{"service-no-topic", "service-no-bucket", "storage-no-bucket", "input-missing"}, inRow: true,
+		times: 3, within: time.Hour, lasts: 3 * time.Minute, retry: soon,
 		stop: "a topic, bucket or file that the job uses does not exist (%s): create it or correct its name",
 	},
 	{
 		id: "missing-rights", symptom: "the job is refused access",
 		signs: []string{"service-denied", "storage-denied"}, inRow: true,
-		times: 10, within: time.Hour, lasts: time.Hour, // credentials are renewed by others
-		stop: "the job has been refused access for an hour or more (%s): correct its credentials or their rights",
+		times: 3, within: time.Hour, lasts: 3 * time.Minute, retry: soon,
+		stop: "the job is refused access (%s): correct its credentials or their rights",
+	},
+	{
+		id: "same-failure", symptom: "the job fails after each restart and makes no progress",
+		signs: []string{sameFailure}, inRow: true,
+		times: 3, within: time.Hour, lasts: 4 * time.Minute, retry: rarely,
+		stop: "the job fails after each restart and makes no progress (%s): correct the program, its memory or its input",
 	},
 
 	// What Flink's own restarts are for.
@@ -138,14 +159,20 @@ var rules = []rule{
 		id: "unclassified", symptom: "the job fails for a reason that Waterwheel does not know",
 		signs: []string{unclassified},
 		times: 3, within: time.Hour, lasts: time.Minute,
-		holds: "Waterwheel does not know this failure, so it changes nothing and Flink keeps restarting the job. If the failures go on, correct the program or the service that it uses",
+		holds: "Waterwheel does not know this failure, so it changes nothing and Flink restarts the job while that makes progress. If the failures go on, correct the program or the service that it uses",
 	},
 	{
 		id: "lost-process", symptom: "a TaskManager was lost or does not answer",
 		signs: []string{"taskmanager-lost", "taskmanager-silent", "taskmanager-replaced", "taskmanager-unregistered", processEnded}, within: oneDay,
 	},
 	{
+		id: "unreachable-kafka", symptom: "Kafka does not answer",
+		signs: []string{failure.KafkaUnreachable}, inRow: true,
+		times: 2, within: oneDay,
+		holds: "no setting helps, and the job continues by itself when Kafka answers again: check the brokers and bootstrap.servers",
+	},
+	{
 		id: "unreachable-service", symptom: "a service that the job uses does not answer",
-		signs: []string{"service-unreachable", "storage-unreachable", "connection-refused"}, within: oneDay,
+		signs: []string{"service-unreachable", "service-unavailable", "service-unknown-host", "storage-unreachable", "connection-refused"}, within: oneDay,
 	},
 }

@@ -40,7 +40,10 @@ var examples = []struct{ rule, process, text string }{
 	{"state-mismatch", "", "org.apache.flink.util.StateMigrationException: The new state serializer must not be incompatible with the old one"},
 	{"unreadable-record", "", "java.io.IOException: Failed to deserialize consumer record due to\n\tat a.B.c(D.java:1)\n" +
 		"Caused by: org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonParseException: Unrecognized token 'x'"},
-	{"same-record", "", ownError},
+	{"error-page", "", "com.fasterxml.jackson.core.JsonParseException: Unexpected character ('<' (code 60)): expected a valid value"},
+	{"failed-initializer", "", "java.lang.NoClassDefFoundError: Could not initialize class com.example.Rates"},
+	{"unreachable-kafka", "", "org.apache.kafka.common.errors.TimeoutException: Timeout expired after 60000ms while awaiting InitProducerId"},
+	{"same-failure", "", ownError},
 	{"missing-source", "", "org.apache.kafka.common.errors.UnknownTopicOrPartitionException: This server does not host this topic-partition."},
 	{"missing-rights", "", "org.apache.kafka.common.errors.TopicAuthorizationException: Not authorized to access topics: [clicks]\n\tat org.apache.flink.connector.kafka.source.reader.KafkaPartitionSplitReader.fetch(X.java:1)"},
 	{"unclassified", "", "com.example.Broken: no"},
@@ -53,7 +56,7 @@ var examples = []struct{ rule, process, text string }{
 func TestRecordedFailuresFindTheirRule(t *testing.T) {
 	for name, want := range map[string]string{
 		"oom-heap": "taskmanager-heap", "ask-timeout": "rpc-timeout", "checkpoint-expired": "checkpoint-timeout", "heartbeat-timeout": "lost-process",
-		"tm-killed": "lost-process", "throw-always": "same-record", "changed-uid-jmlog": "state-mismatch",
+		"tm-killed": "lost-process", "throw-always": "unclassified", "changed-uid-jmlog": "state-mismatch",
 	} {
 		for _, version := range []string{"1.20.5", "2.3.0"} {
 			raw, err := os.ReadFile("../failure/testdata/" + version + "/" + name + ".json")
@@ -66,9 +69,9 @@ func TestRecordedFailuresFindTheirRule(t *testing.T) {
 			}
 			s := newStory(version)
 			s.fails(recorded.Text)
-			last := s.Signs[len(s.Signs)-1]
-			if got := ruleFor(last.ID, last.Source).id; got != want {
-				t.Errorf("Flink %s, %s: %s finds rule %q, want %s", version, name, last.ID, got, want)
+			first := s.Signs[0]
+			if got := ruleFor(first.ID, first.Source).id; got != want {
+				t.Errorf("Flink %s, %s: %s finds rule %q, want %s", version, name, first.ID, got, want)
 			}
 		}
 	}
@@ -77,6 +80,23 @@ func TestRecordedFailuresFindTheirRule(t *testing.T) {
 // repeat has a job fail in the same way every minute until there is something to do, at most for two hours. Without that it
 // is what is said instead, and after how many failures.
 func repeat(s *story, process, text string) (said Remedy, after int) {
+	return repeatWith(s, s.pass, process, text)
+}
+
+// repeatWorking is repeat for a job that makes progress between its failures.
+func repeatWorking(s *story, process, text string) (said Remedy, after int) {
+	return repeatWith(s, s.works, process, text)
+}
+
+// repeatFor is repeat for an example. Without progress, same-failure takes over from the rules that do not act.
+func repeatFor(s *story, rule, process, text string) (said Remedy, after int) {
+	if rule == "unclassified" || rule == "lost-process" {
+		return repeatWorking(s, process, text)
+	}
+	return repeat(s, process, text)
+}
+
+func repeatWith(s *story, between func(time.Duration), process, text string) (said Remedy, after int) {
 	for times := 1; times <= 120; times++ {
 		if process == "" {
 			s.fails(text)
@@ -90,7 +110,7 @@ func repeat(s *story, process, text string) (said Remedy, after int) {
 		if r.Holds != "" && after == 0 {
 			said, after = r, times
 		}
-		s.pass(time.Minute)
+		between(time.Minute)
 	}
 	return said, after
 }
@@ -98,7 +118,7 @@ func repeat(s *story, process, text string) (said Remedy, after int) {
 func TestWhatIsDecidedForEachKindOfFailure(t *testing.T) {
 	var b strings.Builder
 	for _, e := range examples {
-		r, times := repeat(newStory("2.3"), e.process, e.text)
+		r, times := repeatFor(newStory("2.3"), e.rule, e.process, e.text)
 		whose := ""
 		if e.process != "" {
 			whose = e.process + ": "
@@ -147,7 +167,7 @@ func TestEachRuleHasAnExampleThatItDecides(t *testing.T) {
 			}
 			found = true
 			s := newStory("1.20")
-			got, _ := repeat(s, e.process, e.text)
+			got, _ := repeatFor(s, e.rule, e.process, e.text)
 			if got.Acts() != r.acts() || got.Rule != r.id && (r.acts() || r.holds != "") {
 				t.Errorf("%s: %q is decided as %+v", r.id, e.text, got)
 			}
@@ -202,7 +222,7 @@ func rendered(t *testing.T, spec flink.Spec, step []flink.Change) {
 }
 
 func TestEachRuleHasWordsAndLimits(t *testing.T) {
-	known := []string{unclassified, sameRecord, processEnded}
+	known := []string{unclassified, sameFailure, processEnded}
 	kinds := map[string]failure.Kind{}
 	for _, row := range failure.Rows() {
 		known, kinds[row.ID] = append(known, row.ID), row.Kind
@@ -211,7 +231,7 @@ func TestEachRuleHasWordsAndLimits(t *testing.T) {
 		if r.symptom == "" || r.id == "" || len(r.signs) == 0 || r.within == 0 {
 			t.Errorf("rule %d is not complete: %+v", i, r)
 		}
-		if r.acts() && (r.times < 2 || r.lasts == 0) || len(r.cures) > 0 && r.proof == 0 || r.stop != "" && !r.inRow && (r.times < 5 || r.lasts < 5*time.Minute) {
+		if r.acts() && (r.times < 2 || r.lasts == 0) || len(r.cures) > 0 && r.proof == 0 || r.stop != "" && !r.inRow && (r.times < 5 || r.lasts < 3*time.Minute) {
 			t.Errorf("%s acts too early, or without a proof", r.id)
 		}
 		for _, sign := range slices.Concat(r.signs, r.hiddenBy) {
@@ -220,7 +240,7 @@ func TestEachRuleHasWordsAndLimits(t *testing.T) {
 			}
 		}
 		for _, sign := range r.signs {
-			if r.stop != "" && sign != sameRecord && kinds[sign] != failure.Permanent {
+			if r.stop != "" && r.lasting() && kinds[sign] != failure.Permanent {
 				t.Errorf("%s stops a job for %s, which can pass", r.id, sign)
 			}
 			for _, other := range rules[i+1:] {

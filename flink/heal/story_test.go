@@ -34,6 +34,10 @@ func (s *story) starts() {
 
 // works has the job run for a while, with checkpoints.
 func (s *story) works(long time.Duration) {
+	if long > 0 {
+		s.works(0)
+		s.look()
+	}
 	for end := s.Now.Add(long); s.Now.Before(end); {
 		s.pass(min(time.Minute, end.Sub(s.Now)))
 		s.works(0)

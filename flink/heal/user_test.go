@@ -68,7 +68,7 @@ func TestAUsersRuleSetsValuesAndIsJudgedLikeAnyOther(t *testing.T) {
 	if d := s.judges(); d.Outcome != flink.Undone || s.Spec.TaskManager.Memory == "2Gi" {
 		t.Errorf("it did not help: %+v", d)
 	}
-	if r, _ := repeat(s, "", "com.example.CatalogException: too slow"); r.Acts() || !strings.Contains(r.Holds, "did not help") {
+	if r, _ := repeatWorking(s, "", "com.example.CatalogException: too slow"); r.Acts() || !strings.Contains(r.Holds, "did not help") {
 		t.Errorf("tried again: %+v", r)
 	}
 }
@@ -178,7 +178,7 @@ func TestAnotherConditionBeginsToCountAnew(t *testing.T) {
 	if r := Decide(s.Case); r.Acts() {
 		t.Errorf("%+v with %+v", r, s.Signs)
 	}
-	if len(s.Signs) != 2 {
+	if len(s.Signs) != 3 {
 		t.Errorf("the sign of the old condition is kept: %+v", s.Signs)
 	}
 }

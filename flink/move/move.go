@@ -217,7 +217,7 @@ func (m Move) saved(s flink.Status) bool {
 
 func (m Move) started(f Facts) Move {
 	t := f.Target
-	up := (t.State == flink.Running || t.State == flink.Finished) && t.Restored.Proven
+	up := (t.State == flink.Running || t.State == flink.Finished || t.Situation == "Unstable") && t.Restored.Proven
 	if f.Suspended {
 		up = t.State == flink.Suspended && t.Situation != "Standby"
 	}

@@ -68,10 +68,10 @@ func TestAJobThatRunsAgainSaysWhatItCameThrough(t *testing.T) {
 		not      string
 	}{
 		"it never failed": {0, nil, flink.Process{}, "Running since", ";"},
-		"every other minute": {
-			37, &flink.Cause{Class: "com.example.Bug", Message: "no", At: now.Add(-2 * time.Minute)},
+		"some minutes ago": {
+			37, &flink.Cause{Class: "com.example.Bug", Message: "no", At: now.Add(-4 * time.Minute)},
 			flink.Process{},
-			"restarted its tasks 37 times, the last time at 11:58:00Z: com.example.Bug: no", killed,
+			"restarted its tasks 37 times, the last time at 11:56:00Z: com.example.Bug: no", killed,
 		},
 		"long ago": {37, &flink.Cause{Message: "no", At: now.Add(-time.Hour)}, flink.Process{}, "Running since", "restarted"},
 		"its TaskManager was killed in place": {

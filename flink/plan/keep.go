@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // waitForJobManager leaves a run alone whose JobManager does not answer: its job may well go on.
@@ -147,6 +148,9 @@ func tellRefused(p *pass, c *RunRecord) *Plan {
 	case f.Generation == c.Generation:
 		msg = fmt.Sprintf(restartRefused, f.Message, c.Run)
 	}
+	if at := p.retryAt(); !at.IsZero() {
+		msg += nextTry + clock(at)
+	}
 	return p.say(PreflightRefused, p.goingOn(), msg, said{stalled: f.Reason, requeue: p.rhythm()})
 }
 
@@ -178,7 +182,7 @@ func waitForTasks(p *pass, c *RunRecord) *Plan {
 func tellTooNarrow(p *pass, c *RunRecord) *Plan {
 	rest := p.look(c).REST
 	j := rest.Job
-	if j.Parallelism <= 0 || j.Parallelism >= j.Wanted {
+	if j.Parallelism <= 0 || j.Parallelism >= j.Wanted || p.m.Instability.lasts() {
 		return nil
 	}
 	if j.Wanted > c.Spec.Parallelism && rest.TaskManagers >= c.Spec.TaskManagers() {
@@ -226,7 +230,7 @@ func (p *facts) worksSince(c *RunRecord) string {
 func (p *facts) lately(s flink.RunObserved) string {
 	j := s.REST.Job
 	if c := j.Cause; c != nil && j.Restarts > 0 && p.recent(c.At) {
-		return fmt.Sprintf(tasksRestarted, times(int(j.Restarts)), clock(c.At), explained(bounded(c.String()), c.Message), lastWords(s, *c))
+		return fmt.Sprintf(tasksRestarted, times(int(j.Restarts)), clock(c.At), explained(failure.Context(*c)+bounded(c.String()), c.Message), lastWords(s, *c))
 	}
 	for _, t := range s.TaskManagers {
 		if t.Exists() && t.Restarts > 0 && t.Reason != "" && p.recent(t.StartedAt) {

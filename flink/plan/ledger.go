@@ -135,6 +135,7 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	r.Intended, r.StartReason = path, why
 	p.m.Writer = p.writerOf(path, r)
 	r.Emptied = path == "" && p.emptied()
+	p.forgetInstability(r)
 	p.noteReads(r)
 	p.startNamed(r)
 }

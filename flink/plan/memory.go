@@ -44,12 +44,15 @@ type Memory struct {
 type Starts struct {
 	Failures  int             // starts in a row that failed or did not last
 	RetryAt   time.Time       // next start not before
+	Retries   int             `json:",omitzero"` // how often it was refused for a cause that can pass
 	GaveUp    string          // why the last run was given up that did not come up
 	Savepoint SavepointRecord // attempts at stopping Current with a savepoint
 }
 
 // Warnings are what a person is told until a later run makes it untrue.
 type Warnings struct {
+	Instability Instability `json:",omitzero"`
+
 	Old  *OldState `json:",omitempty"` // nil: the job was never given to a later major version of Flink
 	Loss *Loss     `json:",omitempty"` // nil: no output is known to be missing
 }

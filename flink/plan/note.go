@@ -32,6 +32,7 @@ func (p *ledger) note() {
 	if c.End != nil {
 		p.noteEnd(c, s)
 	}
+	p.noteInstability(c, s.REST.Job)
 }
 
 // noteWatch remembers whether a job that was handed in may have run, and completed a checkpoint, between two looks.
@@ -117,6 +118,9 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 		cause := j.Cause
 		if cause == nil {
 			cause = &flink.Cause{Message: noCause}
+		}
+		if cause.At.IsZero() { // noteInstability counts those with a time
+			p.failed(*cause)
 		}
 		p.end(c, EndFailed, cause)
 	case c.StopTrigger != "":

@@ -143,10 +143,14 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 	if v.Kind == failure.Permanent && !(c.Good && v.OfStorage()) {
 		again := cmp.Or(p.backToOwn(c), p.setBack(c), p.otherSnapshot(c))
 		p.refuse(c, "StartFailed", "%s%s", p.sentence(*e.Cause, failure.AtRestore), again)
+		if v.Outside() {
+			p.retryLater()
+		}
 		return true
 	}
-	if e.Kind == EndFailed && p.m.Failures >= maxStarts && !c.Good && !v.Away() {
+	if e.Kind == EndFailed && p.m.Failures >= maxStarts && !c.Good && !v.Away() && p.m.Tuning.Hopeless == nil {
 		p.refuse(c, "StartFailed", "%d starts failed: %s%s", p.m.Failures, p.why(c), p.setBack(c))
+		p.retryLater()
 		return true
 	}
 	return false
@@ -223,7 +227,7 @@ func (p *facts) endState() flink.JobState {
 		return flink.Failed
 	case c.End.Kind == EndFinished:
 		return flink.Finished
-	case c.End.Kind == EndLost || c.End.Kind == EndFailed:
+	case c.End.Kind == EndLost || c.End.Kind == EndFailed || p.isHopeless(c):
 		return flink.Failing
 	case c.End.Kind == EndAbandoned:
 		return p.state(c)

@@ -68,9 +68,12 @@ func waitForJob(p *pass, c *RunRecord) *Plan {
 		if d := *c.Denied; c.final(&d) {
 			p.end(c, EndAbandoned, &d.Cause)
 			p.refuse(c, string(d.Kind), "%s", p.sentence(d.Cause, failure.AtStart))
+			if failure.ClassifyCause(&d.Cause, failure.AtStart).Outside() {
+				p.retryLater()
+			}
 			return p.impossible()
 		}
-		return p.giveUp(c, c.Denied.Cause.String())
+		return p.notAccepted(c, c.Denied.Cause.String())
 	case s.REST.Reachable && !s.REST.JobsListed:
 		return p.wait(Starting, p.state(c), quick, "%s", p.unlisted(c))
 	case !s.REST.JobsListed:
@@ -86,11 +89,20 @@ func waitForJob(p *pass, c *RunRecord) *Plan {
 		p.end(c, EndLost, &flink.Cause{Message: jobEndedUnseen})
 		return again
 	case c.Attempts > maxAttempts:
-		return p.giveUp(c, jobNotAccepted+or(c.LastErr, jobDoesNotAppear))
+		return p.notAccepted(c, jobNotAccepted+or(c.LastErr, jobDoesNotAppear))
 	case c.Attempts > 0 && p.now.Sub(c.PhaseSince) < time.Duration(c.Attempts)*time.Second:
 		return p.wait(Starting, p.state(c), quick, waitsForJob, c.Run)
 	}
 	return submit(p, c) // the id makes a second time harmless
+}
+
+// notAccepted gives up a run whose job did not start, for a cause that can pass. A new version makes room for the one before.
+func (p *pass) notAccepted(c *RunRecord, why string) *Plan {
+	p.failed(flink.Cause{Message: why})
+	if p.m.Failures >= mayFail && !c.Good && p.unsettled(c) && !p.refused() {
+		p.refuse(c, rolledBack, startsFailed, p.m.Failures+1, why)
+	}
+	return p.giveUp(c, why)
 }
 
 // hearProgram asks again for the answer to the hand-in: a second execute() may follow.
@@ -154,7 +166,8 @@ func deploy(p *pass, c *RunRecord) *Plan {
 		return p.cancel(c, endsTooSmall, c.Run, shortWords(c))
 	}
 	msg := fmt.Sprintf(deploying, c.Run, j.State, j.TasksRunning, j.TasksTotal, p.reason(c))
-	if j.State == flink.JobCreated && p.now.Sub(c.PhaseSince) > stuckLimit {
+	restarts := j.Cause != nil && !ofProcess(*j.Cause) // each restart passes through CREATED
+	if j.State == flink.JobCreated && !restarts && p.now.Sub(c.PhaseSince) > stuckLimit {
 		msg = fmt.Sprintf(waitsForSlots, c.Run, age(p.now.Sub(c.PhaseSince)), s.REST.SlotsFree, s.REST.SlotsTotal)
 	}
 	if j.Cause != nil {

@@ -114,7 +114,7 @@ func (p *facts) before() Version {
 // giveUpFailing ends a run whose tasks fail again and again before its version has settled.
 func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	j := p.look(c).REST.Job
-	if j == nil || j.Restarts <= mayFail || j.Cause == nil {
+	if j == nil || j.Restarts <= mayFail || j.Cause == nil || p.outgrewStable(c) {
 		return nil
 	}
 	p.noteFailing(c, *j)
@@ -130,6 +130,13 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 		return p.cancel(c, endsTuned, c.Run)
 	}
 	return p.cancel(c, endsFailing, c.Run, p.m.Stable.Generation)
+}
+
+// outgrewStable reports whether a run differs from the last good version by memory that the agent added. That version is known
+// to lack memory, so the job does not return to it: the agent judges its decision itself.
+func (p *facts) outgrewStable(c *RunRecord) bool {
+	s := p.m.Stable
+	return s != nil && s.Generation == c.Generation && s.Spec.Parallelism == c.Spec.Parallelism && s.Spec.MemoryBytes() < c.Spec.MemoryBytes()
 }
 
 // noteFailing keeps a run on trial that has failed ever since its start, however late the agent sees that.
@@ -161,7 +168,7 @@ func (p *ledger) stableLeft(s flink.Snapshot) {
 func refuseFailing(p *pass, c *RunRecord) *Plan {
 	unasked := c.End.Kind == EndFailed || c.End.Kind == EndLost
 	switch {
-	case !unasked || p.m.Failures <= mayFail:
+	case !unasked || p.m.Failures <= mayFail || c.Phase == PhaseProven && p.outgrewStable(c):
 	case p.standsIn(c):
 		p.standInFailed(c)
 	case p.unsettled(c) && !p.refused():

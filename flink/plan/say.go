@@ -42,6 +42,10 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	p.m.Said = p.was.copied() // of what is said in one pass the last counts
 	msg, s = p.tellWaiting(sit, msg, s)
 	msg, s = p.tellLeft(sit, msg, s)
+	if sit == NoRoom && p.saidFor(sit) > waitingLong {
+		s.stalled = string(NoRoom)
+	}
+	st, msg, s = p.tellInstability(st, msg, s)
 	status := flink.Status{
 		RecordedGeneration: p.order.Generation, RecordedRestart: p.order.Restart, State: st, Term: p.order.Term,
 		Situation: string(sit), Message: msg, AsOf: p.seen.At, Snapshot: p.m.Snapshot,
@@ -86,6 +90,14 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		Situation: sit, Action: s.action, Status: status, Memory: p.m,
 		RequeueAt: p.now.Add(min(max(s.requeue, quick), lookAgain)),
 	}
+}
+
+// saidFor is how long the job has been in a situation.
+func (p *pass) saidFor(sit Situation) time.Duration {
+	if all := p.was.Transitions; len(all) > 0 && p.was.Situation == sit {
+		return p.now.Sub(all[len(all)-1].At)
+	}
+	return 0
 }
 
 // restate renames the situation of a plan that was just made.

@@ -19,6 +19,7 @@ const (
 	InSync           Situation = "InSync"           // all as it should be
 	Trying           Situation = "Trying"           // the same, and a spec that somebody asks about is tried beside it
 	TasksNotRunning  Situation = "TasksNotRunning"  // Flink restarts tasks by itself
+	Unstable         Situation = "Unstable"         // tasks run again after a failure, not yet for long enough
 	TooFewSlots      Situation = "TooFewSlots"      // the job needs more slots than its parallelism says: the run is replaced
 	NoCheckpoints    Situation = "NoCheckpoints"    // the job runs, and its checkpoints no longer complete
 	TaskManagerHung  Situation = "TaskManagerHung"  // one lives and does nothing: the run is replaced

@@ -108,6 +108,9 @@ func (p *pass) impossible() *Plan {
 		return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStartForRoom, f.Message),
 			said{stalled: f.Reason, requeue: lookAgain})
 	}
+	if at := p.retryAt(); !at.IsZero() && !f.Beside {
+		return p.stoppedUntil(at, f.Reason, f.Message)
+	}
 	change := "the spec or"
 	switch flink.RefusalKind(f.Reason) {
 	case flink.RefusedJar, flink.RefusedVersion, flink.RefusedPlace:
@@ -118,18 +121,22 @@ func (p *pass) impossible() *Plan {
 		said{stalled: f.Reason, requeue: lookAgain})
 }
 
-// remedy is a cause of which a job fails again and again, with what helps where nothing else does.
+// remedy is a cause of which a job fails again and again, with what it means unless Flink's restart is the cure.
 func (p *facts) remedy(c flink.Cause) string {
-	if failure.ClassifyCause(&c, failure.AtRunning).Kind == failure.Permanent {
+	v := failure.ClassifyCause(&c, failure.AtRunning)
+	if v.Kind == failure.Permanent || v.Away() && c.Class != "" || v.ID == "initializer-failed" {
 		return p.sentence(c, failure.AtRunning)
 	}
-	return explained(c.String(), c.Message)
+	return explained(failure.Context(c)+c.String(), c.Message)
 }
 
 func (p *facts) sentence(c flink.Cause, where failure.Where) string {
-	v := failure.ClassifyCause(&c, where)
-	if v.Sentence == "" {
-		return c.String()
+	text, v := failure.Context(c)+c.String(), failure.ClassifyCause(&c, where)
+	if v.Sentence == "" && where == failure.AtRestore {
+		v = failure.ClassifyCause(&c, failure.AtRunning) // tasks can fail before the agent sees them all run
 	}
-	return v.Sentence + " (" + c.String() + ")"
+	if v.Sentence == "" {
+		return text
+	}
+	return v.Sentence + " (" + text + ")"
 }

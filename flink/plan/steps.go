@@ -92,6 +92,7 @@ var over = []step{
 	countTheFailure, // it may show that the order cannot start
 	refuseFailing,
 	returnAtOnce, // to the last good version
+	restHopeless,
 	tellImpossible,
 	handOver,
 	backOff,
@@ -153,6 +154,7 @@ var running = []step{
 	waitForTasks,
 	tellTooNarrow,
 	tellNoCheckpoints,
+	tellUnstable,
 	tellInSync,
 }
 

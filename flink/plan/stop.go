@@ -126,6 +126,8 @@ func (p *facts) stopState() flink.JobState {
 		return flink.Deleting
 	case p.suspend():
 		return flink.Suspending
+	case p.m.Current != nil && p.isHopeless(p.m.Current):
+		return flink.Failing
 	}
 	return flink.Upgrading
 }

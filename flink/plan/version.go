@@ -69,8 +69,8 @@ func (p *facts) goesOn() bool {
 	if c == nil || c.End == nil || !c.Good || !p.refused() || !p.differs(c) {
 		return false
 	}
-	if c.End.Kind == EndStopped && c.Replaced {
-		return true // stopped only to be replaced
+	if c.End.Kind == EndStopped && c.Replaced || p.isHopeless(c) {
+		return true // stopped only to be replaced, or tried again
 	}
 	return c.End.Kind == EndLost || c.End.Kind == EndFailed || c.End.Kind == EndAbandoned
 }
@@ -164,8 +164,7 @@ func (p *ledger) resetForOrder() {
 	p.dropMissingNamed()
 	if w := p.asked(); p.m.Wanted != w {
 		p.m.Wanted = w
-		p.m.Failures, p.m.RetryAt, p.m.GaveUp = 0, time.Time{}, ""
-		p.m.Savepoint = SavepointRecord{}
+		p.m.Starts = Starts{}
 	}
 	if f := p.m.Refused; f != nil {
 		total := p.seen.Room.MemoryTotal
@@ -177,6 +176,8 @@ func (p *ledger) resetForOrder() {
 		case f.ofPlace() && gives != "" && gives != f.Gives:
 			p.m.Refused, p.m.Retried = nil, p.m.Wanted
 			p.m.Failures, p.m.RetryAt = 0, time.Time{}
+		case p.retryDue():
+			p.m.Refused, p.m.Retried, p.m.RetryAt = nil, p.m.Wanted, time.Time{}
 		}
 	}
 	if c := p.m.Current; c != nil && c.startedAs() != p.asked() && !p.differs(c) &&
@@ -197,4 +198,6 @@ type RefusedRecord struct {
 	Message    string
 	At         time.Time
 	Run        flink.Run `json:",omitzero"` // that showed it; zero: none did
+	RetryAt    time.Time `json:",omitzero"` // not zero: its cause can pass, see retryAt
+	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
 }

@@ -212,6 +212,9 @@ func (p *pass) giveUp(r *RunRecord, why string) *Plan {
 	p.gaveUp(why)
 	if p.m.Failures >= maxStarts && !r.Good && (r != p.m.Current || !p.m.HadSnapshot) {
 		p.refuse(r, "StartFailed", startsFailed, p.m.Failures, why)
+		if v := failure.ClassifyCause(&flink.Cause{Message: why}, failure.AtStart); v.Away() || r.Phase == PhaseSubmitted {
+			p.retryLater()
+		}
 	}
 	return p.abandon(r, why)
 }

@@ -1,6 +1,7 @@
 package tune
 
 import (
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -34,27 +35,31 @@ func Next(c Case) flink.Tuning {
 	}
 	b.t.Signs = heal.Notice(b.t.Signs, b.seen, c.Order.HealingRules(), c.Now)
 	b.followPlanner()
+	b.followStop()
 	b.judge()
-	if b.decides() && !b.heals() {
+	if !b.decides() {
+		b.stopsOnly()
+	} else if !b.heals(heal.Decide(b.forHeal())) {
 		b.scales()
 	}
 	return b.t
 }
 
-// decides reports whether the agent may decide something new about the job: it runs as it should by all earlier decisions,
-// and no person wants it to be left alone.
+// decides reports whether the agent may change the job's settings: it runs as it should by all earlier decisions.
 func (b *book) decides() bool {
-	r, m := b.run, b.c.Memory
-	for _, q := range b.c.Order.Requests {
-		if q.Verb == flink.HoldTuning && b.c.Now.Before(q.NotAfter) {
-			return false
-		}
-	}
-	if h := b.t.Hopeless; h != nil && h.Run == r.Run {
-		return false // it is being stopped
-	}
-	settled := r.End == nil && m.Next == nil && m.Refused == nil && r.StopTrigger == "" && r.CancelSince.IsZero()
-	return settled && b.c.Order.Spec.State != flink.StateSuspended && b.trying() == nil && flink.SameRun(r.Spec, b.spec())
+	return b.free() && b.c.Memory.Refused == nil && b.trying() == nil && flink.SameRun(b.run.Spec, b.spec())
+}
+
+// free reports whether the job has a run that is not being stopped or replaced, and decisions are not paused.
+func (b *book) free() bool {
+	r, h := b.run, b.t.Hopeless
+	ends := r.End != nil || r.StopTrigger != "" || !r.CancelSince.IsZero() || h != nil && h.Run == r.Run
+	return !ends && b.c.Memory.Next == nil && b.c.Order.Spec.State != flink.StateSuspended && !b.paused()
+}
+
+// paused reports whether a person wants the job to be left alone.
+func (b *book) paused() bool {
+	return slices.ContainsFunc(b.c.Order.Requests, func(q flink.Request) bool { return q.Verb == flink.HoldTuning && b.c.Now.Before(q.NotAfter) })
 }
 
 // judge ends the decision that is being tried, if it can be told what came of it.
@@ -73,33 +78,11 @@ func (b *book) judge() {
 	switch outcome {
 	case flink.Undone:
 		b.undo(d.ID, why)
+		b.escalate(*d)
 	case flink.Proven:
 		b.end(d, outcome, why)
 	default:
 	}
-}
-
-// heals decides about failures. It reports whether there is a reason to leave the job's scale alone.
-func (b *book) heals() bool {
-	m := heal.Decide(b.forHeal())
-	word := flink.Decision{By: flink.ByHealing, Rule: m.Rule, Symptom: m.Symptom, Evidence: m.Evidence, Changes: m.Changes}
-	does := b.c.Order.Spec.Healing.Does()
-	switch {
-	case m.Stop != "" && does == flink.TuningOn && !b.seen.Alive(): // nothing is left to stop: the next run will be
-	case m.Stop != "" && does == flink.TuningOn:
-		word.Outcome, word.Why, word.EndedAt = flink.Stopped, m.Stop, b.c.Now
-		b.add(word)
-		b.t.Hopeless = &flink.Hopeless{Run: b.run.Run, Why: m.Stop}
-	case m.Stop != "":
-		b.advise(word, m.Stop)
-	case len(m.Changes) > 0 && does == flink.TuningOn:
-		b.try(word, m.ProvenBy)
-	case len(m.Changes) > 0:
-		b.advise(word, "")
-	default:
-		b.advise(word, m.Holds)
-	}
-	return m.Acts()
 }
 
 // scales decides about the load.
@@ -119,7 +102,7 @@ func (b *book) scales() {
 func (b *book) forHeal() heal.Case {
 	return heal.Case{
 		Spec: b.spec(), Signs: b.t.Signs, Users: b.c.Order.HealingRules(), Run: b.seen, Decisions: b.t.Decisions, Edited: b.t.Edited,
-		Alike: b.c.Alike, Jobs: b.c.Jobs, Most: b.c.Order.Spec.MostMemory(), Now: b.c.Now,
+		Alike: b.c.Alike, Jobs: b.c.Jobs, Most: b.c.Order.Spec.MostMemory(), Retried: b.t.Hopeless != nil, Now: b.c.Now,
 	}
 }
 

@@ -1,0 +1,83 @@
+package failure
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// maxContext bounds an outer message and the name of a task, in bytes.
+const maxContext = 160
+
+var (
+	coordinator = regexp.MustCompile(`^Global failure triggered by OperatorCoordinator for '(.*)' \(operator`)
+	subtask     = regexp.MustCompile(` \(\d+/\d+\).*$`)
+	// table matches the names that Flink SQL gives the operators of sources and sinks.
+	table = regexp.MustCompile(`(?:Source|Sink): ([^\s\[]+)\[\d+\]|([^\s\[(]+)\[\d+\]: (?:Writer|Committer)`)
+	// login matches the user of a URL, and all from a secret option on: outer messages often quote how a client connects.
+	login = regexp.MustCompile(`(?i)(://)\S*@|((?:password|pwd|secret|token|signature|sig|[a-z._-]key|user.info)['"]?\s*[=:]).*`)
+)
+
+// boilerplate begins messages that Flink puts around any failure.
+var boilerplate = []string{
+	"Recovery is suppressed", "The failure is not recoverable", "Job execution failed", "Global failure triggered", "Could not start the JobMaster",
+	"One or more fetchers", "SplitFetcher thread", "Caught exception while processing timer", "Could not perform checkpoint",
+	"Could not complete snapshot", "Exception while creating StreamOperatorStateContext",
+}
+
+// OfJob is the cause in the stack text of a job's failure. task is the name that Flink reports beside it, if any.
+func OfJob(stack, task string) flink.Cause {
+	chain := Parse(stack)
+	c := Innermost(chain)
+	for _, l := range chain {
+		if m := coordinator.FindStringSubmatch(l.Message); m != nil {
+			task, _, _ = strings.Cut(m[1], " -> ")
+		}
+	}
+	c.Task = OneLine(subtask.ReplaceAllString(task, ""))
+	c.Outer = clip(login.ReplaceAllString(outer(chain), "$1$2…"), maxContext)
+	return c
+}
+
+// outer is the outermost message that says what the job was doing; empty: none adds to the innermost.
+func outer(chain []Link) string {
+	var best, vague string
+	for i := 0; i+1 < len(chain); i++ {
+		l, next := chain[i], chain[i+1]
+		text, _, _ := strings.Cut(l.Message, cmp.Or(next.Class, "\n"))
+		text = strings.TrimRight(strings.TrimSuffix(text, next.Message), ".:{ ")
+		head, dangles := strings.CutSuffix(text, " due to")
+		switch {
+		case strings.HasSuffix(l.Class, ".ExceptionInChainedOperatorException"):
+			best, vague = "", "" // a source calls the failure of any operator behind it one of deserialization
+		case className.MatchString(text), slices.ContainsFunc(boilerplate, func(b string) bool { return strings.HasPrefix(text, b) }):
+		case dangles:
+			vague = head
+		default:
+			best = cmp.Or(best, text)
+		}
+	}
+	return cmp.Or(best, vague)
+}
+
+// Context is what to say before a cause: its table or task, and its outer message. It is empty or ends with ": ".
+func Context(c flink.Cause) string {
+	var tables []string
+	for _, m := range table.FindAllStringSubmatch(c.Task, -1) {
+		tables = append(tables, m[1]+m[2])
+	}
+	text := ""
+	switch tables = slices.Compact(tables); {
+	case len(tables) > 0:
+		text = "at table " + clip(strings.Join(tables, " or "), maxContext) + ": "
+	case c.Task != "" && c.By == flink.ByJob:
+		text = `in task "` + clip(c.Task, maxContext) + `": `
+	}
+	if c.Outer != "" {
+		text += c.Outer + ": "
+	}
+	return text
+}
