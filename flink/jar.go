@@ -1,13 +1,14 @@
 package flink
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 )
 
 // Jar names the program: where its jar is, which class, which arguments.
@@ -38,10 +39,11 @@ var flinkJars = []string{"lib", "opt", "examples"}
 
 var sha256Form = regexp.MustCompile(`^[0-9a-fA-F]{64}$`)
 
-// IsRemote reports whether a jar is fetched by the address: from a web server, or from storage that Flink can read.
+// IsRemote reports whether a jar is fetched by the address: from a web server, from storage that Flink can read, or from
+// a Maven repository.
 func IsRemote(uri string) bool {
 	scheme, _, ok := strings.Cut(uri, "://")
-	return ok && slices.Contains(remoteSchemes(), scheme)
+	return ok && slices.Contains(remoteSchemes(), scheme) || connector.IsCoordinates(uri)
 }
 
 func remoteSchemes() []string {
@@ -60,39 +62,6 @@ func JarPath(uri string) (directory, below string, ok bool) {
 	return directory, below, ok && (directory == path.Base(UserLib) || slices.Contains(flinkJars, directory))
 }
 
-// EnvJars is the environment variable by which a JobManager knows the jars that it has to get itself, or to add to the program.
-const EnvJars = "WATERWHEEL_JARS"
-
-// JarsText is the value of EnvJars; empty: there are none. at is the path of a library that is not remote.
-func JarsText(j Jar, at func(library int) (string, error)) (string, error) {
-	type jar struct {
-		URI    string `json:"uri"`
-		SHA256 string `json:"sha256,omitempty"`
-	}
-	var all struct {
-		Program   *jar  `json:"program,omitempty"`
-		Libraries []jar `json:"libraries,omitempty"`
-	}
-	if IsRemote(j.URI) {
-		all.Program = &jar{j.URI, strings.ToLower(j.SHA256)}
-	}
-	for i, l := range j.Libraries {
-		if !IsRemote(l.URI) {
-			path, err := at(i)
-			if err != nil {
-				return "", fmt.Errorf("spec.jar.libraries[%d]: %w", i, err)
-			}
-			l = Library{URI: path}
-		}
-		all.Libraries = append(all.Libraries, jar{l.URI, strings.ToLower(l.SHA256)})
-	}
-	if all.Program == nil && len(all.Libraries) == 0 {
-		return "", nil
-	}
-	text, err := json.Marshal(all)
-	return string(text), err
-}
-
 func (f *faults) libraries(j Jar) {
 	if len(j.Libraries) > MaxLibraries {
 		f.add("spec.jar.libraries", fmt.Sprint(len(j.Libraries)), fmt.Sprintf("must be at most %d", MaxLibraries))
@@ -104,13 +73,21 @@ func (f *faults) libraries(j Jar) {
 }
 
 func (f *faults) jar(parent, uri, sum string) {
-	const remedy = "must be local://" + UserLib + "/NAME.jar, https://HOST/NAME.jar, s3://BUCKET/NAME.jar or file:///PATH/NAME.jar"
+	const remedy = "must be local://" + UserLib + "/NAME.jar, https://HOST/NAME.jar, GROUP:ARTIFACT:VERSION, s3://BUCKET/NAME.jar or file:///PATH/NAME.jar"
 	field := parent + ".uri"
 	switch {
 	case uri == "":
 		f.add(field, "", "is required: "+remedy[len("must be "):]+". A job without a jar has spec.sql or spec.python")
 		return
 	case !f.text(field, uri):
+		return
+	case connector.IsCoordinates(uri):
+		if _, err := connector.Parse(uri); err != nil {
+			f.add(field, uri, err.Error())
+		}
+		if sum != "" { // a released version does not change, and its repository has a checksum
+			f.checksum(parent, sum)
+		}
 		return
 	case IsRemote(uri):
 		f.remoteJar(parent, uri, sum)
@@ -151,6 +128,10 @@ func (f *faults) remoteJar(parent, uri, sum string) {
 			}
 		}
 	}
+	f.checksum(parent, sum)
+}
+
+func (f *faults) checksum(parent, sum string) {
 	switch {
 	case sum == "":
 		f.add(parent+".sha256", "", "is required for a jar that is downloaded: `sha256sum FILE` prints it")

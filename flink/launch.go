@@ -2,7 +2,6 @@ package flink
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink/memory"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
@@ -35,8 +34,7 @@ type Program struct {
 
 // ProgramOf is the program of a spec.
 func ProgramOf(s Spec) Program {
-	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism}
-	p.Fetched = IsRemote(s.Jar.URI) || slices.ContainsFunc(s.Jar.Libraries, func(l Library) bool { return IsRemote(l.URI) })
+	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
 	if s.SQL != "" {
 		p.Args = []string{sql.Parse(s.SQL).Argument()}
 	}

@@ -43,14 +43,14 @@ func (s *Seat) Args(args []string) []string {
 // Unshared is why a job cannot share a Flink, in words that follow "it"; empty: it can. What the program needs would have to
 // be there before the Flink starts.
 func (s Spec) Unshared() string {
-	remote := func(l Library) bool { return IsRemote(l.URI) }
-	switch {
-	case s.Python != "" || s.PythonFile != "" || strings.HasPrefix(s.Jar.EntryClass, "org.apache.flink.client.python."):
+	if s.inPython() {
 		return "is a program in Python"
-	case IsRemote(s.Jar.URI) || slices.ContainsFunc(s.Jar.Libraries, remote):
-		return "downloads jars"
 	}
 	return ""
+}
+
+func (s Spec) inPython() bool {
+	return s.Python != "" || s.PythonFile != "" || strings.HasPrefix(s.Jar.EntryClass, "org.apache.flink.client.python.")
 }
 
 func (f *faults) sharing(s Spec) {

@@ -17,7 +17,7 @@ func TestWhoMayShareAFlink(t *testing.T) {
 		"Python":              {func(s *flink.Spec) { s.Jar, s.Python = flink.Jar{}, "print(1)" }, "is a program in Python"},
 		"a download": {func(s *flink.Spec) {
 			s.Jar.URI, s.Jar.SHA256 = "https://repo.example.org/a.jar", strings.Repeat("0", 64)
-		}, "downloads jars"},
+		}, ""},
 		"Python by its class": {func(s *flink.Spec) { s.Jar.EntryClass = "org.apache.flink.client.python.PythonDriver" }, "is a program in Python"},
 	} {
 		s := flink.Spec{Cluster: "c", FlinkVersion: "2.3", Jar: flink.Jar{URI: "file:///a.jar"}, ShareWith: "small"}

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 )
 
 // Values of Spec.State.
@@ -45,6 +47,8 @@ type Spec struct {
 	FlinkVersion string
 	Image        string
 	Jar          Jar
+	// Connectors are names from package connector.
+	Connectors []string `json:",omitempty"`
 	// SQL are statements that run instead of a jar.
 	SQL string `json:",omitzero"`
 	// SQLFile names the file that the command line reads into SQL: here it has to be empty.
@@ -124,7 +128,7 @@ type StartFrom struct{ Snapshot string }
 
 // Clone returns a deep copy.
 func (s Spec) Clone() Spec {
-	s.Jar = s.Jar.clone()
+	s.Jar, s.Connectors = s.Jar.clone(), slices.Clone(s.Connectors)
 	s.FlinkConfiguration = maps.Clone(s.FlinkConfiguration)
 	s.Placement = s.Placement.clone()
 	s.Env, s.JavaOptions, s.LogLevels = slices.Clone(s.Env), slices.Clone(s.JavaOptions), maps.Clone(s.LogLevels)
@@ -240,6 +244,7 @@ func OrderFor(j Job, a Assignment) Order {
 // equals a missing one.
 func SpecEqual(a, b Spec) bool {
 	return a.Cluster == b.Cluster && a.State == b.State && a.FlinkVersion == b.FlinkVersion && a.Image == b.Image &&
+		slices.Equal(a.Connectors, b.Connectors) &&
 		jarEqual(a.Jar, b.Jar) && a.SQL == b.SQL && a.SQLFile == b.SQLFile && a.Python == b.Python && a.PythonFile == b.PythonFile &&
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
@@ -256,6 +261,7 @@ func SameRun(a, b Spec) bool {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Autoscale, s.Healing = Placement{}, 0, Autoscale{}, Healing{}
+		s.Connectors = connector.Canonical(s.Connectors)
 	}
 	return SpecEqual(a, b)
 }

@@ -77,6 +77,7 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 	f.place(s)
 	f.runtime(s)
 	f.program(s)
+	f.connectors(s)
 	f.shape(s)
 	f.state(s)
 	f.configuration(s)
@@ -372,6 +373,9 @@ func (f *faults) location(field, uri string) {
 func size(labels map[string]string, s Spec) int {
 	const each = 8 // tag and length of a field, generously
 	n := 32*each + sizeOfRules(s.Healing.Rules) + sizeOfJar(s.Jar) + sizeOfSurroundings(s)
+	for _, name := range s.Connectors {
+		n += each + len(name)
+	}
 	for _, v := range []string{
 		s.Cluster, s.State, s.FlinkVersion, s.Image, s.SQL, s.SQLFile, s.Python, s.PythonFile, s.UpgradeMode, s.Switch, s.StateStorage.Root,
 		s.Checkpointing.Interval, s.JobManager.CPU, s.JobManager.Memory, s.TaskManager.CPU, s.TaskManager.Memory, s.StartFrom.Snapshot, s.ShareWith,

@@ -59,6 +59,9 @@ func (b programBody) direct() programBody {
 // state of the snapshot it could not take. A definite no is a *flink.Refusal of kind RefusedProgram or RefusedJar. If the
 // program can run, Plan also warms up the run.
 func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, snapshot string) (flink.Graph, error) {
+	if err := c.canDownload(ctx, endpoint, p); err != nil {
+		return flink.Graph{}, err
+	}
 	var answer planAnswer
 	err := c.plan(ctx, endpoint, p, snapshot, &answer)
 	if r := refusal(err); r != nil {
@@ -103,6 +106,19 @@ func (c *Client) plan(ctx context.Context, endpoint string, p flink.Program, sna
 	return c.run(ctx, endpoint, "plan", bodyOf("Check", p), answer)
 }
 
+// canDownload refuses a program whose shared Flink would run it without the jars to download.
+func (c *Client) canDownload(ctx context.Context, endpoint string, p flink.Program) error {
+	if p.Seat == nil || !p.Fetched {
+		return nil
+	}
+	err := c.tool(ctx, c.program, endpoint, "Shared", nil, new(any))
+	if errors.Is(err, ErrNoTools) {
+		const why = "an older agent started this shared Flink, so it cannot download jars: set another name in spec.shareWith"
+		return &flink.Refusal{Kind: flink.RefusedJar, Cause: flink.Cause{Message: why}}
+	}
+	return err
+}
+
 // warmUpLimit is above the time after which WarmUp.java gives up.
 const warmUpLimit = 20 * time.Second
 
@@ -127,13 +143,18 @@ func (c *Client) run(ctx context.Context, endpoint, how string, body programBody
 // for the id": also an id that the JobManager knows already. A refusal too may come with the job running. So may an error: that
 // the state storage does not answer, for one, to which the JobManager writes the job before it starts it.
 func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission) error {
+	if err := c.canDownload(ctx, endpoint, s.Program); err != nil {
+		return err
+	}
 	class := "Launcher"
-	if s.Again {
+	if s.Seat != nil {
+		class = "Shared"
+	} else if s.Again {
 		class = "Again"
 	}
 	body := bodyOf(class, s.Program)
 	body.JobID, body.SavepointPath, body.AllowNonRestoredState = s.JobID, s.SnapshotPath, s.AllowNonRestoredState
-	if s.Seat != nil {
+	if s.Seat != nil && !s.Fetched {
 		body = body.direct() // the launcher looks after one program at a time
 	}
 	var answer struct {

@@ -13,8 +13,12 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/share"
 )
+
+// Mirror is a Maven repository with its login, if it needs one.
+type Mirror struct{ URL, Username, Password string }
 
 // installJar copies the program's jar to where its JobManager looks for it, once
 // per run. It is a copy, not a link: somebody who builds anew writes over the
@@ -60,13 +64,25 @@ func (e *ensuring) library(i int) string {
 	return filepath.Join(e.dir.upload(), "libraries", fmt.Sprintf("%d-%s", i, path.Base(e.launch.Spec.Jar.Libraries[i].URI)))
 }
 
-// fetched has the jars that the JobManager gets itself or adds to the program, as a variable of its environment.
+func (e *ensuring) jarsText() (string, error) {
+	return e.launch.Spec.JarsText(func(i int) (string, error) { return e.library(i), nil })
+}
+
+// fetched has the jars that the JobManager gets itself or adds to the program, and from where, as variables of its environment.
 func (e *ensuring) fetched() ([]string, error) {
-	text, err := flink.JarsText(e.launch.Spec.Jar, func(i int) (string, error) { return e.library(i), nil })
-	if err != nil || text == "" {
-		return nil, err
+	var env []string
+	if e.launch.Spec.Downloads() || share.Is(e.launch.Run.UID) {
+		m := e.cfg.Maven
+		env = []string{
+			connector.EnvCache + "=" + filepath.Join(e.cfg.Dir, "jars"), connector.EnvMirror + "=" + m.URL,
+			connector.EnvUsername + "=" + m.Username, connector.EnvPassword + "=" + m.Password,
+		}
 	}
-	return []string{flink.EnvJars + "=" + text}, nil
+	text, err := e.jarsText()
+	if err != nil || text == "" {
+		return env, err
+	}
+	return append(env, flink.EnvJars+"="+text), nil
 }
 
 // copyJar copies a jar of this host.

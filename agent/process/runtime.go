@@ -26,6 +26,7 @@ type Config struct {
 	Dists       map[string]string // Flink version ("2.3" or "2.3.0") → unpacked distribution, with lib/ in it
 	Java        string            // the java command; default: java
 	UsrLib      string            // local:///opt/flink/usrlib/X is X in here; default: Dir/usrlib
+	Maven       Mirror            // default: Maven Central
 	StateRoot   string            // of checkpoints and savepoints: a file: URI or absolute path; default: Dir/state
 	MemoryTotal int64             // bytes that all runs together may declare; 0: unlimited
 	Grace       time.Duration     // from TERM to KILL when a run is ended; default 10 s

@@ -27,9 +27,6 @@ func (r *Runtime) Join(_ context.Context, shared flink.Run, l flink.Launch) (fli
 	if err != nil {
 		return flink.Member{}, err
 	}
-	if err := refuseRemote(l.Spec.Jar); err != nil {
-		return flink.Member{}, err
-	}
 	in := r.dir(shared.Name())
 	own := ensuring{Runtime: r, launch: l, name: l.Run.Name(), dir: in.member(l.Run), home: home}
 	m := flink.Member{Launch: l, Seat: flink.Seat{Flink: shared, Jar: l.Run.Name() + ".jar"}}
@@ -47,22 +44,16 @@ func (r *Runtime) Join(_ context.Context, shared flink.Run, l flink.Launch) (fli
 	} else if paths != "" {
 		m.Seat.Settings["pipeline.classpaths"] = paths
 	}
+	if l.Spec.Downloads() {
+		if m.Seat.Settings[flink.OptionJars], err = own.jarsText(); err != nil {
+			return flink.Member{}, err
+		}
+	}
 	text, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return flink.Member{}, err
 	}
 	return m, replaceFile(own.dir.memberRecord(), text)
-}
-
-// refuseRemote refuses jars that a JobManager gets by its environment, which it has once for all jobs.
-func refuseRemote(j flink.Jar) error {
-	jars := append([]flink.Library{{URI: j.URI}}, j.Libraries...)
-	for _, jar := range jars {
-		if flink.IsRemote(jar.URI) {
-			return refuse(flink.RefusedJar, "jar %s: a job with spec.shareWith cannot download jars: put it on the host, or remove spec.shareWith", jar.URI)
-		}
-	}
-	return nil
 }
 
 // offered is where a shared JobManager finds the jar of one of its programs.
@@ -105,8 +96,10 @@ func (e *ensuring) ownSettings(in runDir, files string) (map[string]string, erro
 func (e *ensuring) classPaths() (string, error) {
 	var all []string
 	add := func(path string) { all = append(all, (&url.URL{Scheme: "file", Path: path}).String()) }
-	for i := range e.launch.Spec.Jar.Libraries {
-		add(e.library(i))
+	for i, l := range e.launch.Spec.Jar.Libraries {
+		if !flink.IsRemote(l.URI) {
+			add(e.library(i))
+		}
 	}
 	err := filepath.WalkDir(e.dir.usrlib(), func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {

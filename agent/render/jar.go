@@ -11,6 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 )
 
 // addJars finds the program and its libraries. What has to be fetched is the JobManager's to fetch: it has the job's credentials.
@@ -23,8 +24,29 @@ func (r *rendering) addJars() (err error) {
 			return fmt.Errorf("spec.jar.uri: %w", err)
 		}
 	}
-	r.jars, err = flink.JarsText(j, func(i int) (string, error) { return imagePath(j.Libraries[i].URI) })
+	r.jars, err = jarsText(r.launch.Spec)
 	return err
+}
+
+func jarsText(s flink.Spec) (string, error) {
+	return s.JarsText(func(i int) (string, error) { return imagePath(s.Jar.Libraries[i].URI) })
+}
+
+// mirrorVariables tell a JobManager that may download jars where the Maven repository is.
+func (r *rendering) mirrorVariables() []corev1.EnvVar {
+	m := r.place.Maven
+	if m.URL == "" || !r.launch.Spec.Downloads() && !r.shared() {
+		return nil
+	}
+	env := []corev1.EnvVar{{Name: connector.EnvMirror, Value: dollar(m.URL)}}
+	if m.Secret != "" {
+		env = append(env, secretEnv(connector.EnvUsername, m.Secret, corev1.BasicAuthUsernameKey),
+			secretEnv(connector.EnvPassword, m.Secret, corev1.BasicAuthPasswordKey))
+		for _, e := range env[1:] {
+			e.ValueFrom.SecretKeyRef.Optional = new(true) // a job that has copies of its jars recovers without it
+		}
+	}
+	return env
 }
 
 // ownJar is the agent's own jar that stands for the program, and its name among the anchor's data; empty: none does.

@@ -21,6 +21,7 @@ type Place struct {
 	ImagePullSecrets []string
 	Accounts         Accounts
 	Credentials      Credentials
+	Maven            Mirror
 	TmpSize          string // most that a pod may write to /tmp; empty: DefaultTmpSize
 	ClusterUser      bool   // the cluster chooses the user of each pod and refuses others, as OpenShift does
 
@@ -52,6 +53,12 @@ type Accounts struct{ JobManager, TaskManager string }
 type Credentials struct {
 	Secret string   // empty: none, the pods' account has the right itself
 	Keys   []string // empty: those of S3
+}
+
+// Mirror is the Maven repository that jars come from.
+type Mirror struct {
+	URL    string // empty: Maven Central
+	Secret string // in the tenant's namespace, with the keys username and password; empty: no login
 }
 
 // Peer selects the agent's pods.

@@ -54,6 +54,7 @@ func (r *rendering) jobManagerPod() corev1.PodSpec {
 	if r.jars != "" {
 		c.Env = append(c.Env, corev1.EnvVar{Name: flink.EnvJars, Value: strings.ReplaceAll(r.jars, "$(", "$$(")})
 	}
+	c.Env = append(c.Env, r.mirrorVariables()...)
 	if r.ha {
 		// The client's own back-off is up to a minute and a half: a JobManager cut
 		// off from the API server would lead on for long after its lease is another's.

@@ -41,6 +41,11 @@ func Seat(l flink.Launch, shared flink.Run, p Place) (flink.Member, error) {
 	if paths != "" {
 		settings["pipeline.classpaths"] = paths
 	}
+	if l.Spec.Downloads() {
+		if settings[flink.OptionJars], err = jarsText(l.Spec); err != nil {
+			return flink.Member{}, refuse(flink.RefusedJar, err)
+		}
+	}
 	m := flink.Member{Launch: l, Seat: flink.Seat{Flink: shared, Settings: settings}}
 	if len(l.Spec.Files) > 0 {
 		m.Seat.Files = filesDir
@@ -48,12 +53,12 @@ func Seat(l flink.Launch, shared flink.Run, p Place) (flink.Member, error) {
 	return m, nil
 }
 
-// classPath has the jars of a program, as Flink's setting for them has them. They are in the image of all processes.
+// classPath has the jars of a program that are in the image of all processes, as Flink's setting for them has them.
 func classPath(s flink.Spec) (string, error) {
 	var all []string
 	add := func(field, uri string) error {
 		if flink.IsRemote(uri) {
-			return fmt.Errorf("%s: %s: a job with spec.shareWith cannot download jars: put it into the image, or remove spec.shareWith", field, uri)
+			return nil
 		}
 		path, err := imagePath(uri)
 		if err != nil {
@@ -62,7 +67,7 @@ func classPath(s flink.Spec) (string, error) {
 		all = append(all, (&url.URL{Scheme: "file", Path: path}).String())
 		return nil
 	}
-	if s.SQL == "" {
+	if s.SQL == "" && !flink.IsRemote(s.Jar.URI) {
 		if s.Jar.EntryClass == "" {
 			return "", errors.New("spec.jar.entryClass: is required with spec.shareWith: the full name of the class with main()")
 		}

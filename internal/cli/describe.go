@@ -135,6 +135,7 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	for _, l := range s.GetJar().GetLibraries() {
 		libraries = append(libraries, l.GetUri())
 	}
+	p.field("Connectors", "%s", strings.Join(s.GetConnectors(), ", "))
 	p.field("Libraries", "%s", strings.Join(libraries, ", "))
 	p.field("Entry class", "%s", s.GetJar().GetEntryClass())
 	p.field("Arguments", "%s", strings.Join(s.GetJar().GetArgs(), " "))

@@ -32,6 +32,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		Settle:   s.Settle,
 
 		ShareWith:   s.ShareWith,
+		Connectors:  slices.Clone(s.Connectors),
 		PodTemplate: objectToProto(s.PodTemplate),
 		Env:         variablesToProto(s.Env),
 		Files:       filesToProto(s.Files),
@@ -100,6 +101,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		Check:                 p.GetCheck(),
 
 		ShareWith:   p.GetShareWith(),
+		Connectors:  list(p.GetConnectors()),
 		PodTemplate: objectFromProto(p.GetPodTemplate()),
 		Env:         variablesFromProto(p.GetEnv()),
 		Files:       filesFromProto(p.GetFiles()),

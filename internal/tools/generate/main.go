@@ -2,6 +2,7 @@
 //
 //	go run ./internal/tools/generate launcher [-check]    the jars of agent/launcher
 //	go run ./internal/tools/generate options [-check]     the lists of options in flink/option
+//	go run ./internal/tools/generate connectors [-check]  the checksums in flink/connector; needs Maven
 //
 // With -check it writes nothing, and fails if a file is out of date.
 package main
@@ -42,8 +43,10 @@ func run(ctx context.Context, args []string) error {
 		generate, remedy = launcherJars, "run `make generate` and commit it"
 	case "options":
 		generate, remedy = optionLists, "run `make options`, and decide about new options in flink/option"
+	case "connectors":
+		generate, remedy = connectorSums, "run `go run ./internal/tools/generate connectors` and commit it"
 	default:
-		return fmt.Errorf("arguments %q: use `launcher [-check]` or `options [-check]`", args)
+		return fmt.Errorf("arguments %q: use `launcher [-check]`, `options [-check]` or `connectors [-check]`", args)
 	}
 	jdk, err := flinkdist.FindJDK(ctx, flinkdist.Compiler, nil)
 	if err != nil {

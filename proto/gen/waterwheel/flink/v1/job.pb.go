@@ -443,6 +443,7 @@ type JobSpec struct {
 	xxx_hidden_PythonFile            string                 `protobuf:"bytes,32,opt,name=python_file,json=pythonFile"`
 	xxx_hidden_ShareWith             string                 `protobuf:"bytes,33,opt,name=share_with,json=shareWith"`
 	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
+	xxx_hidden_Connectors            []string               `protobuf:"bytes,35,rep,name=connectors"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
 	XXX_presence                     [2]uint32
 	unknownFields                    protoimpl.UnknownFields
@@ -716,6 +717,13 @@ func (x *JobSpec) GetCheck() string {
 	return ""
 }
 
+func (x *JobSpec) GetConnectors() []string {
+	if x != nil {
+		return x.xxx_hidden_Connectors
+	}
+	return nil
+}
+
 func (x *JobSpec) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -798,7 +806,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 34)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 35)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -851,6 +859,10 @@ func (x *JobSpec) SetShareWith(v string) {
 
 func (x *JobSpec) SetCheck(v string) {
 	x.xxx_hidden_Check = v
+}
+
+func (x *JobSpec) SetConnectors(v []string) {
+	x.xxx_hidden_Connectors = v
 }
 
 func (x *JobSpec) HasJar() bool {
@@ -1058,6 +1070,9 @@ type JobSpec_builder struct {
 	// auto: checks before a change or a move run main() up to its first execute(), beside the running job. never: they do not
 	// run the program; use it if main() changes data before execute(). Default auto.
 	Check string
+	// Connectors, formats and drivers for the program, such as kafka, jdbc, postgres-cdc or paimon. The job gets their jars for
+	// its version of Flink from the cluster's Maven repository.
+	Connectors []string
 }
 
 func (b0 JobSpec_builder) Build() *JobSpec {
@@ -1085,7 +1100,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 34)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 35)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1101,6 +1116,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_PythonFile = b.PythonFile
 	x.xxx_hidden_ShareWith = b.ShareWith
 	x.xxx_hidden_Check = b.Check
+	x.xxx_hidden_Connectors = b.Connectors
 	return m0
 }
 
@@ -2448,11 +2464,12 @@ func (x *Jar) SetLibraries(v []*Library) {
 type Jar_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Where the jar is: local:///opt/flink/usrlib/X.jar, https://HOST/X.jar, s3://BUCKET/X.jar or file:///...
+	// Where the jar is: local:///opt/flink/usrlib/X.jar, https://HOST/X.jar, s3://BUCKET/X.jar, file:///X.jar, or the Maven
+	// coordinates GROUP:ARTIFACT:VERSION.
 	Uri        string
 	EntryClass string
 	Args       []string
-	// Required for a jar that is downloaded, as `sha256sum` prints it.
+	// Required for a jar that is downloaded, as `sha256sum` prints it. Optional with Maven coordinates.
 	Sha256 string
 	// More jars for the class path of the program, at most 50.
 	Libraries []*Library
@@ -2530,7 +2547,7 @@ type Library_builder struct {
 
 	// As jar.uri.
 	Uri string
-	// Required for a jar that is downloaded.
+	// Required for a jar that is downloaded. Optional with Maven coordinates.
 	Sha256 string
 }
 
@@ -6167,7 +6184,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x9a\r\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xba\r\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -6208,7 +6225,10 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"pythonFile\x12\x1d\n" +
 	"\n" +
 	"share_with\x18! \x01(\tR\tshareWith\x12\x14\n" +
-	"\x05check\x18\" \x01(\tR\x05check\x1aE\n" +
+	"\x05check\x18\" \x01(\tR\x05check\x12\x1e\n" +
+	"\n" +
+	"connectors\x18# \x03(\tR\n" +
+	"connectors\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +

@@ -7,6 +7,6 @@ public final class Fetching {
     private Fetching() {}
 
     public static void main(String[] args) throws Exception {
-        Answer.give(Map.of("fetching", Jars.doing()));
+        Answer.give(Map.of("fetching", Download.doing));
     }
 }

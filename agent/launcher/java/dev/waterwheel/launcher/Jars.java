@@ -1,220 +1,151 @@
 package dev.waterwheel.launcher;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.core.fs.EntropyInjector;
-import org.apache.flink.core.fs.FileStatus;
-import org.apache.flink.core.fs.FileSystem;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The jars that the spec names by an address: fetches each once, checks it, and keeps a copy by its content in the job's state
- * storage, where the next run finds it.
+ * The jars that the spec names, as files of this JobManager. Each comes from the first that has it: the cache of the host, the
+ * job's state storage, its server.
  */
 final class Jars {
-    /** Has the jars as JSON, as the agent writes them: program (an address) and libraries (addresses and paths). */
-    static final String VARIABLE = "WATERWHEEL_JARS";
+    static final Path DIRECTORY = Path.of(System.getProperty("java.io.tmpdir"), "jars");
+
+    /** Has the jars as JSON, see Spec.JarsText. */
+    private static final String VARIABLE = "WATERWHEEL_JARS";
+    /** Has the same for one job of a shared Flink. */
+    private static final String OPTION = "waterwheel.jars";
 
     private static final Logger LOG = LoggerFactory.getLogger(Jars.class);
-    private static final int KEPT_BESIDE_USED = 5;
-    /** This one, that of the JobManager for TaskManagers, and that of a TaskManager, which may be on the same disk. */
-    private static final int COPIES = 3;
-    private static final double MEBI = 1 << 20;
-
-    /** What is being fetched, in words; empty: nothing. */
-    private static volatile String doing = "";
-
-    private final Configuration config;
-    private final Path directory = Path.of(System.getProperty("java.io.tmpdir"), "jars");
-
-    private Jars(Configuration config) {
-        this.config = config;
-    }
-
-    static String doing() {
-        return doing;
-    }
+    private static final int UNUSED_JARS = 5;
+    private static final int UNUSED_CONNECTOR_JARS = 60;
+    private static final int UNUSED_LOCKS = 100;
 
     /** The program's own jar, where the spec names an address; null: the agent has put it beside the JobManager. */
-    static Path program(Configuration config) throws IOException {
-        JsonNode jar = named().path("program");
-        return jar.isMissingNode() ? null : new Jars(config).local(jar);
-    }
+    final Path program;
+    final List<Path> libraries;
+    final List<Path> connectors;
+    /** TaskManagers can read these files for as long as the job runs. */
+    final boolean readInPlace;
 
-    static List<Path> libraries(Configuration config) throws IOException {
-        List<Path> all = new ArrayList<>();
-        for (JsonNode jar : named().path("libraries")) {
-            all.add(new Jars(config).local(jar));
+    private final Configuration config;
+
+    Jars(Configuration config) throws IOException {
+        this.config = config;
+        String own = System.getenv(VARIABLE);
+        JsonNode named = Answer.JSON.readTree(own != null ? own : config.getString(OPTION, "{}"));
+        config.removeKey(OPTION);
+        readInPlace = own != null && JarCache.DIRECTORY != null;
+        List<JsonNode> jars = new ArrayList<>();
+        if (named.has("program")) {
+            jars.add(named.get("program"));
         }
-        return all;
+        named.path("libraries").forEach(jars::add);
+        libraries = files(jars, "jars", UNUSED_JARS);
+        program = named.has("program") ? libraries.remove(0) : null;
+        connectors = named.has("lock") ? locked(named.get("lock").asText(), named.get("connectors")) : List.of();
+        if (own == null && named.size() > 0) {
+            JarCache.prune(Files.createDirectories(DIRECTORY)); // jobs come and go in a shared Flink
+        }
     }
 
-    private static JsonNode named() throws IOException {
-        String text = System.getenv(VARIABLE);
-        return Answer.JSON.readTree(text == null ? "{}" : text);
-    }
-
-    private Path local(JsonNode jar) throws IOException {
-        String uri = jar.path("uri").asText();
-        String sha256 = jar.path("sha256").asText();
-        if (sha256.isEmpty()) {
-            Path path = Path.of(uri);
-            if (!Files.isRegularFile(path)) {
-                throw new JarMissing(path + " does not exist where the job runs");
+    /** The jars that an earlier run recorded under the name. The first run records those that its agent offers. */
+    private List<Path> locked(String lock, JsonNode offered) throws IOException {
+        KeptFiles locks = new KeptFiles(config, "jars/locks");
+        JsonNode jars = offered;
+        if (locks.size(lock) > 0) {
+            try (Source source = locks.open(lock)) {
+                jars = Answer.JSON.readTree(source.in.readAllBytes());
+            } catch (JsonProcessingException e) {
+                LOG.warn("The list of connectors {} is damaged and is written again", lock, e);
+            } catch (IOException e) {
+                throw new JarUnreachable("jars/locks/" + lock + " in the state storage cannot be read: " + e, e);
             }
-            return path;
         }
-        synchronized (Jars.class) { // the check and the start of a program may both want it
-            Path target = directory.resolve(sha256 + ".jar");
-            if (!Files.exists(target)) {
-                Files.createDirectories(directory);
-                try {
-                    fetch(uri, sha256, target);
-                } finally {
-                    doing = "";
-                }
-            }
-            return target;
+        List<Path> files = files(jars, "jars/connectors", UNUSED_CONNECTOR_JARS);
+        if (jars == offered) {
+            locks.write(lock, new ByteArrayInputStream(Answer.JSON.writeValueAsBytes(jars)));
+            locks.prune(List.of(lock), UNUSED_LOCKS);
         }
+        LOG.info("The connectors are {}", jars.findValuesAsText("uri"));
+        return files;
     }
 
-    private void fetch(String uri, String sha256, Path target) throws IOException {
-        org.apache.flink.core.fs.Path kept = kept(sha256);
-        if (kept != null && restored(kept, sha256, target)) {
-            return;
+    private List<Path> files(Iterable<JsonNode> jars, String keptIn, int unused) throws IOException {
+        List<Path> files = new ArrayList<>();
+        List<String> used = new ArrayList<>();
+        KeptFiles kept = null;
+        for (JsonNode json : jars) {
+            Jar jar = new Jar(json);
+            if (!jar.isLocal()) {
+                kept = kept != null ? kept : new KeptFiles(config, keptIn);
+                files.add(file(jar, kept));
+                used.add(jar.file());
+            } else if (Files.isRegularFile(Path.of(jar.uri))) {
+                files.add(Path.of(jar.uri));
+            } else {
+                throw new JarMissing(jar.uri + " does not exist where the job runs");
+            }
         }
-        String found;
-        doing = "fetching " + uri;
-        try (Source source = Source.open(uri)) {
-            found = save(uri, source, sha256, target);
-        }
-        if (!found.equals(sha256)) {
-            throw new JarMissing(uri + " has the sha256 " + found + ", and the spec expects " + sha256);
-        }
-        LOG.info("Fetched {}", uri);
         if (kept != null) {
-            keep(target, kept);
+            kept.prune(used, unused);
         }
+        return files;
     }
 
-    /** Returns the sum of what it read, and writes the file if that is the right one. */
-    private static String save(String name, Source source, String sha256, Path target) throws IOException {
-        long free = target.getParent().toFile().getUsableSpace();
-        if (source.size > 0 && free < COPIES * source.size) {
-            throw new IOException(String.format("No space left on device: %s has %.0f MiB and is copied %d times, and %s has %.0f MiB left",
-                    name, source.size / MEBI, COPIES, target.getParent(), free / MEBI));
+    private static Path file(Jar jar, KeptFiles kept) throws IOException {
+        Path file = Files.createDirectories(DIRECTORY).resolve(jar.file());
+        synchronized (jar.file().intern()) { // checks and starts may want it at once
+            if (!JarCache.touch(file)) {
+                fetch(jar, kept, file);
+            }
+            if (kept.size(jar.file()) != Files.size(file)) {
+                try (InputStream content = Files.newInputStream(file)) {
+                    kept.write(jar.file(), content);
+                }
+            }
         }
-        MessageDigest digest = digest();
-        Path part = target.resolveSibling(target.getFileName() + ".part");
-        long done = 0;
-        try (InputStream in = new DigestInputStream(source.in, digest); OutputStream out = Files.newOutputStream(part)) {
-            byte[] buffer = new byte[1 << 16];
-            for (int n = read(in, buffer, name); n >= 0; n = read(in, buffer, name)) {
-                doing = String.format("fetching %s: %.0f of %s MiB", name, done / MEBI, source.size < 0 ? "?" : String.format("%.0f", source.size / MEBI));
-                out.write(buffer, 0, n);
-                done += n;
+        return file;
+    }
+
+    private static void fetch(Jar jar, KeptFiles kept, Path file) throws IOException {
+        Path part = file.resolveSibling(jar.file() + ".part");
+        try {
+            if (!JarCache.restore(jar, part)) {
+                if (!restore(jar, kept, part)) {
+                    Download.fetch(jar, part);
+                }
+                JarCache.keep(jar, part);
             }
-            if (source.size >= 0 && done < source.size) {
-                throw new JarUnreachable(name + " ended after " + done + " of " + source.size + " bytes", null);
-            }
-        } catch (IOException e) {
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Download.doing = "";
             Files.deleteIfExists(part);
-            throw e;
         }
-        String found = hex(digest.digest());
-        if (found.equals(sha256)) {
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } else {
-            Files.delete(part);
-        }
-        return found;
     }
 
-    /** Tells what the source lacks from what the disk here lacks. */
-    private static int read(InputStream in, byte[] buffer, String name) throws JarUnreachable {
-        try {
-            return in.read(buffer);
+    private static boolean restore(Jar jar, KeptFiles kept, Path file) {
+        if (kept.size(jar.file()) < 0) {
+            return false;
+        }
+        try (Source source = kept.open(jar.file())) {
+            Download.save("the copy of " + jar.uri, source, file);
+            jar.verify(file);
+            return true;
         } catch (IOException e) {
-            throw new JarUnreachable(name + " cannot be read: " + e, e);
+            LOG.warn("The copy of {} in the state storage cannot be used, so the jar is fetched again", jar.uri, e);
+            kept.forget(jar.file());
+            return false;
         }
-    }
-
-    /** Where the job keeps a jar; null: it has no state storage. */
-    private org.apache.flink.core.fs.Path kept(String sha256) throws IOException {
-        String savepoints = config.get(CheckpointingOptions.SAVEPOINT_DIRECTORY);
-        if (savepoints == null) {
-            return null;
-        }
-        org.apache.flink.core.fs.Path job = new org.apache.flink.core.fs.Path(savepoints).getParent();
-        return EntropyInjector.removeEntropyMarkerIfPresent(job.getFileSystem(), new org.apache.flink.core.fs.Path(job, "jars/" + sha256 + ".jar"));
-    }
-
-    private boolean restored(org.apache.flink.core.fs.Path kept, String sha256, Path target) {
-        try {
-            if (!kept.getFileSystem().exists(kept)) {
-                return false;
-            }
-            try (Source source = Source.of(kept)) {
-                if (save(kept.toString(), source, sha256, target).equals(sha256)) {
-                    return true;
-                }
-            }
-            LOG.warn("The copy {} is damaged and is fetched again", kept);
-        } catch (IOException e) {
-            LOG.warn("The copy {} cannot be read and is fetched again", kept, e);
-        }
-        return false;
-    }
-
-    /** Keeps a copy beside the others that are used, and the newest that are not. Without it a later start fetches the jar again. */
-    private static void keep(Path jar, org.apache.flink.core.fs.Path kept) {
-        try {
-            FileSystem files = kept.getFileSystem();
-            try (OutputStream out = files.create(kept, FileSystem.WriteMode.OVERWRITE)) {
-                Files.copy(jar, out);
-            }
-            FileStatus[] all = Snapshots.list(kept.getParent());
-            String used = named().toString();
-            int others = 0;
-            Arrays.sort(all, Comparator.comparingLong(FileStatus::getModificationTime).reversed());
-            for (FileStatus file : all) {
-                if (!used.contains(file.getPath().getName().replace(".jar", "")) && ++others > KEPT_BESIDE_USED) {
-                    files.delete(file.getPath(), false);
-                }
-            }
-        } catch (IOException e) {
-            LOG.warn("No copy of the jar can be kept at {}", kept, e);
-        }
-    }
-
-    private static MessageDigest digest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static String hex(byte[] sum) {
-        StringBuilder text = new StringBuilder();
-        for (byte b : sum) {
-            text.append(String.format("%02x", b));
-        }
-        return text.toString();
     }
 }

@@ -27,10 +27,13 @@ final class Source implements AutoCloseable {
         this.size = size;
     }
 
-    /** Opens an address of the spec. An error names it as it is written there, without the values of its variables. */
-    static Source open(String uri) throws IOException {
+    /**
+     * Opens an address of the spec. An error names it as it is written there, without the values of its variables. The login is
+     * USER:PASSWORD; null: that of the address, if it has one.
+     */
+    static Source open(String uri, String login) throws IOException {
         try {
-            return uri.matches("https?://.*") ? ofServer(uri) : of(new Path(uri));
+            return uri.matches("https?://.*") ? ofServer(uri, login) : of(new Path(uri));
         } catch (JarMissing e) {
             throw e;
         } catch (UnsupportedFileSystemSchemeException e) {
@@ -49,16 +52,17 @@ final class Source implements AutoCloseable {
         return new Source(files.open(path), size);
     }
 
-    private static Source ofServer(String uri) throws IOException {
+    private static Source ofServer(String uri, String given) throws IOException {
         URI first = URI.create(replaced(uri));
+        String login = given != null ? given : first.getUserInfo();
         URI at = first;
         for (int redirects = 0; ; redirects++) {
             HttpURLConnection server = (HttpURLConnection) at.toURL().openConnection();
             server.setConnectTimeout(TIMEOUT_MS);
             server.setReadTimeout(TIMEOUT_MS);
             server.setInstanceFollowRedirects(false);
-            if (first.getUserInfo() != null && first.getAuthority().endsWith("@" + at.getHost() + port(at))) {
-                byte[] user = first.getUserInfo().getBytes(StandardCharsets.UTF_8);
+            if (login != null && hostAndPort(first).equals(hostAndPort(at))) {
+                byte[] user = login.getBytes(StandardCharsets.UTF_8);
                 server.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(user));
             }
             int status = server.getResponseCode();
@@ -83,8 +87,8 @@ final class Source implements AutoCloseable {
         }
     }
 
-    private static String port(URI uri) {
-        return uri.getPort() < 0 ? "" : ":" + uri.getPort();
+    private static String hostAndPort(URI uri) {
+        return String.valueOf(uri.getRawAuthority()).replaceFirst(".*@", "");
     }
 
     /** Puts in the values of environment variables, such as a token that a Secret holds. */

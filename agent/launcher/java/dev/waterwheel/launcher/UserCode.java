@@ -14,7 +14,7 @@ import org.apache.flink.configuration.ConfigUtils;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
 
-/** The program's code: its jar, its libraries, and the other jars of usrlib behind them. */
+/** The program's code: its jar, its libraries, its connectors, and the other jars of usrlib behind them. */
 final class UserCode {
     /** Names the directory of further jars. The same path holds the same files for TaskManagers. */
     static final String USRLIB = "WATERWHEEL_USRLIB";
@@ -26,9 +26,10 @@ final class UserCode {
 
     /** Opens the program with a class loader of its own, and has the TaskManagers load the same code. */
     static PackagedProgram program(Configuration config, String entryClass, String[] args) throws Exception {
-        Path fetched = Jars.program(config);
-        Path jar = fetched != null ? fetched : Path.of(new URL(config.get(PipelineOptions.JARS).get(0)).toURI());
-        List<URL> libraries = urls(Jars.libraries(config));
+        Jars named = new Jars(config);
+        Path jar = named.program != null ? named.program : Path.of(new URL(config.get(PipelineOptions.JARS).get(0)).toURI());
+        List<URL> libraries = urls(named.libraries);
+        libraries.addAll(urls(named.connectors));
         List<URL> beside = new ArrayList<>(ConfigUtils.decodeListFromConfig(config, PipelineOptions.CLASSPATHS, URL::new));
         String usrlib = System.getenv(USRLIB);
         if (usrlib != null && !usrlib.isEmpty()) {
@@ -39,6 +40,13 @@ final class UserCode {
         }
         List<URL> all = new ArrayList<>(libraries);
         all.addAll(beside);
+        if (!libraries.isEmpty()) {
+            List<URL> searched = urls(List.of(jar));
+            searched.addAll(all);
+            List<URL> aliases = urls(KafkaLogins.aliases(searched));
+            libraries.addAll(aliases);
+            all.addAll(aliases);
+        }
         PackagedProgram program = PackagedProgram.newBuilder()
                 .setJarFile(jar.toFile())
                 .setEntryPointClassName(entryClass.isEmpty() ? null : entryClass)
@@ -46,6 +54,10 @@ final class UserCode {
                 .setUserClassPaths(all)
                 .setArguments(withFiles(args))
                 .build();
+        if (named.readInPlace) { // to copy large jars would prolong the outage of each edit
+            encode(config, program.getJobJarAndDependencies(), all);
+            return program;
+        }
         // The TaskManagers get copies of these jars, and have files of their own for the others.
         libraries.addAll(0, program.getJobJarAndDependencies());
         encode(config, libraries, beside);

@@ -1,0 +1,28 @@
+package dev.waterwheel.launcher;
+
+import java.util.Arrays;
+import java.util.Map;
+import org.apache.flink.client.ClientUtils;
+import org.apache.flink.client.program.PackagedProgram;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+/**
+ * Starts a program that downloads jars in a shared Flink. As in Flink's own call to run a jar, main() can start one job and
+ * cannot wait for it. Takes the same arguments as {@link Launcher}; without any, it only answers that it exists.
+ */
+public final class Shared {
+    private Shared() {}
+
+    public static void main(String[] args) throws Exception {
+        StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+        if (args.length == 0) {
+            Answer.give(env, Map.of("downloads", true));
+            return;
+        }
+        Configuration config = new Configuration((Configuration) env.getConfiguration());
+        try (PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length))) {
+            ClientUtils.executeProgram(new Cluster(env).loader, config, program, true, true);
+        }
+    }
+}
