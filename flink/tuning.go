@@ -46,6 +46,14 @@ func (a Autoscale) Behind() time.Duration {
 	return DefaultMaxLag
 }
 
+// LagLimit is the lag above which people are told; 0: there is none. A job that is not scaled has one only if its spec says so.
+func (a Autoscale) LagLimit() time.Duration {
+	if a.MaxLag == "" && a.Does() == TuningOff {
+		return 0
+	}
+	return a.Behind()
+}
+
 // healMemory is how much more memory than its spec says a TaskManager may get from healing, unless the spec sets a limit.
 const healMemory = 2
 
@@ -156,7 +164,13 @@ type Decision struct {
 }
 
 // Pace is how fast a job was when something was decided about its scale; zero: that is not known.
-type Pace struct{ Read, Arrived float64 } // records per second
+type Pace struct {
+	Read, Arrived float64 // records per second
+	Partitions    int32   `json:",omitzero"` // of its Kafka sources
+	Vertex        string  `json:",omitzero"` // id of the fullest one
+	Rate          float64 `json:",omitzero"` // of that vertex, in records per second
+	Load          float64 `json:",omitzero"` // of that vertex: 1 is all that it could do
+}
 
 // MaxDecisions is how many decisions are kept of a job.
 const MaxDecisions = 20
