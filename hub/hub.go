@@ -20,7 +20,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
-	"github.com/waterwheel-io/waterwheel/hub/figures"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/session"
@@ -171,13 +170,7 @@ func (h *Hub) wire(deps Deps) error {
 	desired.Moved = h.traces.Moved
 	h.members = ca.NewMembers(h.authority, h.store, h.cfg.CertificateLife,
 		func(outcome string) { metrics.Reattests.Inc(outcome) }, h.log)
-	measured := figures.New(func(uid string) bool {
-		view := h.store.View()
-		_, ok := view.Job(uid)
-
-		return ok
-	})
-	registry.MustRegister(figures.Export{Keep: measured, Called: h.called})
+	measured := h.newFigures(registry)
 	h.sessions, err = session.New(session.Config{
 		Figures: measured.Put,
 		Heard: func(uid string) {
@@ -243,15 +236,6 @@ func (h *Hub) wire(deps Deps) error {
 	h.people = newAdminServer(source, domain, api, h.log)
 
 	return nil
-}
-
-// called is how /metrics names a job.
-func (h *Hub) called(uid, clusterUID string) (figures.Name, bool) {
-	view := h.store.View()
-	j, ok := view.Job(uid)
-	c, _ := view.Cluster(clusterUID)
-
-	return figures.Name{Tenant: j.Tenant, Job: j.Name, Cluster: c.Name}, ok
 }
 
 // session is what the admin API shows of a cluster's session.

@@ -92,6 +92,7 @@ func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
 	s.advise(view, job, c, p)
 	if now, ok := s.cfg.Now(job.UID); ok && fresh == Live {
 		p.SetFigures(wire.FiguresToProto(now))
+		p.SetMessage(withLag(p.GetMessage(), job.Spec.Autoscale, now, row.Status.Decisions))
 	}
 
 	return wire.JobToProto(job.Job, strconv.FormatInt(int64(job.Revision), 10), job.DeletedAt, p)

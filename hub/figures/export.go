@@ -21,10 +21,20 @@ type Export struct {
 	Called func(uid, cluster string) (n Name, ok bool)
 }
 
-var labels = []string{"tenant", "job", "cluster"}
+// describe has a job's name twice: Prometheus takes the label job for the name of the scrape, and renames ours to exported_job.
+func describe(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("waterwheel_job_"+name, help, append([]string{"tenant", "job", "job_name", "cluster"}, labels...), nil)
+}
 
-func describe(name, help string) *prometheus.Desc {
-	return prometheus.NewDesc("waterwheel_job_"+name, help, labels, nil)
+func (n Name) gauge(d *prometheus.Desc, value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, append([]string{n.Tenant, n.Job, n.Job, n.Cluster}, labels...)...)
+}
+
+func oneIf(is bool) float64 {
+	if is {
+		return 1
+	}
+	return 0
 }
 
 // exported are the figures in the order of flink.Figures.Each.
@@ -41,11 +51,13 @@ var exported = []*prometheus.Desc{
 	describe("lag_seconds", "Age of the oldest record that waits in front of the job's sources."),
 }
 
+var lagAtLeast = describe("lag_is_lower_bound", "1 if the job may be further behind than its lag says.")
+
 var leftOut = prometheus.NewDesc("waterwheel_jobs_not_exported", "Jobs whose figures are left out here, since there are too many.", nil, nil)
 
 // Describe implements prometheus.Collector.
 func (e Export) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range append([]*prometheus.Desc{leftOut}, exported...) {
+	for _, d := range append([]*prometheus.Desc{leftOut, lagAtLeast}, exported...) {
 		to <- d
 	}
 }
@@ -69,10 +81,13 @@ func (e Export) Collect(to chan<- prometheus.Metric) {
 		i := 0
 		r.now.Each(func(v *float64) {
 			if *v >= 0 {
-				to <- prometheus.MustNewConstMetric(exported[i], prometheus.GaugeValue, *v, r.Tenant, r.Job, r.Cluster)
+				to <- r.gauge(exported[i], *v)
 			}
 			i++
 		})
+		if max(r.now.Lag, r.now.LagSeconds) >= 0 {
+			to <- r.gauge(lagAtLeast, oneIf(r.now.LagAtLeast))
+		}
 	}
 	to <- prometheus.MustNewConstMetric(leftOut, prometheus.GaugeValue, float64(len(all)-len(shown)))
 }

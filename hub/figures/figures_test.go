@@ -1,7 +1,11 @@
 package figures
 
 import (
+	"fmt"
+	"maps"
 	"math"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,18 +64,83 @@ func TestMetricsHaveOnlyWhatIsKnown(t *testing.T) {
 	f.Lag = 12
 	k.Put("c1", "j", []flink.Figures{f})
 	e := Export{Keep: k, Called: func(uid, cluster string) (Name, bool) { return Name{"default", uid, cluster}, true }}
-	r := prometheus.NewPedanticRegistry()
-	if err := r.Register(e); err != nil {
-		t.Fatal(err)
+	want := []string{"job_lag_is_lower_bound c1 j j default 0", "job_lag_records c1 j j default 12", "jobs_not_exported 0"}
+	if got := scrape(t, e); !slices.Equal(got, want) {
+		t.Errorf("%q", got)
 	}
+	if BytesPerJob > 16<<10 {
+		t.Errorf("the figures of a job take %d bytes", BytesPerJob)
+	}
+}
+
+// scrape has a line for each series: its name, the values of its labels, and its value.
+func scrape(t *testing.T, c prometheus.Collector) (lines []string) {
+	t.Helper()
+	r := prometheus.NewPedanticRegistry()
+	r.MustRegister(c)
 	all, err := r.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(all) != 2 || all[0].GetName() != "waterwheel_job_lag_records" || all[0].GetMetric()[0].GetGauge().GetValue() != 12 || len(all[0].GetMetric()[0].GetLabel()) != 3 {
-		t.Errorf("%v", all)
+	for _, family := range all {
+		for _, m := range family.GetMetric() {
+			words := []string{strings.TrimPrefix(family.GetName(), "waterwheel_")}
+			for _, l := range m.GetLabel() {
+				words = append(words, l.GetValue())
+			}
+			lines = append(lines, fmt.Sprint(strings.Join(words, " "), " ", m.GetGauge().GetValue()))
+		}
 	}
-	if BytesPerJob > 16<<10 {
-		t.Errorf("the figures of a job take %d bytes", BytesPerJob)
+	return lines
+}
+
+func TestFiguresEndWithTheWorkThatTheyMeasured(t *testing.T) {
+	now := time.Now()
+	started := flink.Transition{At: now.Add(-time.Hour), State: flink.Running, Run: 1}
+	later := func(s flink.JobState, run int32) flink.Transition {
+		return flink.Transition{At: now.Add(time.Second), State: s, Run: run}
+	}
+	for name, c := range map[string]struct {
+		history []flink.Transition
+		shown   bool
+	}{
+		"running":                   {[]flink.Transition{started}, true},
+		"while the next run starts": {[]flink.Transition{started, later(flink.Upgrading, 1)}, true},
+		"in the next run":           {[]flink.Transition{started, later(flink.Running, 2)}, false},
+		"failing":                   {[]flink.Transition{started, later(flink.Failing, 1)}, false},
+		"back after a failure":      {[]flink.Transition{started, later(flink.Failing, 1), later(flink.Running, 1)}, false},
+		"suspended":                 {[]flink.Transition{started, later(flink.Suspended, 1)}, false},
+		"in another cluster":        {[]flink.Transition{later(flink.Running, 1)}, false},
+		"cut off":                   {[]flink.Transition{{}}, false},
+	} {
+		k, last := New(anyJob), c.history[len(c.history)-1]
+		k.Status = func(string) flink.Status {
+			return flink.Status{State: last.State, Run: last.Run, Transitions: c.history}
+		}
+		k.Put("c1", "j", []flink.Figures{{At: now, Records: 20, Restarts: 3}})
+		if f, ok := k.Now("j"); (ok && max(f.Records, f.Lag) >= 0) != c.shown || ok && f.Restarts != 3 {
+			t.Errorf("%s: %+v, %t", name, f, ok)
+		}
+	}
+}
+
+func TestHealthyJobsDoNotHideOneThatIsDown(t *testing.T) {
+	jobs := []Job{{Name: Name{"t", "cut-off", "b"}, Wanted: true}, {Name: Name{"t", "paused", "a"}, Status: flink.Status{State: flink.Suspended}}}
+	for i := range MaxExported {
+		jobs = append(jobs, Job{Name: Name{"t", fmt.Sprint(i), "a"}, Wanted: true, Status: flink.Status{State: flink.Running}})
+	}
+	jobs = append(jobs, Job{Name: Name{"t", "bad", "a"}, Wanted: true, Status: flink.Status{
+		State: flink.Failed, Decisions: []flink.Decision{{Outcome: flink.Stopped, Rule: "same-record"}},
+		Transitions: []flink.Transition{{State: flink.Running}, {State: flink.Failing, At: time.Unix(5, 0)}, {State: flink.Failing, At: time.Unix(9, 0)}},
+	}})
+	got := scrape(t, Health{Jobs: slices.Values(jobs), Clusters: maps.All(map[string]bool{"a": true, "b": false})})
+	for line, want := range map[string]bool{
+		"job_down a bad bad t 1": true, "job_stopped a bad bad same-record t 1": true, "job_last_failure_timestamp_seconds a bad bad t 5": true,
+		"job_down a paused paused t 0": true, "job_down a 0 0 t 0": true, "job_down a 1999 1999 t 0": false,
+		"cluster_connected b 0": true, "job_state b cut-off cut-off Unknown t 1": true, "job_down b cut-off cut-off t 0": false,
+	} {
+		if slices.Contains(got, line) != want {
+			t.Errorf("%s: exported should be %t", line, want)
+		}
 	}
 }

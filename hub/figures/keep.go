@@ -1,6 +1,7 @@
 package figures
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +16,9 @@ const tidied = 10 * time.Minute
 
 // Keep has the figures of all jobs. Safe for concurrent use.
 type Keep struct {
+	// Status is what a job's cluster says of it now; zero: that is not known. Set it before the first use. nil: all jobs work.
+	Status func(uid string) flink.Status
+
 	exists func(uid string) bool
 
 	mu     sync.Mutex // guards the two below
@@ -58,8 +62,38 @@ func (k *Keep) tidy() {
 	}
 }
 
-// Now is what a job does; not ok: nothing is known of the last minutes.
+// Now is what a job does; not ok: nothing is known of the last minutes, or the job has stopped working since.
+// Of a job that fails only the restarts are known.
 func (k *Keep) Now(uid string) (f flink.Figures, ok bool) {
+	if f, ok = k.newest(uid); !ok || k.Status == nil {
+		return f, ok
+	}
+	switch s := k.Status(uid); {
+	case s.State == flink.Failing:
+		failing := flink.Unmeasured(f.At)
+		failing.Restarts = f.Restarts
+		return failing, true
+	case works(s.State) && !f.At.Before(worksSince(s)):
+		return f, true
+	}
+	return flink.Figures{}, false
+}
+
+// works reports whether a job can have tasks that work. During a change the old run does.
+func works(s flink.JobState) bool { return s == flink.Running || s == flink.Upgrading }
+
+// worksSince is when the job's current run last began to work, as far as its transitions go back.
+func worksSince(s flink.Status) (since time.Time) {
+	for _, t := range slices.Backward(s.Transitions) {
+		if !works(t.State) || t.Run != s.Run {
+			break
+		}
+		since = t.At
+	}
+	return since
+}
+
+func (k *Keep) newest(uid string) (f flink.Figures, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s := k.jobs[uid]

@@ -29,8 +29,9 @@ type series struct {
 
 // point is the mean of the figures of one span. Not known: no figure was.
 type point struct {
-	span int32 // since 1970
-	mean [values]float32
+	span       int32 // since 1970
+	mean       [values]float32
+	lagAtLeast bool
 }
 
 // ring is the newest points, and the span that is going on.
@@ -40,6 +41,8 @@ type ring[P [minutes]point | [tens]point] struct {
 	span   int32
 	sum    [values]float64
 	n      [values]int32
+
+	lagAtLeast bool
 }
 
 func (s *series) put(f flink.Figures) {
@@ -55,6 +58,7 @@ func (r *ring[P]) put(f flink.Figures, long int64) {
 		r.next = (r.next + 1) % int32(len(r.points))
 		r.span = span
 	}
+	r.lagAtLeast = r.lagAtLeast || f.LagAtLeast
 	i := 0
 	f.Each(func(v *float64) {
 		if *v >= 0 {
@@ -68,13 +72,13 @@ func (r *ring[P]) put(f flink.Figures, long int64) {
 // end is the mean of the span that is going on, which begins anew.
 func (r *ring[P]) end() point {
 	p := r.now()
-	r.sum, r.n = [values]float64{}, [values]int32{}
+	r.sum, r.n, r.lagAtLeast = [values]float64{}, [values]int32{}, false
 	return p
 }
 
 // now is the mean of the span that is going on.
 func (r *ring[P]) now() point {
-	p := point{span: r.span}
+	p := point{span: r.span, lagAtLeast: r.lagAtLeast}
 	for i := range p.mean {
 		p.mean[i] = -1
 		if r.n[i] > 0 {
@@ -89,7 +93,7 @@ func list(points []point, next int32, now point, long, since int64) []flink.Figu
 	var out []flink.Figures
 	add := func(p point) {
 		if at := int64(p.span) * long; p.span > 0 && at+long > since {
-			f := flink.Figures{At: time.Unix(at, 0).UTC()}
+			f := flink.Figures{At: time.Unix(at, 0).UTC(), LagAtLeast: p.lagAtLeast}
 			i := 0
 			f.Each(func(v *float64) {
 				*v = float64(p.mean[i])

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/types/known/durationpb"
 
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -22,7 +24,8 @@ func (a *app) topCmd() *cobra.Command {
 		Long: `Show what jobs do now, the busiest first.
 
 RECORDS/S  records that the sources read
-LAG        records that wait in front of the sources, if the source tells
+LAG        records that wait in front of the sources, if the source tells; ≥ marks a lower bound
+BEHIND     age of the oldest of them
 BUSY       of the busiest subtask
 BLOCKED    back pressure: of the subtask that waits longest for those after it
 HEAP, CPU  of the fullest and of the busiest TaskManager
@@ -56,15 +59,13 @@ func (a *app) topJobs(all []*flinkv1.Job) *table {
 	slices.SortStableFunc(all, func(x, y *flinkv1.Job) int {
 		return cmp.Compare(y.GetStatus().GetFigures().GetBusy(), x.GetStatus().GetFigures().GetBusy())
 	})
-	t := newTable("NAME", "STATE", "RECORDS/S", "LAG", "BUSY", "BLOCKED", "HEAP", "CPU", "CHECKPOINT", "RESTARTS", "CLUSTER")
+	t := newTable("NAME", "STATE", "RECORDS/S", "LAG", "BEHIND", "BUSY", "BLOCKED", "HEAP", "CPU", "CHECKPOINT", "RESTARTS", "CLUSTER")
 	for _, j := range all {
 		s := j.GetStatus()
-		f := s.GetFigures()
-		if f == nil {
-			f = flinkv1.Figures_builder{Records: -1, Lag: -1, Busy: -1, BackPressure: -1, Heap: -1, Cpu: -1, CheckpointTook: -1, Restarts: -1}.Build()
-		}
-		t.add(plain(j.GetMetadata().GetName()), stateCell(s), plain(short(f.GetRecords())), plain(short(f.GetLag())), share(f.GetBusy(), 0.9), share(f.GetBackPressure(), 0.5),
-			share(f.GetHeap(), 0.95), plain(percent(f.GetCpu())), plain(seconds(f.GetCheckpointTook())), plain(short(f.GetRestarts())), plain(s.GetCluster()))
+		f := figuresOf(j)
+		t.add(plain(j.GetMetadata().GetName()), stateCell(s), plain(short(f.Records)), plain(bound(short(f.Lag), f.LagAtLeast)),
+			plain(bound(behind(f.LagSeconds), f.LagAtLeast)), share(f.Busy, 0.9), share(f.BackPressure, 0.5),
+			share(f.Heap, 0.95), plain(percent(f.CPU)), plain(seconds(f.CheckpointTook)), plain(short(f.Restarts)), plain(s.GetCluster()))
 	}
 	return t
 }
@@ -72,19 +73,41 @@ func (a *app) topJobs(all []*flinkv1.Job) *table {
 func (a *app) topClusters(clusters []*adminv1.Cluster, all []*flinkv1.Job) *table {
 	t := newTable("NAME", "JOBS", "RECORDS/S", "LAG", "BUSIEST", "MEMORY")
 	for _, c := range clusters {
-		jobs, records, lag, busy := 0, -1.0, -1.0, -1.0
+		jobs, records, lag, busy, atLeast := 0, -1.0, -1.0, -1.0, false
 		for _, j := range all {
 			if j.GetStatus().GetCluster() != c.GetName() {
 				continue
 			}
 			jobs++
-			if f := j.GetStatus().GetFigures(); f != nil {
-				records, lag, busy = plus(records, f.GetRecords()), plus(lag, f.GetLag()), max(busy, f.GetBusy())
-			}
+			f := figuresOf(j)
+			records, lag, busy, atLeast = plus(records, f.Records), plus(lag, f.Lag), max(busy, f.Busy), atLeast || f.LagAtLeast
 		}
-		t.add(plain(c.GetName()), plain(fmt.Sprint(jobs)), plain(short(records)), plain(short(lag)), share(busy, 0.9), plain(memory(c)))
+		t.add(plain(c.GetName()), plain(fmt.Sprint(jobs)), plain(short(records)), plain(bound(short(lag), atLeast)), share(busy, 0.9), plain(memory(c)))
 	}
 	return t
+}
+
+func figuresOf(j *flinkv1.Job) flink.Figures {
+	if !j.GetStatus().HasFigures() {
+		return flink.Unmeasured(time.Time{})
+	}
+	return wire.FiguresFromProto(j.GetStatus().GetFigures())
+}
+
+// bound marks a number that is only a lower bound.
+func bound(text string, atLeast bool) string {
+	if atLeast && text != "" {
+		return "≥" + text
+	}
+	return text
+}
+
+// behind is a lag in whole seconds.
+func behind(v float64) string {
+	if v < 0 {
+		return ""
+	}
+	return (time.Duration(v) * time.Second).String()
 }
 
 // plus adds figures of which a negative one is not known.
@@ -143,6 +166,8 @@ func (p *sheet) figures(ctx context.Context, h *hub, j *flinkv1.Job) error {
 		return err
 	}
 	p.section("Last hour")
+	atLeast := slices.ContainsFunc(resp.GetHour(), (*flinkv1.Figures).GetLagAtLeast)
+	lagSeconds := func(f *flinkv1.Figures) float64 { return wire.FiguresFromProto(f).LagSeconds }
 	for _, g := range []struct {
 		name string
 		of   func(*flinkv1.Figures) float64
@@ -150,7 +175,8 @@ func (p *sheet) figures(ctx context.Context, h *hub, j *flinkv1.Job) error {
 		full float64 // the height of the graph; 0: the greatest figure
 	}{
 		{"Records/s", (*flinkv1.Figures).GetRecords, short, 0},
-		{"Lag", (*flinkv1.Figures).GetLag, short, 0},
+		{"Lag", (*flinkv1.Figures).GetLag, func(v float64) string { return bound(short(v), atLeast) }, 0},
+		{"Behind", lagSeconds, func(v float64) string { return bound(behind(v), atLeast) }, 0},
 		{"Busy", (*flinkv1.Figures).GetBusy, percent, 1},
 		{"Blocked", (*flinkv1.Figures).GetBackPressure, percent, 1},
 		{"Heap", (*flinkv1.Figures).GetHeap, percent, 1},

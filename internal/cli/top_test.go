@@ -37,6 +37,15 @@ func TestTopShowsTheBusiestFirst(t *testing.T) {
 	}
 }
 
+func TestTopMarksALagThatIsALowerBound(t *testing.T) {
+	j := runningJob()
+	j.GetStatus().SetFigures(flinkv1.Figures_builder{Lag: 157, LagSeconds: new(271.4), LagAtLeast: true}.Build())
+	got := (&fakeHub{jobs: []*flinkv1.Job{j}}).do(t.Context(), "", "top", "jobs")
+	if !strings.Contains(got.out, " ≥157 ") || !strings.Contains(got.out, " ≥4m31s ") {
+		t.Errorf("exit %d\n%s%s", got.code, got.out, got.err)
+	}
+}
+
 func TestDescribeDrawsTheLastHour(t *testing.T) {
 	f := &fakeHub{jobs: []*flinkv1.Job{runningJob()}}
 	got := f.do(t.Context(), "", "describe", "job", "clicks")

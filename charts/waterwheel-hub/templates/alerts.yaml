@@ -1,6 +1,9 @@
 {{- if .Values.metrics.enabled }}
 {{- with .Values.metrics.alerts }}
 {{- if .enabled }}
+{{- /* The label job is that of the scrape: the hub's Service. */}}
+{{- $job := "{{ $labels.tenant }}/{{ $labels.job_name }}" }}
+{{- $why := "see waterwheel why {{ $labels.job_name }} --tenant {{ $labels.tenant }}" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -11,31 +14,60 @@ spec:
   groups:
     - name: waterwheel
       rules:
+        - alert: WaterwheelJobDown
+          # A job in a crash loop runs for moments.
+          expr: avg_over_time(waterwheel_job_down[2m]) > 0.5
+          for: 10m
+          labels: {severity: critical}
+          annotations:
+            summary: {{ printf "Job %s should run and does not; %s" $job $why | quote }}
+        - alert: WaterwheelJobStalled
+          expr: waterwheel_job_stalled == 1
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "Job %s is stalled; %s" $job $why | quote }}
         - alert: WaterwheelJobFallsBehind
-          expr: waterwheel_job_lag_records > 0 and deriv(waterwheel_job_lag_records[15m]) > 0
+          # For a slow job, the count of a Kafka source can fall while the backlog grows.
+          expr: |-
+            waterwheel_job_lag_records > 0 and deriv(waterwheel_job_lag_records[15m]) > 0
+              or max_over_time(waterwheel_job_lag_seconds[2m]) > 60 and deriv(waterwheel_job_lag_seconds[15m]) > 0
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary: {{ "Job {{ $labels.tenant }}/{{ $labels.job }} reads more slowly than its input grows" | quote }}
-        - alert: WaterwheelJobRestarts
-          expr: delta(waterwheel_job_restarts[30m]) > 3
+            summary: {{ printf "Job %s reads more slowly than its input grows" $job | quote }}
+        - alert: WaterwheelJobExceedsMaxLag
+          expr: max_over_time(waterwheel_job_lag_seconds[2m]) > waterwheel_job_max_lag_seconds
+          for: 10m
           labels: {severity: warning}
           annotations:
-            summary: {{ "Job {{ $labels.tenant }}/{{ $labels.job }} restarts again and again; see waterwheel why {{ $labels.job }}" | quote }}
+            summary: {{ printf "Job %s is further behind than its maxLag; %s" $job $why | quote }}
+        - alert: WaterwheelJobRestarts
+          # Flink counts from 0 in each run, and does not count the failure that ends a run.
+          expr: |-
+            increase(waterwheel_job_restarts[30m]) > 3
+              or changes(waterwheel_job_last_failure_timestamp_seconds[30m]) > 3
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "Job %s restarts again and again; %s" $job $why | quote }}
         - alert: WaterwheelJobHeapFull
           expr: waterwheel_job_heap_ratio > 0.95
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: {{ "A TaskManager of job {{ $labels.tenant }}/{{ $labels.job }} has almost no heap left" | quote }}
+            summary: {{ printf "A TaskManager of job %s has almost no heap left" $job | quote }}
         - alert: WaterwheelJobStopped
-          # A counter that is new has no increase yet.
-          expr: |-
-            increase(waterwheel_hub_decisions_total{outcome="Stopped"}[15m]) > 0
-              or waterwheel_hub_decisions_total{outcome="Stopped"} unless waterwheel_hub_decisions_total{outcome="Stopped"} offset 15m
-          labels: {severity: warning}
+          # It stays on while the agent tries the job again.
+          expr: max_over_time(waterwheel_job_stopped[15m]) == 1
+          labels: {severity: warning, outcome: Stopped}
           annotations:
-            summary: {{ "An agent stopped a job that no setting can help ({{ $labels.rule }}); see waterwheel get jobs" | quote }}
+            summary: {{ printf "An agent stopped job %s, which no setting can help ({{ $labels.rule }}); %s" $job $why | quote }}
+        - alert: WaterwheelClusterLost
+          expr: waterwheel_cluster_connected == 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: {{ "The agent of cluster {{ $labels.cluster }} is not connected to the hub; see waterwheel get clusters" | quote }}
         - alert: WaterwheelNoAgents
           expr: waterwheel_hub_sessions == 0
           for: 15m
