@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink/memory"
 	"github.com/waterwheel-io/waterwheel/flink/option"
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 func (f *faults) configuration(s Spec) {
@@ -27,12 +28,11 @@ func (f *faults) configurationEntry(version, k, v string) {
 		f.add(field, hiddenBy(k, v), "is reserved: "+decision.Why)
 		return
 	}
-	if credentialName(k) && secretUnder(v) {
-		f.secret(field, v, "the value of a secret")
+	if f.secret(field, v, secret.InOption(k, v)) {
 		f.list[len(f.list)-1].Remedy += ", as $(NAME) of an environment variable there"
 		return
 	}
-	if !f.text(field, v) {
+	if !f.oneLine(field, v) {
 		return
 	}
 	if why := withoutEffect(version, k, v, decision); why != "" {
@@ -105,7 +105,7 @@ func (f *faults) division(field, declared string, settings map[string]string, fa
 // hiddenBy is a value as it may be repeated under its key. One that holds settings of its own, as Java options do, may
 // not when one of these is a usual name for a secret.
 func hiddenBy(key, value string) string {
-	if credentialName(key) || assignsCredential(value) {
+	if secret.IsName(key) || secret.InOption(key, value) != "" {
 		return masked(value)
 	}
 	return value

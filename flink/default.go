@@ -26,6 +26,7 @@ var flinkVersions = version.Names()
 // Default(Default(s)) equals Default(s).
 func Default(s Spec) Spec {
 	s = plain(s.Clone())
+	fillFromScript(&s)
 	fill(&s.State, StateRunning)
 	fill(&s.Parallelism, 1)
 	fill(&s.UpgradeMode, UpgradeSavepoint)

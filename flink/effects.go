@@ -18,6 +18,11 @@ func Effects(before *Spec, after Spec) []string {
 	case SameRun(*before, after):
 		return []string{"The job does not restart."}
 	}
+	return RestartEffects(after)
+}
+
+// RestartEffects says how a running job is replaced by a run of a spec.
+func RestartEffects(after Spec) []string {
 	how := "The job restarts: the new run comes up and is checked beside the old one, then takes over."
 	if after.Check == CheckNever {
 		how = "The job restarts: the new run comes up beside the old one, then takes over. Its program is not checked."

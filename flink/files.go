@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // File is a file that a program finds in the directory of its files. It has one of Content, Secret and ConfigMap.
@@ -112,15 +114,8 @@ func (f *faults) fileText(field, text string) {
 		f.add(field, "", "must be text in UTF-8: put other files into the image, or into a ConfigMap")
 		return
 	}
-	n := 0
-	for line := range strings.Lines(text) {
-		n++
-		what := credentialIn(line)
-		if what == "" && assignsCredential(line) {
-			what = "the value of a secret"
-		}
-		if what != "" {
-			f.secret(field, line, fmt.Sprintf("%s in line %d", what, n))
+	for _, found := range secret.InFile(text) {
+		if f.secret(field, found.Text, fmt.Sprintf("%s in line %d", found.What, found.Line)) {
 			return
 		}
 	}

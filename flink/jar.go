@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/connector"
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // Jar names the program: where its jar is, which class, which arguments.
@@ -115,18 +116,12 @@ func (f *faults) jar(parent, uri, sum string) {
 
 // remoteJar holds an address. Variables in it are replaced where the job runs.
 func (f *faults) remoteJar(parent, uri, sum string) {
-	u, err := url.Parse(references.ReplaceAllString(uri, "x"))
+	u, err := url.Parse(secret.ReplaceReferences(uri, "x"))
 	switch {
 	case err != nil || u.Host == "" || strings.Trim(u.Path, "/") == "" || u.Fragment != "" || strings.ContainsAny(uri, " \t"):
 		f.add(parent+".uri", uri, "must have a host or bucket, and a path, such as https://repo.example.org/clicks-1.4.jar")
 	case u.User != nil && u.Scheme != "https":
 		f.add(parent+".uri", uri, "can have a user only with https")
-	default:
-		for name, values := range u.Query() {
-			if secretUnder(values[0]) && credentialName(name) {
-				f.secret(parent+".uri", uri, "the value of a secret")
-			}
-		}
 	}
 	f.checksum(parent, sum)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink/memory"
-	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
 // Launch is what a runtime needs to bring up the Flink cluster of one run, empty.
@@ -36,7 +35,7 @@ type Program struct {
 func ProgramOf(s Spec) Program {
 	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
 	if s.SQL != "" {
-		p.Args = []string{sql.Parse(s.SQL).Argument()}
+		p.Args = []string{readScript(s.SQL).Argument()}
 	}
 	return p
 }

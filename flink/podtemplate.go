@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // maxPodTemplate is how many bytes spec.podTemplate may have.
@@ -31,17 +33,20 @@ func (f *faults) podTemplate(text string) {
 func (f *faults) noSecrets(field string, v any) {
 	switch v := v.(type) {
 	case string:
-		if what := credentialIn(v); what != "" {
-			f.secret(field, v, what)
-		}
+		f.secret(field, v, credentialIn(v))
 	case []any:
+		flag := ""
 		for i, item := range v {
-			f.noSecrets(fmt.Sprintf("%s[%d]", field, i), item)
+			at := fmt.Sprintf("%s[%d]", field, i)
+			arg, _ := item.(string)
+			if !secret.AfterFlag(flag, arg) || !f.secret(at, arg, "the value of "+shown(flag)) {
+				f.noSecrets(at, item)
+			}
+			flag = arg
 		}
 	case map[string]any:
 		name, _ := v["name"].(string)
-		if value, is := v["value"].(string); is && secretUnder(value) && credentialName(name) {
-			f.secret(field+".value", value, "the value of a secret")
+		if value, is := v["value"].(string); is && f.secret(field+".value", value, secret.InOption(name, value)) {
 			return
 		}
 		for _, key := range slices.Sorted(maps.Keys(v)) {

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/python"
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // PythonProgram is the name of a program in Python among the files of its job, where it finds its modules.
@@ -51,15 +53,27 @@ func (f *faults) pythonText(field, text string) {
 		return
 	}
 	var found faults
+	lines := strings.Split(text, "\n")
 	for _, l := range python.Literals(text) {
-		what := credentialIn(prose.ReplaceAllString(l.Text, " $1"))
-		if what == "" && len(l.Text) >= shortSecret && !l.Filled && secretUnder(l.Text) && credentialName(l.Name) {
-			what = "the value of a secret"
-		}
-		if what != "" {
+		isComment := strings.HasSuffix(lines[l.Line-1], "#"+l.Text)
+		if what := secretInPython(l, isComment); what != "" && !f.excused(l.Text) {
 			found.add(field, "", fmt.Sprintf("line %d, column %d: looks like %s: the hub stores no secrets. Write os.environ[\"NAME\"], and set the environment variable NAME where the job runs",
 				l.Line, l.Column, what))
 		}
 	}
 	f.list = append(f.list, found.list[:min(len(found.list), maxStatementFaults)]...)
+}
+
+func secretInPython(l python.Literal, isComment bool) string {
+	if isComment {
+		return secret.InComment(l.Text)
+	}
+	text := prose.ReplaceAllString(l.Text, " $1")
+	if l.Filled {
+		text = strings.ReplaceAll(text, "$", "$(VALUE)")
+	}
+	if len(text) < shortSecret {
+		return secret.InValue(text)
+	}
+	return secret.InOption(l.Name, text)
 }

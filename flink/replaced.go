@@ -10,7 +10,7 @@ func ReplacedValues(before, after Spec, heard Status) []string {
 	var out []string
 	for _, o := range heard.Overrides {
 		value := after.Field(o.Field)
-		if before.Field(o.Field) != o.Spec || value == o.Spec || value == o.Value {
+		if !before.Says(o.Field, o.Spec) || after.Says(o.Field, o.Spec) || after.Says(o.Field, o.Value) {
 			continue
 		}
 		by := "the agent"

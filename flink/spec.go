@@ -255,13 +255,19 @@ func SpecEqual(a, b Spec) bool {
 
 // SameRun reports whether one run does for both specs: they differ at most in what steers later decisions alone, that is
 // in desired state, upgrade mode, switch, cluster, start snapshot, what may be left behind of one, the consent to a new Flink,
-// its checks, when a version that fails is given up, its snapshots, where it may run, and what its agent may change.
-func SameRun(a, b Spec) bool {
+// its checks, when a version that fails is given up, its snapshots, where it may run, and what its agent may change. They can also
+// differ in spelling: comments and layout of SQL, units of equal amounts.
+func SameRun(a, b Spec) bool { return sameRun(a, b, sameMeaning) }
+
+// SameRunAsWritten is SameRun for an older agent, to which each other spelling is a change.
+func SameRunAsWritten(a, b Spec) bool { return sameRun(a, b, SpecEqual) }
+
+func sameRun(a, b Spec, equal func(a, b Spec) bool) bool {
 	for _, s := range []*Spec{&a, &b} {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Autoscale, s.Healing = Placement{}, 0, Autoscale{}, Healing{}
 		s.Connectors = connector.Canonical(s.Connectors)
 	}
-	return SpecEqual(a, b)
+	return equal(a, b)
 }

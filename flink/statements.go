@@ -1,10 +1,14 @@
 package flink
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/option"
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
@@ -31,17 +35,20 @@ func (f *faults) statements(s Spec) {
 	if !f.manyLines(field, s.SQL) {
 		return
 	}
-	script := sql.Parse(s.SQL)
-	var found faults
+	script := readScript(s.SQL)
+	found := f.nested()
 	for _, fault := range script.Faults {
 		found.add(field, "", fault.String()+": "+fault.Remedy)
 	}
 	for _, l := range script.Literals {
-		found.statementText(field, l)
+		found.statementText(s, l)
 	}
 	for _, step := range script.Steps {
-		if step.Do == sql.Set {
-			f.statementOption(&found, s, step)
+		if step.Do != sql.Set || f.taken {
+			continue
+		}
+		if why := withoutEffect(s.FlinkVersion, step.Key, braces.ReplaceAllString(step.Text(), ""), option.Of(step.Key)); why != "" {
+			found.idleAt(step.Position, fmt.Sprintf("the option '%s': %s", shortened(step.Key), why))
 		}
 	}
 	for _, name := range script.Variables() {
@@ -66,40 +73,63 @@ func (f *faults) manyLines(field, value string) bool {
 	return true
 }
 
-// statementText refuses secrets in quotes and comments.
-func (f *faults) statementText(field string, l sql.Literal) {
-	what := credentialIn(l.Text)
-	switch {
-	case what == "" && (secretUnder(l.Text) && credentialName(l.Name) || assignsCredential(l.Text)):
-		what = "the value of a secret"
-	case what == "":
-		if name := braces.FindStringSubmatch(l.Text); name != nil && l.Name != "" {
-			f.idle(field, "", fmt.Sprintf("%s: ${%s} is not replaced: write $(%s)", l.Position, name[1], name[1]))
-		}
+// statementText refuses secrets in quotes and comments, and variables that are written as in a shell.
+func (f *faults) statementText(s Spec, l sql.Literal) {
+	if f.taken {
 		return
 	}
-	f.add(field, "", fmt.Sprintf("%s: looks like %s: the hub stores no secrets. Write $(NAME), and set the environment variable NAME where the job runs", l.Position, what))
+	what := secret.InProse(l.Text)
+	if l.Name != "" {
+		what = secret.InOption(l.Name, l.Text)
+	}
+	if what != "" && !f.excused(strings.TrimSpace(l.Text)) {
+		f.add("spec.sql", "", fmt.Sprintf("%s: looks like %s: the hub stores no secrets. Write $(NAME), and set the environment variable NAME where the job runs", l.Position, what))
+		return
+	}
+	for _, name := range braces.FindAllStringSubmatch(l.Text, -1) {
+		inOption := l.Name != "" && !strings.HasPrefix(l.Name, "debezium.") // Debezium has such gaps of its own
+		if !l.Comment && (inOption || slices.ContainsFunc(s.Env, func(v Variable) bool { return v.Name == name[1] })) {
+			f.idleAt(l.Position, fmt.Sprintf("${%s} is not replaced: write $(%[1]s)", name[1]))
+		}
+	}
 }
 
-// statementOption holds SET to the rules of flinkConfiguration.
-func (f *faults) statementOption(found *faults, s Spec, step sql.Step) {
-	var value strings.Builder
-	for _, part := range step.Parts {
-		value.WriteString(part.Text)
+// idleAt is idle for a place in SQL. The fault stays the same when its line moves.
+func (f *faults) idleAt(at sql.Position, remedy string) {
+	if !f.excused(remedy) {
+		f.add("spec.sql", "", at.String()+": "+remedy)
 	}
-	decision := option.Of(step.Key)
-	why := ""
-	switch {
-	case decision.Kind == option.Ours:
-		why = "is reserved: " + decision.Why
-	case strings.HasPrefix(step.Key, "taskmanager."), strings.HasPrefix(step.Key, "jobmanager."), strings.HasPrefix(step.Key, "env."):
-		why = "has no effect here: write it into spec.flinkConfiguration"
-	case !f.taken:
-		why = withoutEffect(s.FlinkVersion, step.Key, value.String(), decision)
+}
+
+// gap begins a variable of a shell or a template.
+var gap = regexp.MustCompile(`\$\{([\w.]{1,100})`)
+
+// Notes are sentences about the parts of a valid spec that have no effect.
+func Notes(s Spec) []string {
+	if s.SQL == "" {
+		return nil
 	}
-	if why != "" {
-		found.add("spec.sql", "", fmt.Sprintf("%s: the option '%s' %s", step.Position, shortened(step.Key), why))
+	script := readScript(s.SQL)
+	notes := script.Notes
+	for key, step := range script.options {
+		if known := option.Resembling(s.FlinkVersion, key); len(known) > 0 {
+			notes = append(notes, sql.Fault{Position: step.Position, Remedy: fmt.Sprintf("Flink %s has no option '%s'%s", s.FlinkVersion, shortened(key), Meant(key, known))})
+		}
 	}
+	for _, l := range script.Literals {
+		if name := gap.FindStringSubmatch(l.Text); name != nil && !l.Comment {
+			notes = append(notes, sql.Fault{Position: l.Position, Remedy: fmt.Sprintf("${%s} is not replaced: for an environment variable write $(NAME)", name[1])})
+		}
+	}
+	slices.SortStableFunc(notes, func(a, b sql.Fault) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
+	var out []string
+	for i, n := range notes {
+		if i == maxStatementFaults {
+			return append(out, fmt.Sprintf("spec.sql: %d more notes.", len(notes)-i))
+		}
+		out = append(out, fmt.Sprintf("spec.sql, line %d: %s.", n.Line, n.Remedy))
+	}
+	return out
 }
 
 func shortened(key string) string {

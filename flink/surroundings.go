@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // Variable is an environment variable of all processes of a job. It has one of Value, Secret and ConfigMap.
@@ -112,11 +114,9 @@ func (f *faults) valueOf(field string, v Variable) {
 	case v.Secret != none && v.ConfigMap != none, v.Value != "" && (v.Secret != none || v.ConfigMap != none):
 		f.add(field, v.Name, "must have one of value, secret and configMap")
 	case v.Secret == none && v.ConfigMap == none:
-		if secretUnder(v.Value) && credentialName(v.Name) {
-			f.secret(field+".value", v.Value, "the value of a secret")
-			return
+		if !f.secret(field+".value", v.Value, secret.InOption(v.Name, v.Value)) {
+			f.oneLine(field+".value", v.Value)
 		}
-		f.text(field+".value", v.Value)
 	default:
 		f.keyOf(field+".secret", v.Secret)
 		f.keyOf(field+".configMap", v.ConfigMap)
@@ -132,14 +132,13 @@ func (f *faults) javaOptions(all []string) {
 		field := fmt.Sprintf("spec.javaOptions[%d]", i)
 		own := slices.IndexFunc(ownJavaOptions, func(o struct{ begins, instead string }) bool { return strings.HasPrefix(option, o.begins) })
 		switch {
-		case assignsCredential(strings.TrimPrefix(option, "-D")):
-			f.secret(field, option, "the value of a secret")
+		case f.secret(field, option, credentialIn(option)):
 		case own >= 0:
 			f.add(field, option, "is set by Waterwheel: "+ownJavaOptions[own].instead)
 		case !strings.HasPrefix(option, "-"):
 			f.add(field, option, "must begin with -: an option of Java, such as -Duser.timezone=UTC")
 		default:
-			f.text(field, option)
+			f.oneLine(field, option)
 		}
 	}
 }

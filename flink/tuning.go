@@ -187,7 +187,7 @@ type Override struct {
 func (s Spec) Tuned(all []Override) Spec {
 	own := s
 	for _, o := range all {
-		if own.Field(o.Field) == o.Spec {
+		if own.Says(o.Field, o.Spec) {
 			s = s.With(o.Field, o.Value)
 		}
 	}
@@ -200,7 +200,7 @@ func (f *faults) tuning(s Spec) {
 		f.oneOf("spec.healing.mode", s.Healing.Mode, modes...)
 	}
 	if !f.taken && len(s.Healing.Rules) > 0 {
-		f.rules("spec.healing.rules", s.Healing.Rules, func(at string, v HealingValues) []Fault { return v.faults(faults{}, at, s) })
+		f.rules("spec.healing.rules", s.Healing.Rules, func(at string, v HealingValues) []Fault { return v.faults(f.nested(), at, s) })
 	}
 	a := s.Autoscale
 	if a == (Autoscale{}) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // Bounds of a spec.
@@ -54,10 +56,16 @@ var storageSchemes = []string{"file", "s3", "s3a", "s3p", "gs", "abfs", "abfss",
 // none means that it may be taken. What Default fills in may be left open.
 // Whether the tenant and the cluster exist is the caller's to ask.
 func Validate(tenant, name string, labels map[string]string, s Spec) []Fault {
-	return validate(faults{}, tenant, name, labels, s)
+	return validateApplied(faults{}, tenant, name, labels, s)
 }
 
-// ValidateTaken is Validate for a job that a hub has taken already. A setting
+func validateApplied(f faults, tenant, name string, labels map[string]string, s Spec) []Fault {
+	f.list = validate(f, tenant, name, labels, s)
+	f.scriptFields(s)
+	return f.list
+}
+
+// ValidateTaken is Validate for a job that a hub has taken already. A secret or a setting
 // without effect is no fault: an earlier version took it, and the job must go on.
 func ValidateTaken(tenant, name string, labels map[string]string, s Spec) []Fault {
 	return validate(faults{taken: true}, tenant, name, labels, s)
@@ -113,8 +121,9 @@ const nameRemedy = "must be 1 to 45 of a-z, 0-9 and -, starting with a letter an
 
 // faults collects; each method looks at one part of a job.
 type faults struct {
-	list  []Fault
-	taken bool // the job was taken before: idle adds nothing
+	list   []Fault
+	taken  bool                   // the job was taken before: idle and secret add nothing
+	stored func(what string) bool // see excused; nil: the job is new
 }
 
 // add is the only way into the list, so that no fault repeats a secret.
@@ -130,24 +139,17 @@ func (f *faults) add(field, value, remedy string) {
 
 // idle adds a fault of a setting that would be taken without effect.
 func (f *faults) idle(field, value, remedy string) {
-	if !f.taken {
+	if !f.excused(field + "\n" + value + "\n" + remedy) {
 		f.add(field, value, remedy)
 	}
 }
 
-func (f *faults) secret(field, value, what string) {
-	f.list = append(f.list, Fault{
-		Field: field, Value: masked(value),
-		Remedy: "looks like " + what + ": the hub stores no secrets. Provide it in the cluster, and refer to it by name here",
-	})
-}
-
 // text checks what holds for every text: it is UTF-8, one line, and no secret.
 func (f *faults) text(field, value string) bool {
-	if what := credentialIn(value); what != "" {
-		f.secret(field, value, what)
-		return false
-	}
+	return !f.secret(field, value, credentialIn(value)) && f.oneLine(field, value)
+}
+
+func (f *faults) oneLine(field, value string) bool {
 	if hasControls(value) {
 		f.add(field, value, "must be one line of UTF-8 without control characters")
 		return false
@@ -162,7 +164,9 @@ func hasControls(line string) bool {
 
 // lines is text for what may have several lines, such as a statement of SQL.
 func (f *faults) lines(field, value string) {
-	f.text(field, strings.NewReplacer("\r\n", " ", "\n", " ").Replace(value))
+	if !f.secret(field, value, credentialIn(value)) {
+		f.oneLine(field, strings.ReplaceAll(strings.ReplaceAll(value, "\r\n", " "), "\n", " "))
+	}
 }
 
 func (f *faults) oneOf(field, value string, allowed ...string) {
@@ -200,8 +204,7 @@ func (f *faults) labels(labels map[string]string) {
 			f.add("metadata.labels", k, "a label's name must be at most 63 of A-Z, a-z, 0-9, -, _ and ., perhaps after a DNS name and /")
 		case strings.HasPrefix(k, "waterwheel.dev/"):
 			f.add("metadata.labels", k, "labels below waterwheel.dev/ are reserved")
-		case credentialIn(v) != "":
-			f.secret(field, v, credentialIn(v))
+		case f.secret(field, v, credentialIn(v)):
 		case !labelValueForm.MatchString(v):
 			f.add(field, v, "must be at most 63 of A-Z, a-z, 0-9, -, _ and ., starting and ending with a letter or digit")
 		}
@@ -271,21 +274,14 @@ func (f *faults) arguments(all []string) {
 // argument refuses secrets also where the flag before it, or the part before =, tells what it is.
 func (f *faults) argument(args []string, i int, arg string) {
 	field := fmt.Sprintf("spec.jar.args[%d]", i)
-	name, value, assigned := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+	name, value, assigned := strings.Cut(arg, "=")
 	switch {
-	case assigned && secretUnder(value) && credentialName(name):
-		f.secret(field, value, "the value of a secret")
-	case i > 0 && isFlag(args[i-1]) && !isFlag(arg) && secretUnder(arg) && credentialName(strings.TrimLeft(args[i-1], "-")):
-		f.secret(field, arg, "the value of "+shown(args[i-1]))
-	case assigned && !secretUnder(value):
-		f.lines(field, name)
+	case assigned && !strings.ContainsAny(name, " \n") && f.secret(field, value, secret.InOption(name, value)):
+	case i > 0 && secret.AfterFlag(args[i-1], arg) && f.secret(field, arg, "the value of "+shown(args[i-1])):
+	case assigned && strings.Contains(value, "$") && hasControls(value) && f.excused(arg): // earlier releases did not read such a value
 	default:
 		f.lines(field, arg)
 	}
-}
-
-func isFlag(arg string) bool {
-	return strings.HasPrefix(arg, "-") && strings.TrimLeft(arg, "-") != "" && !strings.Contains(arg, "=")
 }
 
 // shown is a flag as a remedy may repeat it.
@@ -341,8 +337,6 @@ func ValidateSnapshot(field, path string) []Fault {
 	switch {
 	case len(path) > MaxPathBytes:
 		f.add(field, path, fmt.Sprintf("is %d bytes, must be at most %d", len(path), MaxPathBytes))
-	case assignsCredential(path):
-		f.secret(field, path, "the value of a secret")
 	default:
 		f.location(field, uri)
 	}

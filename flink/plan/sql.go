@@ -1,9 +1,6 @@
 package plan
 
-import (
-	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/sql"
-)
+import "github.com/waterwheel-io/waterwheel/flink"
 
 // SQLWriter is the SQL that wrote the snapshot from which other SQL starts. Runs of older agents saved no plan beside their
 // state, so the runner makes one from this.
@@ -34,7 +31,7 @@ func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
 	}
 	start := flink.SQLStart{Snapshot: snapshot, AllowLoss: r.Spec.AllowNonRestoredState, Again: !r.AfterJob.IsZero()}
 	if w := p.writerOf(snapshot, r); w != nil {
-		start.Writer = sql.Parse(w.SQL).Steps
+		start.Writer = flink.SQLSteps(w.SQL)
 	}
 	return program.WithStart(start)
 }

@@ -34,6 +34,11 @@ func Common(s flink.Spec) flink.Spec {
 	return c.Clone()
 }
 
+// Together reports whether two jobs belong into one Flink, however their specs are spelled.
+func Together(a, b flink.Launch) bool {
+	return a.Tenant == b.Tenant && a.Spec.ShareWith == b.Spec.ShareWith && flink.SameRun(Common(a.Spec), Common(b.Spec))
+}
+
 // uidPrefix begins the uid of each shared Flink. Those of jobs have no hyphen.
 const uidPrefix = "shared-"
 

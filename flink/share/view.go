@@ -40,7 +40,7 @@ func apart(l flink.Launch, all, namesakes []flink.Launch) string {
 			continue
 		}
 		changes := flink.Changes(Common(l.Spec), Common(n.Spec))
-		if len(changes) == 0 {
+		if len(changes) == 0 || Together(l, n) {
 			continue // it will come here when it starts again
 		}
 		c := changes[0]

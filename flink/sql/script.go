@@ -12,6 +12,7 @@ import (
 type Script struct {
 	Steps    []Step
 	Faults   []Fault   // in the order of the text
+	Notes    []Fault   // statements that are skipped, and why
 	Literals []Literal // all texts in quotes, and comments
 }
 
@@ -37,13 +38,16 @@ type Literal struct {
 
 	Name string // of the option that it is the value of; empty: of none
 	Text string
+
+	Comment bool
 }
 
 // Kinds of steps.
 const (
 	Set    = "set"    // an option
+	Reset  = "reset"  // undoes a Set, or without a key all of them; it is not for the runner
 	Run    = "run"    // a statement that makes, changes or removes something by name
-	Insert = "insert" // all of them together are the job
+	Insert = "insert" // all of them together are the job; one can create its table
 )
 
 // Step is one statement.
@@ -54,6 +58,20 @@ type Step struct {
 	Key   string `json:"key,omitempty"` // of Set
 	InSet int    `json:"set,omitempty"` // counts the statement sets; 0: it is in none
 	Parts []Part `json:"parts"`         // the statement, or the value of Set
+
+	source string // of a statement
+}
+
+// Text is the statement, or the value of Set, with its variables as they are written.
+func (s Step) Text() string {
+	var b strings.Builder
+	for _, part := range s.Parts {
+		if part.Variable != "" {
+			b.WriteString("$(" + part.Variable + ")")
+		}
+		b.WriteString(variables.ReplaceAllString(part.Text, "$$$0"))
+	}
+	return b.String()
 }
 
 // Part is a piece of a statement as it is written, or a variable.
@@ -63,6 +81,7 @@ type Part struct {
 	Text     string `json:"text,omitempty"`
 	Variable string `json:"variable,omitempty"`
 	Quote    string `json:"quote,omitempty"` // the variable is between two of these
+	Login    string `json:"login,omitempty"` // where it stands in a line of JAAS; empty: in none
 }
 
 // Argument is the script as the runner reads it.
@@ -89,12 +108,13 @@ func (s Script) Variables() []string {
 
 // Parse reads a script. The steps of one with faults are not to be run.
 func Parse(text string) Script {
+	text = plainSpaces(text)
 	p := parsing{text: text, places: newPlaces(text)}
 	var statement []token
 	for _, t := range tokens(text) {
 		switch t.kind {
 		case comment:
-			p.literal(t, "", text[t.start:t.end])
+			p.Literals = append(p.Literals, Literal{Position: p.places.at(t.start), Text: p.raw(t), Comment: true})
 			if t.open {
 				p.fault(t, "this comment has no end: write */ after it")
 			}
@@ -120,6 +140,8 @@ type parsing struct {
 	set    *token // that begins the statement set around the next statement
 	sets   int    // that have begun so far
 	filled bool   // it has an INSERT
+	quit   bool   // the SQL client would have ended
+	query  *token // that begins the first query
 }
 
 func (p *parsing) fault(at token, format string, args ...any) {
@@ -128,25 +150,20 @@ func (p *parsing) fault(at token, format string, args ...any) {
 
 // quotes looks at the last token of a statement so far.
 func (p *parsing) quotes(statement []token) {
-	last := len(statement) - 1
-	t := statement[last]
+	t := statement[len(statement)-1]
 	switch {
 	case t.open:
 		p.fault(t, "this quote has no end: write %s after the text. A quote within it is written twice", p.text[t.start:t.start+1])
-	case t.kind == symbol && p.text[t.start] == '"':
+	case t.kind == symbol && p.text[t.start] == '"' && p.word(statement[0]) != "SET":
 		p.fault(t, "Flink has no double quotes: write 'TEXT', or `NAME` for a name")
-	case t.kind == literal:
-		key := ""
-		if last > 1 && statement[last-2].kind == literal && p.text[statement[last-1].start] == '=' {
-			key = p.value(statement[last-2])
-		}
-		p.literal(t, key, p.value(t))
 	}
 }
 
 func (p *parsing) literal(t token, name, text string) {
 	p.Literals = append(p.Literals, Literal{Position: p.places.at(t.start), Name: name, Text: text})
 }
+
+func (p *parsing) raw(t token) string { return p.text[t.start:t.end] }
 
 // value is the text between quotes.
 func (p *parsing) value(t token) string {
@@ -158,6 +175,7 @@ func (p *parsing) value(t token) string {
 // parts cuts a range of the text at its variables.
 func (p *parsing) parts(start, end int, quote string) []Part {
 	var parts []Part
+	whole := p.text[start:end]
 	add := func(part Part, at int) {
 		part.Position = p.places.at(at)
 		parts = append(parts, part)
@@ -179,6 +197,7 @@ func (p *parsing) parts(start, end int, quote string) []Part {
 		}
 		start = to
 	}
+	markLogin(whole, parts)
 	return parts
 }
 

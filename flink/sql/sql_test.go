@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
@@ -46,6 +47,19 @@ func TestAScriptBecomesSteps(t *testing.T) {
 			"BEGIN STATEMENT SET;\nINSERT INTO a SELECT 1;\nEND",
 			"2:1 insert INSERT INTO a SELECT 1\n",
 		},
+		"options without quotes": {
+			"set a.b-c=s3://d/*/$(X) ;\nSET e = 30 s -- f\n;SET \"g\" = \"h\";SET i='j';RESET i;INSERT a",
+			"1:1 set a.b-cs3://d/*/<X>\n2:1 set e30 s\n3:2 set gh\n3:16 set ij\n3:26 reset i\n3:34 insert INSERT a\n",
+		},
+		"hints, also at the end": {
+			"/*+ it's a banner */ INSERT INTO a /*+ OPTIONS('b' = '$(B)') */ SELECT * FROM c /*+ OPTIONS('d' = '/*/;') */ /* e */",
+			"1:22 insert INSERT INTO a /*+ OPTIONS('b' = '<'B'>') */ SELECT * FROM c /*+ OPTIONS('d' = '/*/;') */\n",
+		},
+		"a table from a query": {
+			"SHOW CREATE TABLE b;\nCREATE TABLE a WITH ('x' = 'y') AS SELECT 1; SELECT * FROM a; QUIT;",
+			"2:1 insert CREATE TABLE a WITH ('x' = 'y') AS SELECT 1\n",
+		},
+		"spaces of a web page": {"\uFEFFINSERT\u00a0a\u3000'\u00a0'", "1:2 insert INSERT a '\u00a0'\n"},
 		"variables": {
 			"INSERT INTO `$(T)` SELECT $(N), '$$(N) é$(S)' -- $(C)",
 			"1:1 insert INSERT INTO `<`T`>` SELECT <N>, '$(N) é<'S'>'\n",
@@ -66,15 +80,16 @@ func TestWhatCannotRunIsNamedWithItsPlace(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                          "line 1, column 1: has no INSERT",
 		"CREATE TABLE t (a INT);":   "line 1, column 1: has no INSERT",
-		insert + "  SELECT 1":       "line 2, column 3: SELECT shows its rows to nobody here: write INSERT INTO",
-		insert + "(SELECT 1)":       "line 2, column 1: SELECT shows",
+		"\n  SELECT 1":              "line 2, column 3: SELECT shows its rows to nobody here: write INSERT INTO",
+		"\n(SELECT 1)":              "line 2, column 1: SELECT shows",
 		insert + "INSERT INTO 'a":   "line 2, column 13: this quote has no end: write ' after the text",
 		insert + "/* a":             "line 2, column 1: this comment has no end",
 		insert + "CRATE TABLE t;":   `line 2, column 1: "CRATE" begins no statement`,
 		insert + `INSERT INTO "a";`: "line 2, column 13: Flink has no double quotes",
-		insert + "SET 'a' = 'b'":    "line 2, column 1: all INSERTs run as one job",
-		"SET a = b;" + insert:       "line 1, column 1: write SET 'KEY' = 'VALUE'",
-		insert + "CREATE TABLE a WITH ('x' = 'y') AS SELECT 1":        "line 2, column 1: a table from a query exists already",
+		"SET a = b\n" + insert:      "line 1, column 1: write SET 'KEY' = 'VALUE';",
+		"SET a b;" + insert:         "line 1, column 1: write SET 'KEY' = 'VALUE'",
+		"SHOW TABLES\n" + insert:    "line 2, column 1: INSERT must begin its statement",
+		"QUIT;\n" + insert:          "line 2, column 1: Flink's SQL client runs nothing after QUIT",
 		insert + "EXECUTE STATEMENT SET BEGIN INSERT INTO t SELECT 1": "line 2, column 1: this statement set has no end",
 		insert + "EXECUTE STATEMENT SET BEGIN END":                    "line 2, column 1: this statement set has no INSERT",
 		insert + "END;": "line 2, column 1: END ends nothing",
@@ -92,7 +107,7 @@ func TestAViewOfAQueryIsNoTable(t *testing.T) {
 		"CREATE TEMPORARY VIEW `table` AS SELECT 1", "CREATE VIEW v AS (SELECT * FROM TABLE(f()))", "CREATE FUNCTION f AS 'a.B'",
 		"CREATE TABLE t (a INT, b AS a + 1, PRIMARY KEY (a) NOT ENFORCED) WITH ('x' = 'y')",
 	} {
-		if s := sql.Parse(text + "; INSERT INTO t SELECT 1"); len(s.Faults) > 0 {
+		if s := sql.Parse(text + "; INSERT INTO t SELECT 1"); len(s.Faults) > 0 || s.Steps[0].Do != sql.Run {
 			t.Errorf("%s: %+v", text, s.Faults)
 		}
 	}
@@ -122,10 +137,16 @@ func TestStatementsAreCutAtTheirEndsAlone(t *testing.T) {
 
 func TestEachPartStandsWhereItSays(t *testing.T) {
 	piece := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{
-		"INSERT INTO t ", ";", "'", "`", "$(A)", "$$(A)", "\n", "SET 'a' = '", "--", "/*", "*/", "é", "CREATE TABLE ", "END", "BEGIN STATEMENT SET;",
+		"INSERT INTO t ", ";", "'", "`", "$(A)", "$$(A)", "\n", "SET 'a' = '", "SET ", "RESET ", "=", "WITH (", "${", "/*+ a", "--", "/*", "*/", "é", "CREATE TABLE ", "END", "BEGIN STATEMENT SET;",
 	}))
 	rapid.Check(t, func(t *rapid.T) {
 		text := strings.Join(rapid.SliceOfN(piece, 0, 20).Draw(t, "text"), "")
+		text = strings.Map(func(r rune) rune { // Parse replaces these
+			if r > unicode.MaxASCII && !unicode.IsPrint(r) {
+				return ' '
+			}
+			return r
+		}, text)
 		s := sql.Parse(text)
 		lines := strings.Split(text, "\n")
 		at := func(p sql.Position) string {
@@ -151,4 +172,26 @@ func TestEachPartStandsWhereItSays(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
+}
+
+func TestAVariableKnowsItsPlaceInALogin(t *testing.T) {
+	for value, want := range map[string]string{
+		`a.Plain required username="$(U)" password="x\"$(P)";`: "quoted,quoted",
+		`a.Plain required username=$(U) password=''$(P)'';`:    "bare,quoted",
+		`$(MODULE) required username="a" $(REST) b=$(B)c;`:     ",,",
+		`$(JAAS)`:            "",
+		`is required "$(P)"`: "",
+	} {
+		for _, form := range []string{"INSERT a /*+ OPTIONS('k' = '%s') */", "SET 'k' = '%s'"} {
+			var got []string
+			for _, part := range sql.Parse(fmt.Sprintf(form, value)).Steps[0].Parts {
+				if part.Variable != "" {
+					got = append(got, part.Login)
+				}
+			}
+			if strings.Join(got, ",") != want {
+				t.Errorf("%s in %s: %q, want %s", value, form, got, want)
+			}
+		}
+	}
 }

@@ -1,27 +1,17 @@
 package sql
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
 
 // refused are statements by their first words, and what to do instead.
 var refused = []struct{ words, remedy string }{
-	{"SELECT", "SELECT shows its rows to nobody here: write INSERT INTO a table SELECT …"},
-	{"WITH", "a query shows its rows to nobody here: write INSERT INTO a table WITH … SELECT …"},
-	{"VALUES", "VALUES shows its rows to nobody here: write INSERT INTO a table VALUES …"},
-	{"SHOW", "SHOW prints to nobody here: remove it"},
-	{"DESCRIBE", "DESCRIBE prints to nobody here: remove it"},
-	{"DESC", "DESC prints to nobody here: remove it"},
-	{"EXPLAIN", "EXPLAIN prints to nobody here: remove it"},
-	{"HELP", "HELP is a command of Flink's SQL client: remove it"},
-	{"CLEAR", "CLEAR is a command of Flink's SQL client: remove it"},
-	{"QUIT", "QUIT is a command of Flink's SQL client: remove it"},
-	{"EXIT", "EXIT is a command of Flink's SQL client: remove it"},
 	{"SOURCE", "SOURCE is a command of Flink's SQL client: write the statements here"},
-	{"RESET", "RESET is not supported: remove it, and the SET before it"},
 	{"STOP JOB", "use `waterwheel delete job`"},
 	{"CREATE MATERIALIZED TABLE", "it needs Flink's SQL gateway: write CREATE TABLE, then INSERT INTO it"},
+	{"CREATE OR ALTER MATERIALIZED TABLE", "it needs Flink's SQL gateway: write CREATE TABLE, then INSERT INTO it"},
 	{"ALTER MATERIALIZED TABLE", "it needs Flink's SQL gateway: use a table"},
 	{"EXECUTE PLAN", "compiled plans are not supported: write the INSERT"},
 	{"COMPILE", "compiled plans are not supported: write the INSERT"},
@@ -37,51 +27,79 @@ const once = "a job runs only INSERT and statements that define its tables: run 
 // running are the first words of statements that run before the job.
 var running = []string{"CREATE", "DROP", "ALTER", "USE", "LOAD", "UNLOAD", "ADD", "REMOVE", "REPLACE"}
 
+// The first words of statements that only show something in Flink's SQL client.
+var (
+	queries = []string{"SELECT", "WITH", "VALUES", "TABLE", "("}
+	showing = []string{"SHOW", "DESCRIBE", "DESC", "EXPLAIN", "HELP", "CLEAR"}
+)
+
 // statement adds a step. s has no comments.
 func (p *parsing) statement(s []token) {
-	s = p.inSet(s)
-	if len(s) == 0 {
+	if p.quit {
+		if len(s) > 0 {
+			p.fault(s[0], "Flink's SQL client runs nothing after QUIT or EXIT: remove one of the two statements")
+		}
+		return
+	}
+	if s = p.inSet(s); len(s) == 0 {
 		return
 	}
 	if p.begins(s, "EXECUTE INSERT") {
 		s = s[1:]
 	}
 	first := p.word(s[0])
-	switch {
-	case p.begins(s, "INSERT"):
-		p.filled = true
-		p.step(Insert, s)
-		return
-	case p.set != nil:
-		p.fault(s[0], "only INSERT can be in a statement set: write it before, or write END; first")
-		return
-	case first == "(":
-		first = "SELECT"
-	case first == "SET":
-		p.option(s)
-		return
+	if first != "SET" {
+		p.literals(s)
 	}
 	for _, r := range refused {
-		if r.words == first || p.begins(s, r.words) {
+		if p.begins(s, r.words) {
 			p.fault(s[0], "%s", r.remedy)
 			return
 		}
 	}
 	switch {
-	case !slices.Contains(running, first):
-		p.fault(s[0], "%q begins no statement of SQL", p.text[s[0].start:s[0].end])
-	case p.fromQuery(s):
-		p.fault(s[0], "a table from a query exists already at the second start: write CREATE TABLE with its columns, then INSERT INTO it")
-	default:
+	case first == "INSERT", (first == "CREATE" || first == "REPLACE") && p.fromQuery(s):
+		p.filled = true
+		p.step(Insert, s)
+	case p.set != nil:
+		p.fault(s[0], "only INSERT can be in a statement set: write it before, or write END; first")
+	case slices.Contains(queries, first), slices.Contains(showing, first), first == "SET" && len(s) == 1:
+		p.skip(s)
+	case (first == "QUIT" || first == "EXIT") && len(s) == 1:
+		p.quit = true
+	case first == "SET":
+		p.option(s)
+	case first == "RESET":
+		p.reset(s)
+	case slices.Contains(running, first):
 		p.step(Run, s)
+	case s[0].kind == literal: // it can be a secret
+		p.fault(s[0], "a text in quotes begins no statement of SQL")
+	default:
+		p.fault(s[0], "%q begins no statement of SQL", p.raw(s[0]))
 	}
+}
+
+// skip leaves out a statement that only shows something. Flink never sees it, so no other statement may hide in it.
+func (p *parsing) skip(s []token) {
+	what := p.word(s[0])
+	for i := 1; i < len(s) && what != "EXPLAIN"; i++ {
+		if w := p.word(s[i]); slices.Contains([]string{"INSERT", "CREATE", "DROP", "ALTER", "SET", "USE"}, w) && p.word(s[i-1]) != "SHOW" {
+			p.fault(s[i], "%s must begin its statement: write ; before it, or move it to the front", w)
+			return
+		}
+	}
+	if slices.Contains(queries, what) {
+		what, p.query = "the query", cmp.Or(p.query, &s[0])
+	}
+	p.Notes = append(p.Notes, Fault{Position: p.places.at(s[0].start), Remedy: what + " is skipped: a job has no screen to show its result"})
 }
 
 func (p *parsing) step(do string, s []token) {
 	if s[len(s)-1].open {
 		return
 	}
-	step := Step{Position: p.places.at(s[0].start), Do: do, Parts: p.statementParts(s)}
+	step := Step{Position: p.places.at(s[0].start), Do: do, Parts: p.statementParts(s), source: p.text[s[0].start:s[len(s)-1].end]}
 	if p.set != nil {
 		step.InSet = p.sets
 	}
@@ -119,30 +137,13 @@ func (p *parsing) end() {
 	if p.set != nil {
 		p.fault(*p.set, "this statement set has no end: write END; after its last INSERT")
 	}
-	inserts := slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Do == Insert })
-	if !inserts && len(p.Faults) == 0 {
-		p.Faults = append(p.Faults, Fault{Position: Position{1, 1}, Remedy: "has no INSERT, so there is nothing to run: write INSERT INTO a table SELECT …"})
+	switch {
+	case len(p.Faults) > 0 || slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Do == Insert }):
+	case p.query != nil:
+		p.fault(*p.query, "SELECT shows its rows to nobody here: write INSERT INTO a table SELECT …, or for the log CREATE TABLE shown WITH ('connector' = 'print') AS SELECT …")
+	default:
+		p.fault(token{}, "has no INSERT, so there is nothing to run: write INSERT INTO a table SELECT …")
 	}
-}
-
-// option is SET 'key' = 'value'.
-func (p *parsing) option(s []token) {
-	if len(s) != 4 || s[1].kind != literal || p.text[s[2].start:s[2].end] != "=" || s[3].kind != literal {
-		p.fault(s[0], "write SET 'KEY' = 'VALUE'")
-		return
-	}
-	if slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Do == Insert }) {
-		p.fault(s[0], "all INSERTs run as one job, which has each option once: write SET before the first INSERT")
-		return
-	}
-	if s[3].open {
-		return
-	}
-	step := Step{Position: p.places.at(s[0].start), Do: Set, Key: p.value(s[1]), Parts: p.parts(s[3].start+1, s[3].end-1, "")}
-	for i := range step.Parts {
-		step.Parts[i].Text = strings.ReplaceAll(step.Parts[i].Text, "''", "'")
-	}
-	p.Steps = append(p.Steps, step)
 }
 
 // fromQuery reports whether a statement makes a table and fills it: AS outside of all parentheses.

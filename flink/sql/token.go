@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"unicode"
@@ -15,6 +16,7 @@ const (
 	name          // `name`
 	word          // also a number
 	variable      // $(NAME) outside of quotes
+	bare          // the value of a SET without quotes
 	symbol
 	stop // ;
 )
@@ -32,20 +34,64 @@ var (
 	reference = regexp.MustCompile(`^` + variables.String())
 )
 
-// tokens cuts a script as Flink's parser does.
+// tokens cuts a script as Flink's parser does. A hint is part of its statement, and no comment.
 func tokens(text string) []token {
 	var all []token
+	first, last, inHint := "", "", false // of the statement so far
 	for at := 0; at < len(text); {
-		r, size := utf8.DecodeRuneInString(text[at:])
-		if unicode.IsSpace(r) {
+		rest := text[at:]
+		if r, size := utf8.DecodeRuneInString(rest); isSpace(r) {
 			at += size
 			continue
 		}
 		t := next(text, at)
+		switch {
+		case first != "" && t.kind == comment && !t.open && hint.MatchString(rest):
+			t, inHint = token{kind: symbol, start: at, end: at + len("/*+")}, true
+		case inHint && strings.HasPrefix(rest, "*/"):
+			t.end, inHint = at+len("*/"), false
+		case last == "=" && strings.EqualFold(first, "SET") && t.kind != literal && t.kind != stop && t.kind != comment:
+			t = token{kind: bare, start: at, end: at + bareEnd.FindStringIndex(rest)[0]}
+		}
+		if t.kind == stop {
+			first, last, inHint = "", "", false
+		} else if t.kind != comment {
+			last = text[t.start:t.end]
+			first = cmp.Or(first, last)
+		}
 		all = append(all, t)
 		at = t.end
 	}
 	return all
+}
+
+var (
+	hint    = regexp.MustCompile("^/\\*\\+\\s*[\\w`$]")
+	bareEnd = regexp.MustCompile(`\s*(?:[;\n]|\s--|\s/[/*]|$)`)
+)
+
+// isSpace includes the marks that editors and web pages leave in a text.
+func isSpace(r rune) bool { return unicode.IsSpace(r) || r == '\uFEFF' || r == '\u200B' }
+
+// plainSpaces replaces the spaces between tokens that Flink does not know. All positions stay.
+func plainSpaces(text string) string {
+	foreign := func(r rune) bool { return r >= utf8.RuneSelf && isSpace(r) }
+	if !strings.ContainsFunc(text, foreign) {
+		return text
+	}
+	var b strings.Builder
+	end := 0
+	for _, t := range tokens(text) {
+		for _, r := range text[end:t.start] {
+			if foreign(r) {
+				r = ' '
+			}
+			b.WriteRune(r)
+		}
+		b.WriteString(text[t.start:t.end])
+		end = t.end
+	}
+	return b.String()
 }
 
 func next(text string, at int) token {
@@ -65,7 +111,7 @@ func next(text string, at int) token {
 		t.end = at + min(1+upTo(rest[1:], `"`)+1, upTo(rest, "\n"))
 	case rest[0] == ';':
 		t.kind = stop
-	case reference.MatchString(rest):
+	case rest[0] == '$' && reference.MatchString(rest):
 		t.kind, t.end = variable, at+len(reference.FindString(rest))
 	default:
 		if end := strings.IndexFunc(rest, func(r rune) bool { return !inWord(r) }); end != 0 {

@@ -83,7 +83,7 @@ func (b *book) override(field, value string, decision int32) {
 	b.t.Version++
 	own := b.c.Order.Spec.Field(field)
 	b.t.Overrides = slices.DeleteFunc(b.t.Overrides, func(o flink.Override) bool { return o.Field == field })
-	if value != own {
+	if !b.c.Order.Spec.Says(field, value) {
 		b.t.Overrides = append(b.t.Overrides, flink.Override{Field: field, Spec: own, Value: value, Decision: decision})
 	}
 }

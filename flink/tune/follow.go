@@ -33,7 +33,7 @@ func (b *book) followMove() {
 	}
 	id := b.add(d)
 	for _, have := range o.Overrides {
-		if o.Spec.Field(have.Field) == have.Spec {
+		if o.Spec.Says(have.Field, have.Spec) {
 			b.override(have.Field, have.Value, id)
 		}
 	}
@@ -63,7 +63,7 @@ func (b *book) unrecorded() *flink.Spec {
 func overridesOf(run, spec flink.Spec) []flink.Override {
 	var all []flink.Override
 	for _, field := range flink.Diff(spec, run) {
-		if own, value := spec.Field(field), run.Field(field); own != value {
+		if own, value := spec.Field(field), run.Field(field); !spec.Says(field, value) {
 			all = append(all, flink.Override{Field: field, Spec: own, Value: value})
 		}
 	}
@@ -80,8 +80,8 @@ func (b *book) followSpec() {
 		b.t.Asked = asked
 	}
 	for _, o := range slices.Clone(b.t.Overrides) {
-		now := b.c.Order.Spec.Field(o.Field)
-		if now == o.Spec {
+		spec := b.c.Order.Spec
+		if spec.Says(o.Field, o.Spec) {
 			continue
 		}
 		b.t.Version++
@@ -89,10 +89,10 @@ func (b *book) followSpec() {
 		d := b.decision(o.Decision)
 		switch {
 		case d == nil:
-		case now == o.Value:
+		case spec.Says(o.Field, o.Value):
 			b.end(d, flink.Accepted, "the spec says the same now")
 		default:
-			b.end(d, flink.Replaced, "the spec was changed to "+orUnset(now))
+			b.end(d, flink.Replaced, "the spec was changed to "+orUnset(spec.Field(o.Field)))
 		}
 	}
 }

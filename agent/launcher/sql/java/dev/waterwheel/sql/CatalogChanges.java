@@ -2,9 +2,8 @@ package dev.waterwheel.sql;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,9 +26,9 @@ final class CatalogChanges {
     final Set<String> ran = new TreeSet<>();
 
     /** Statements that a dry run has left to the start. */
-    final List<Statement> pending = new ArrayList<>();
+    final Set<Statement> pending = new LinkedHashSet<>();
 
-    final List<Statement> skipped = new ArrayList<>();
+    final Set<Statement> skipped = new LinkedHashSet<>();
 
     /** Tables that a dry run has replaced, and whether the job reads them. */
     final Map<ObjectIdentifier, Boolean> standIns = new HashMap<>();
@@ -65,19 +64,35 @@ final class CatalogChanges {
     }
 
     void run(Statement statement, TableEnvironmentImpl tables, Order order) {
-        Map<String, Catalog> catalogs = Reflect.field(tables.getCatalogManager(), "catalogs");
-        boolean anyLasting = catalogs.values().stream().anyMatch(DryCatalog::isLasting);
         String key = key(statement.normalized());
         Operation operation;
         try {
             operation = tables.getParser().parse(statement.text()).get(0);
         } catch (ValidationException e) { // an ALTER does not fit the table that it has changed
-            if (!anyLasting || !statement.normalized().startsWith("ALTER") || !done.test(key)) {
+            if (!anyLasting(tables) || !statement.normalized().startsWith("ALTER") || !done.test(key)) {
                 throw e;
             }
             skip(statement, key);
             return;
         }
+        run(statement, key, operation, tables, order);
+    }
+
+    /** Runs one of the things that a statement does. Its name stays the same when the rest of the statement changes. */
+    void runPart(Statement statement, String name, Operation operation, TableEnvironmentImpl tables, Order order) {
+        run(statement, key(name), operation, tables, order);
+    }
+
+    private static Map<String, Catalog> catalogs(TableEnvironmentImpl tables) {
+        return Reflect.field(tables.getCatalogManager(), "catalogs");
+    }
+
+    private static boolean anyLasting(TableEnvironmentImpl tables) {
+        return catalogs(tables).values().stream().anyMatch(DryCatalog::isLasting);
+    }
+
+    private void run(Statement statement, String key, Operation operation, TableEnvironmentImpl tables, Order order) {
+        boolean anyLasting = anyLasting(tables);
         Change change = Change.of(operation, tables.getCatalogManager());
         // Flink makes a NopOperation of ALTER TABLE IF EXISTS, whose table may exist at the next start.
         boolean once = change == null ? anyLasting && operation instanceof NopOperation : change.lasting && !change.repeatable;
@@ -91,7 +106,7 @@ final class CatalogChanges {
             return;
         }
         try {
-            boolean writes = DryCatalog.watch(catalogs, store == null ? standIns : null, () -> tables.executeInternal(operation));
+            boolean writes = DryCatalog.watch(catalogs(tables), store == null ? standIns : null, () -> tables.executeInternal(operation));
             if (writes && store == null) {
                 pending.add(statement);
             }

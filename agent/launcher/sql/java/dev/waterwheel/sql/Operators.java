@@ -31,6 +31,7 @@ final class Operators {
         job = session.job();
         plan.flinkVersion = EnvironmentInformation.getVersion();
         plan.script = Statement.digest(session.script);
+        plan.normalized = Statement.normalizedDigest(session.script);
         List<ContextResolvedTable> used = job.nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
         session.inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
         plan.tables = Tables.identify(used, before.tables);

@@ -21,6 +21,9 @@ final class Plan {
     /** Digest of the statements. */
     public String script = "";
 
+    /** The same without their layout, which can change while a run goes on. Empty in older plans. */
+    public String normalized = "";
+
     /** By their full names. */
     public Map<String, Table> tables = new TreeMap<>();
 

@@ -4,13 +4,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
+import org.apache.flink.table.catalog.CatalogTable;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.operations.CreateTableASOperation;
+import org.apache.flink.table.operations.Operation;
+import org.apache.flink.table.operations.ReplaceTableAsOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
+import org.apache.flink.table.operations.ddl.CreateTableOperation;
+import org.apache.flink.table.operations.ddl.DropTableOperation;
 
 /** One pass over a script, in a table environment of its own. It starts no job. */
 final class Session {
@@ -45,11 +55,41 @@ final class Session {
         if (statement.does("set")) {
             tables.getConfig().set(statement.key, statement.text());
         } else if (statement.does("insert")) {
-            SinkModifyOperation insert = (SinkModifyOperation) tables.getParser().parse(statement.text()).get(0);
+            SinkModifyOperation insert = insertOf(statement);
             inserts.put(statement, insert);
             order.insert(statement, insert);
         } else {
             changes.run(statement, tables, order);
+        }
+    }
+
+    /** A table from a query is a CREATE TABLE and an INSERT, so it has their plan and their state. */
+    private SinkModifyOperation insertOf(Statement statement) {
+        Operation operation = tables.getParser().parse(statement.text()).get(0);
+        if (operation instanceof CreateTableASOperation) {
+            CreateTableASOperation create = (CreateTableASOperation) operation;
+            create(statement, create.getCreateTableOperation());
+            return create.toSinkModifyOperation(tables.getCatalogManager());
+        } else if (operation instanceof ReplaceTableAsOperation) {
+            ReplaceTableAsOperation replace = (ReplaceTableAsOperation) operation;
+            ObjectIdentifier name = replace.getCreateTableOperation().getTableIdentifier();
+            changes.runPart(statement, "REPLACE " + name, new DropTableOperation(name, replace.isCreateOrReplace(), false), tables, order);
+            create(statement, replace.getCreateTableOperation());
+            return replace.toSinkModifyOperation(tables.getCatalogManager());
+        }
+        return (SinkModifyOperation) operation;
+    }
+
+    /** The table of an earlier start stays. Flink would fill its columns by their position. */
+    private void create(Statement statement, CreateTableOperation create) {
+        ObjectIdentifier name = create.getTableIdentifier();
+        changes.runPart(statement, "CREATE " + name, create, tables, order);
+        CatalogTable written = Reflect.call(create, "getCatalogTable"); // its return type differs between versions
+        List<String> wanted = written.getUnresolvedSchema().getColumns().stream().map(Schema.UnresolvedColumn::getName).collect(Collectors.toList());
+        List<String> has = tables.getCatalogManager().getTableOrError(name).getResolvedSchema().getColumnNames();
+        if (!has.toString().equalsIgnoreCase(wanted.toString())) {
+            throw new ValidationException("the table " + name.getObjectName() + " exists with the columns " + has + ", but the query has " + wanted
+                    + ". Write ALTER TABLE before this statement, or choose another name");
         }
     }
 

@@ -44,7 +44,7 @@ public final class Sql {
         Plan before = planOfSnapshot();
         done.addAll(before.done);
         Session session = new Session(config, script, CatalogChanges.dryRun(done));
-        if (!before.script.equals(Statement.digest(script))) {
+        if (!before.script.equals(Statement.digest(script)) && !before.normalized.equals(Statement.normalizedDigest(script))) {
             session.order.check(!start.snapshot.isEmpty());
         }
         Matching matching = match(before, session);

@@ -34,6 +34,9 @@ final class Statement {
         final String variable;
         final String text;
 
+        /** The ways in which a message can repeat the value of the variable. */
+        final List<String> forms;
+
         Part(JsonNode part) {
             line = part.get("line").asInt();
             column = part.get("column").asInt();
@@ -43,7 +46,19 @@ final class Statement {
             if (value == null) {
                 throw new StatementException(place(line, column) + "$(" + variable + "): there is no such environment variable: set it in spec.env", null);
             }
-            text = variable.isEmpty() || quote.isEmpty() ? value : value.replace(quote, quote + quote);
+            String escaped = forLogin(value, part.path("login").asText());
+            text = variable.isEmpty() || quote.isEmpty() ? escaped : escaped.replace(quote, quote + quote);
+            forms = variable.isEmpty() ? List.of() : List.of(text, escaped, value);
+        }
+
+        /** Writes a value so that a line of JAAS gives it back. One that stands alone can bring its own quotes. */
+        private static String forLogin(String value, String where) {
+            boolean bare = where.equals("bare");
+            if (where.isEmpty() || bare && value.matches("\".*\"")) {
+                return value;
+            }
+            String escaped = value.replaceAll("[\\\\\"']", "\\\\$0").replace("\n", "\\n").replace("\r", "\\r");
+            return bare ? '"' + escaped + '"' : escaped;
         }
     }
 
@@ -66,6 +81,11 @@ final class Statement {
 
     static String digest(List<Statement> script) {
         return Plan.digest(script.stream().map(statement -> statement.key + statement.written()).toArray());
+    }
+
+    /** The same for scripts that differ in their layout alone. */
+    static String normalizedDigest(List<Statement> script) {
+        return Plan.digest(script.stream().map(statement -> statement.key + statement.normalized()).toArray());
     }
 
     private static String place(int line, int column) {
@@ -147,8 +167,8 @@ final class Statement {
     /** Values of variables may be secrets. */
     private String hide(String text) {
         for (Part part : parts) {
-            if (!part.variable.isEmpty() && part.text.length() > 3) {
-                text = text.replace(part.text, "$(" + part.variable + ")");
+            for (String form : part.forms) {
+                text = form.length() > 3 ? text.replace(form, "$(" + part.variable + ")") : text;
             }
         }
         return text;
