@@ -170,7 +170,7 @@ func (r *Runtime) Ensure(ctx context.Context, l flink.Launch) error {
 	if l.Spec.ShareWith == "" {
 		return r.Place.Ensure(ctx, l)
 	}
-	uid := share.UID(l.Tenant, l.Spec)
+	uid := r.uidFor(l)
 	m, joined := r.member(l.Run)
 	if joined {
 		uid = m.Seat.Flink.UID // an older agent may have named it otherwise
@@ -195,6 +195,24 @@ func (r *Runtime) Ensure(ctx context.Context, l flink.Launch) error {
 		err = errors.Join(err, r.leave(ctx, m)) // else the others would be refused too
 	}
 	return err
+}
+
+// uidFor names the Flink for a new run. The name follows from the text of a spec, so that of a member counts who differs in
+// spelling alone.
+func (r *Runtime) uidFor(l flink.Launch) string {
+	own := share.UID(l.Tenant, l.Spec)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var fitting []string
+	for _, m := range r.members {
+		if share.Together(m.Launch, l) {
+			fitting = append(fitting, m.Seat.Flink.UID)
+		}
+	}
+	if len(fitting) == 0 || slices.Contains(fitting, own) {
+		return own
+	}
+	return slices.Min(fitting)
 }
 
 // stays reports whether a run can stay in its Flink. Else it leaves: its job was not handed in yet, since whoever looks after

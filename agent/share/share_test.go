@@ -247,6 +247,17 @@ func TestJobsComeAndGoInOneFlink(t *testing.T) {
 	})
 }
 
+func TestJobsThatDifferInSpellingShareAFlink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, a, b := newPlace(), job("a", 1), job("b", 1)
+		a.Spec.TaskManager.Memory, b.Spec.TaskManager.Memory = "512Mi", "0.5Gi"
+		p.join(t, p.start(t), a, b)
+		if len(p.living()) != 1 {
+			t.Errorf("%d Flinks for two jobs", len(p.living()))
+		}
+	})
+}
+
 func TestTheNextRunOfAJobComesUpBesideIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPlace()

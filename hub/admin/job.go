@@ -37,6 +37,9 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	if s.cfg.Notes != nil {
 		resp.Notes = s.cfg.Notes(job, want.Spec)
 	}
+	if result != "unchanged" {
+		resp.Notes = append(resp.Notes, flink.Notes(want.Spec)...)
+	}
 
 	return resp.Build(), nil
 }

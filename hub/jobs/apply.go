@@ -21,7 +21,7 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 	if err != nil {
 		return store.Job{}, "", err
 	}
-	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: faultsOf(want)}
+	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	var job store.Job // written in the committer's turn: read only after a nil error
 	var result Result
 	audit := store.Audit{Who: who, Verb: "job.apply", Object: object(want.Tenant, want.Name)}
@@ -65,6 +65,7 @@ type change struct {
 	expect *int32
 	heard  flink.Status // of the job, by its agent
 	faults []flink.Fault
+	anyway string // see restartsAnyway; set for previews and checks
 }
 
 // outcome is what a change comes to.

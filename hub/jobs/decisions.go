@@ -44,7 +44,7 @@ func (s *Service) Accept(ctx context.Context, who, tenant, name string, decision
 		for _, c := range changes {
 			want.Spec = want.Spec.With(c.Field, c.After)
 		}
-		if faults := flink.Validate(j.Tenant, j.Name, j.Labels, want.Spec); len(faults) > 0 {
+		if faults := flink.ValidateTaken(j.Tenant, j.Name, j.Labels, want.Spec); len(faults) > 0 {
 			return &Invalid{Faults: faults}
 		}
 		job, err = s.configure(t, j, want, heard)
@@ -71,7 +71,7 @@ func (s *Service) tuned(t *store.Txn, j store.Job) flink.Status {
 func acceptable(j store.Job, heard flink.Status, decision int32) ([]flink.Change, error) {
 	var out []flink.Change
 	for _, o := range heard.Overrides {
-		if (decision == 0 || o.Decision == decision) && j.Spec.Field(o.Field) == o.Spec && o.Value != o.Spec {
+		if (decision == 0 || o.Decision == decision) && j.Spec.Says(o.Field, o.Spec) && o.Value != o.Spec {
 			out = append(out, flink.Change{Field: o.Field, Before: o.Spec, After: o.Value})
 		}
 	}

@@ -162,9 +162,14 @@ func (s *Service) encodeFor(cluster string, o *flink.Order, resume bool) ([]byte
 	return s.encode(*o)
 }
 
-// takesFallback reports whether a cluster's agent knows fallbacks; older ones refuse such an order. Without a connection since the
-// hub's start, the agent's saved report of the job tells.
+// takesFallback reports whether a cluster's agent knows fallbacks; older ones refuse such an order.
 func (s *Service) takesFallback(cluster, uid string) (takes, known bool) {
+	return s.offers(cluster, uid, feed.Fallbacks)
+}
+
+// offers reports whether a cluster's agent has a feature. Without a connection since the hub's start, the agent's saved report of a
+// job tells.
+func (s *Service) offers(cluster, uid string, feature uint64) (has, known bool) {
 	if s.Features == nil {
 		return true, true
 	}
@@ -174,5 +179,5 @@ func (s *Service) takesFallback(cluster, uid string) (takes, known bool) {
 		row, known = s.store.StatusOf(cluster, uid)
 		features = row.Features
 	}
-	return !known || features&feed.Fallbacks != 0, known
+	return !known || features&feature != 0, known
 }

@@ -41,7 +41,7 @@ func freshID(j store.Job, now time.Time) string {
 // minutes. The job's status has the answer by the id; an empty one: nothing would restart, so there is nothing to try.
 func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfter time.Time) (id string, err error) {
 	want.Spec = flink.Default(want.Spec)
-	c := change{want: want, heard: s.heard(want.Tenant, want.Name), faults: faultsOf(want)}
+	c := change{want: want, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	audit := store.Audit{Who: who, Verb: "job.check", Object: object(want.Tenant, want.Name)}
 	err = s.ask(ctx, audit, want.Tenant, want.Name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		o, err := s.check(t, &c)
@@ -53,6 +53,7 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 				Field: "spec.cluster", Value: o.home.Name, Remedy: fmt.Sprintf("to check the job in another cluster, use `waterwheel move %s --to %s --dry-run`", j.Name, o.home.Name),
 			}}}
 		}
+		c.anyway = s.restartsAnyway(t, j, c)
 		r := c.trial(j.Spec)
 		if r == nil {
 			return nil, nil

@@ -12,11 +12,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
-// faultsOf names all faults of a job that somebody applies, those of its conditions too.
-func faultsOf(j flink.Job) []flink.Fault {
-	return slices.Concat(flink.Validate(j.Tenant, j.Name, j.Labels, j.Spec), flink.ValidateAnnotations(j.Annotations), condition.Check("spec.healing.rules", j.Spec.Healing.Rules))
-}
-
 // SetTenantRules replaces the healing rules of a tenant and tells them to the agents of its jobs: none restarts, and none has a new
 // generation. told is how many jobs there are. After an error some jobs may have the rules already; the same call again, or the
 // next start of the hub, gives them to the others.

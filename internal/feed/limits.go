@@ -11,6 +11,8 @@ const (
 	LooksAgain uint64 = 1
 	// Fallbacks is the feature of an agent that takes earlier versions of a job from its order.
 	Fallbacks uint64 = 2
+	// IgnoresSpelling is the feature of an agent that restarts no job for comments, layout or other units of the same amounts.
+	IgnoresSpelling uint64 = 4
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream
