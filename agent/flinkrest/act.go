@@ -154,9 +154,6 @@ func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission
 	}
 	body := bodyOf(class, s.Program)
 	body.JobID, body.SavepointPath, body.AllowNonRestoredState = s.JobID, s.SnapshotPath, s.AllowNonRestoredState
-	if s.Seat != nil && !s.Fetched {
-		body = body.direct() // the launcher looks after one program at a time
-	}
 	var answer struct {
 		JobID string `json:"jobid"`
 	}

@@ -28,7 +28,7 @@ func TestAProgramInASharedFlinkHasItsOwnJarAndSettings(t *testing.T) {
 		t.Errorf("the check (-want +got)\n%s", diff)
 	}
 	want = map[string]any{
-		"entryClass": "M", "programArgsList": []any{"--rules", "/runs/files/a.json"}, "parallelism": 2.0, "flinkConfiguration": settings, "jobId": job1,
+		"entryClass": "dev.waterwheel.launcher.Shared", "programArgsList": []any{"M", "--rules", "/runs/files/a.json"}, "parallelism": 2.0, "flinkConfiguration": settings, "jobId": job1,
 	}
 	if diff := cmp.Diff(want, w.body(runOwn)); diff != "" || len(w.asked) != 2 {
 		t.Errorf("asked %v, the start (-want +got)\n%s", w.asked, diff)

@@ -1,5 +1,6 @@
 // Package launcher holds the agent's own Java part: a small jar that stands on
-// the class path of each run's JobManager, and nowhere else.
+// the class path of each run's JobManager. A job with a Kafka sink also takes it
+// to its TaskManagers, where KafkaCommits runs.
 //
 // The sources are below java/. `make generate` compiles them against the oldest
 // supported Flink into launcher.jar, which is committed. A test fails when the

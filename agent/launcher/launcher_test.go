@@ -43,7 +43,7 @@ func isNew(t *testing.T, jar []byte, java string) {
 
 // An anchor holds the jar, and Kubernetes allows an object 1 MiB.
 func TestTheJarsAreSmall(t *testing.T) {
-	if size, most := len(Jar)+len(sql.Jar), 160<<10; size > most {
+	if size, most := len(Jar)+len(sql.Jar), 224<<10; size > most {
 		t.Errorf("the jars have %d bytes, at most %d fit beside a run's objects", size, most)
 	}
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.api.dag.Pipeline;
@@ -14,9 +13,6 @@ import org.apache.flink.client.program.ProgramInvocationException;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptionsInternal;
 import org.apache.flink.core.execution.JobClient;
-import org.apache.flink.core.execution.PipelineExecutor;
-import org.apache.flink.core.execution.PipelineExecutorFactory;
-import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
 import org.apache.flink.runtime.client.JobCancellationException;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.operators.coordination.CoordinationRequestGateway;
@@ -26,8 +22,7 @@ import org.apache.flink.util.ExceptionUtils;
  * Hands in the program's jobs. The first one is the run's job: it has the id and the snapshot that the agent named. Each
  * later one starts without state, under an id that follows from the first.
  */
-final class Jobs implements PipelineExecutorServiceLoader, PipelineExecutorFactory {
-    private final Cluster cluster;
+final class Jobs extends Submitter {
     private final JobID run;
     private final boolean again;
     private final CompletableFuture<JobID> first;
@@ -37,7 +32,7 @@ final class Jobs implements PipelineExecutorServiceLoader, PipelineExecutorFacto
 
     /** With again the first job must be there. Each job that began calls begun. */
     Jobs(Cluster cluster, JobID run, boolean again, CompletableFuture<JobID> first, Runnable begun) {
-        this.cluster = cluster;
+        super(cluster);
         this.run = run;
         this.again = again;
         this.first = first;
@@ -78,33 +73,9 @@ final class Jobs implements PipelineExecutorServiceLoader, PipelineExecutorFacto
         }
     }
 
-    @Override
-    public PipelineExecutorFactory getExecutorFactory(Configuration config) {
-        return this;
-    }
-
-    @Override
-    public Stream<String> getExecutorNames() {
-        return cluster.loader.getExecutorNames();
-    }
-
-    @Override
-    public String getName() {
-        return getExecutorNames().findFirst().orElseThrow();
-    }
-
-    @Override
-    public boolean isCompatibleWith(Configuration config) {
-        return true;
-    }
-
-    @Override
-    public PipelineExecutor getExecutor(Configuration config) {
-        return this::execute;
-    }
-
     /** Returns when the JobManager has accepted the job, as Flink's own executor does. */
-    private synchronized CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes)
+    @Override
+    synchronized CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes)
             throws Exception {
         if (environment == null) {
             environment = Environment.keep();
@@ -122,7 +93,7 @@ final class Jobs implements PipelineExecutorServiceLoader, PipelineExecutorFacto
             if (again && ids.isEmpty()) {
                 throw new IllegalStateException("The first job of the program has ended, and this JobManager was restarted since");
             }
-            cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes).get();
+            super.execute(pipeline, config, classes).get();
         }
         ids.add(id);
         begun.run();

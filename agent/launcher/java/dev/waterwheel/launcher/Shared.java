@@ -8,7 +8,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
- * Starts a program that downloads jars in a shared Flink. As in Flink's own call to run a jar, main() can start one job and
+ * Starts a program in a shared Flink. As in Flink's own call to run a jar, main() can start one job and
  * cannot wait for it. Takes the same arguments as {@link Launcher}; without any, it only answers that it exists.
  */
 public final class Shared {
@@ -22,7 +22,7 @@ public final class Shared {
         }
         Configuration config = new Configuration((Configuration) env.getConfiguration());
         try (PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length))) {
-            ClientUtils.executeProgram(new Cluster(env).loader, config, program, true, true);
+            ClientUtils.executeProgram(new Submitter(new Cluster(env)), config, program, true, true);
         }
     }
 }

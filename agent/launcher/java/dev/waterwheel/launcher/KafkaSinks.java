@@ -1,0 +1,77 @@
+package dev.waterwheel.launcher;
+
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.flink.api.connector.sink2.Committer;
+import org.apache.flink.api.connector.sink2.SupportsCommitter;
+import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPostCommitTopology;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
+import org.apache.flink.streaming.runtime.operators.sink.CommitterOperatorFactory;
+import org.slf4j.LoggerFactory;
+
+/** Puts {@link KafkaCommits} around the committer of each Kafka sink. Operators, their ids and their state stay the same. */
+final class KafkaSinks implements InvocationHandler, Serializable {
+    private static final long serialVersionUID = 1L;
+
+    @SuppressWarnings("serial") // each sink is serializable
+    private final Object sink;
+
+    private KafkaSinks(Object sink) {
+        this.sink = sink;
+    }
+
+    /** A job with such a sink takes this jar to its TaskManagers. Other jobs are not touched. */
+    static void wrap(Pipeline pipeline, Configuration config) {
+        if (!(pipeline instanceof StreamGraph)) {
+            return;
+        }
+        try {
+            Field field = CommitterOperatorFactory.class.getDeclaredField("sink");
+            field.setAccessible(true);
+            for (StreamNode node : ((StreamGraph) pipeline).getStreamNodes()) {
+                Object factory = node.getOperatorFactory();
+                Object sink = factory instanceof CommitterOperatorFactory ? field.get(factory) : null;
+                if (sink != null && sink.getClass().getName().toLowerCase(Locale.ROOT).contains("kafka")) {
+                    addThisJar(config);
+                    Class<?>[] types = Stream.of(SupportsCommitter.class, SupportsPostCommitTopology.class)
+                            .filter(type -> type.isInstance(sink)).toArray(Class<?>[]::new);
+                    field.set(factory, Proxy.newProxyInstance(KafkaSinks.class.getClassLoader(), types, new KafkaSinks(sink)));
+                }
+            }
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LoggerFactory.getLogger(KafkaSinks.class).warn("Failed commits of Kafka sinks will not be checked at the broker", e);
+        }
+    }
+
+    private static void addThisJar(Configuration config) {
+        String jar = KafkaSinks.class.getProtectionDomain().getCodeSource().getLocation().toString();
+        List<String> jars = new ArrayList<>(config.getOptional(PipelineOptions.JARS).orElse(List.of()));
+        if (!jars.contains(jar)) {
+            jars.add(jar);
+            config.set(PipelineOptions.JARS, jars);
+        }
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] args) throws Throwable {
+        try {
+            Object result = method.invoke(sink, args);
+            boolean kafka = result instanceof Committer && result.getClass().getName().endsWith(".KafkaCommitter");
+            return kafka ? new KafkaCommits<>((Committer<?>) result) : result;
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+}

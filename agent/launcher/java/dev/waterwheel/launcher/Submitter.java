@@ -1,0 +1,49 @@
+package dev.waterwheel.launcher;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.core.execution.PipelineExecutor;
+import org.apache.flink.core.execution.PipelineExecutorFactory;
+import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
+
+/** Stands between a program and the JobManager's executor: each job passes through {@link #execute}. */
+class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactory {
+    final Cluster cluster;
+
+    Submitter(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
+        KafkaSinks.wrap(pipeline, config);
+        return cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
+    }
+
+    @Override
+    public PipelineExecutorFactory getExecutorFactory(Configuration config) {
+        return this;
+    }
+
+    @Override
+    public Stream<String> getExecutorNames() {
+        return cluster.loader.getExecutorNames();
+    }
+
+    @Override
+    public String getName() {
+        return getExecutorNames().findFirst().orElseThrow();
+    }
+
+    @Override
+    public boolean isCompatibleWith(Configuration config) {
+        return true;
+    }
+
+    @Override
+    public PipelineExecutor getExecutor(Configuration config) {
+        return this::execute;
+    }
+}
