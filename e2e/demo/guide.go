@@ -63,7 +63,11 @@ func (g *guide) farewell(ctx context.Context) {
   waterwheel why %[1]s
   %[2]s
   waterwheel apply -f docs/examples
+Start Kafka and a pipeline on it, and see its rows:
+  %[4]s
+  %[5]s
 Stop everything:
   %[3]s
-`, name, dev.CommandLine(g.dir, "status"), dev.CommandLine(g.dir, "down"))
+`, name, dev.CommandLine(g.dir, "status"), dev.CommandLine(g.dir, "down"),
+		dev.CommandLine(g.dir, "up", "--kafka"), strings.Join(dev.KafkaCommands(g.dir), "\n  "))
 }

@@ -56,7 +56,7 @@ func Command(examples ...Example) *cobra.Command {
 		Long:  "Runs a hub, agents and Flink as processes on this machine, for development and tests.",
 	}
 	root.PersistentFlags().StringVar(&dir, "dir", "", "directory of this environment (default ~/.local/share/waterwheel/dev)")
-	root.AddCommand(upCommand(open), downCommand(open), statusCommand(open), cutCommand(open), healCommand(open), superviseCommand(open))
+	root.AddCommand(upCommand(open), downCommand(open), statusCommand(open), cutCommand(open), healCommand(open), kafkaCommand(open), superviseCommand(open))
 	return root
 }
 
@@ -105,7 +105,7 @@ func upCommand(open opener) *cobra.Command {
 	var o upOptions
 	c := &cobra.Command{
 		Use: "up", Short: "Start everything that is not running", Args: cobra.NoArgs,
-		Example: "  waterwheel dev up\n  waterwheel dev up --clusters 3 --flink 2.3 --flink 1.20",
+		Example: "  waterwheel dev up\n  waterwheel dev up --kafka\n  waterwheel dev up --clusters 3 --flink 2.3 --flink 1.20",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if o.clusters < 0 || o.clusters > maxClusters {
 				return fmt.Errorf("--clusters %d: must be 1 to %d", o.clusters, maxClusters)
@@ -123,7 +123,8 @@ func upCommand(open opener) *cobra.Command {
 	c.Flags().IntVar(&o.clusters, "clusters", 0, "minimum number of clusters, each with an agent (default: unchanged, 2 at first)")
 	c.Flags().StringSliceVar(&o.flink, "flink", nil, "Flink `version` to download; can be repeated (default "+defaultFlink+"); cached versions are always available")
 	c.Flags().StringVar(&o.memory, "memory", "", "memory limit for all jobs of one cluster (default: unchanged, 8Gi at first)")
-	c.Flags().StringSliceVar(&o.noRestart, "no-restart", nil, "`name` of a process (hub or a cluster) that is not restarted when it exits")
+	c.Flags().StringSliceVar(&o.noRestart, "no-restart", nil, "`name` of a process (hub, kafka or a cluster) that is not restarted when it exits")
+	c.Flags().BoolVar(&o.kafka, "kafka", false, "also run a Kafka broker, from now on; jobs reach it at $("+kafkaVariable+")")
 	c.Flags().BoolVar(&o.install, "install", false, "install a JDK and pip if they are missing (needs root and apt-get)")
 	return c
 }

@@ -17,6 +17,7 @@
 //	agents/<cluster>/  of each agent: agent.yaml, token, its own directory
 //	usrlib/            jars that all agents see as local:///opt/flink/usrlib; the examples are put there
 //	state/             checkpoints and savepoints
+//	kafka-broker/      configuration and topics of the broker, if the world has one
 //	logs/              one log a process, each bounded
 //	control.sock       where the supervisor listens
 //
@@ -26,6 +27,6 @@
 // signalled after their marker was read again. The world in the default directory
 // also has a context in the user's own file of contexts, until it is purged.
 //
-// It may import internal/flinkdist, internal/shell, internal/telemetry, of internal/cli the look
-// of tables, cobra and the standard library. It runs on Linux.
+// It may import internal/flinkdist, internal/kafkadist, internal/shell, internal/telemetry, of internal/cli the look
+// of tables, cobra, franz-go and the standard library. It runs on Linux.
 package dev

@@ -17,7 +17,7 @@ const (
 )
 
 // down ends the world: agents, then the Flink clusters of all their runs, then
-// the hub. State stays, so that up brings the jobs back. purge removes all that the world made.
+// hub and broker. State stays, so that up brings the jobs back. purge removes all that the world made.
 func (d dev) down(ctx context.Context, purge bool) error {
 	switch _, found, err := d.at.load(); {
 	case err != nil:
@@ -54,7 +54,11 @@ func (d dev) down(ctx context.Context, purge bool) error {
 			return err
 		}
 	}
-	if err := p.step("hub ended", func(func(string)) error {
+	last := "hub ended"
+	if w.Kafka != nil {
+		last = "hub, kafka ended"
+	}
+	if err := p.step(last, func(func(string)) error {
 		return d.end(ctx, func(string) bool { return true })
 	}); err != nil {
 		return err

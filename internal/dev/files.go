@@ -78,7 +78,7 @@ type ground struct {
 }
 
 // writeAgent writes what an agent starts from. Its configuration comes last: once it is there, the agent is kept up.
-func (l layout) writeAgent(c cluster, inv invitation, g ground, memory string) error {
+func (l layout) writeAgent(c cluster, inv invitation, g ground, w world) error {
 	if err := errors.Join(os.MkdirAll(l.agent(c.Name), 0o700), os.MkdirAll(l.usrlib(), 0o755), os.MkdirAll(l.state(), 0o755)); err != nil {
 		return err
 	}
@@ -102,8 +102,11 @@ func (l layout) writeAgent(c cluster, inv invitation, g ground, memory string) e
 		fmt.Fprintf(&b, "    %q: %q\n", v, g.Flink[v])
 	}
 	fmt.Fprintf(&b, "stateStorage:\n  root: %q\n", "file://"+l.state())
-	if memory != "" {
-		fmt.Fprintf(&b, "capacity:\n  memory: %s\n", memory)
+	if w.Memory != "" {
+		fmt.Fprintf(&b, "capacity:\n  memory: %s\n", w.Memory)
+	}
+	for _, v := range w.variables() { // a change of this file restarts the agent
+		fmt.Fprintf(&b, "# started with %s\n", v)
 	}
 	b.WriteString("log:\n  level: info\n  format: text\n")
 	return replaceFile(l.agentConfig(c.Name), []byte(b.String()), fs.FileMode(0o600))

@@ -27,6 +27,12 @@ func (d dev) whatNext(p *progress, w world, current bool) {
 	for _, command := range d.use(current) {
 		p.line("  %s", command)
 	}
+	if w.Kafka != nil {
+		p.line("Run a pipeline on Kafka, and see its rows:")
+		for _, command := range KafkaCommands(string(d.at)) {
+			p.line("  %s", command)
+		}
+	}
 	p.line("Cut the agent of %s off the hub, and connect it again:", first)
 	p.line("  %s", d.at.command("cut", first))
 	p.line("  %s", d.at.command("heal", first))

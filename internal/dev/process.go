@@ -139,7 +139,7 @@ func (f found) watch(dir string, stop <-chan struct{}) child {
 
 // spawn starts a process of the world in a session of its own, with its output
 // at the end of a log file, and the directory of the world as its own.
-func spawn(dir, name, logFile string, argv []string) (child, error) {
+func spawn(dir, name, logFile string, argv []string, variables ...string) (child, error) {
 	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o640)
 	if err != nil {
 		return child{}, fmt.Errorf("open log: %w", err)
@@ -148,7 +148,7 @@ func spawn(dir, name, logFile string, argv []string) (child, error) {
 	cmd := exec.Command(argv[0], argv[1:]...) //nolint:noctx // it outlives every context here
 	cmd.Dir = dir
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.Env = append(withoutMarker(os.Environ()), markerKey+"="+dir+"|"+name)
+	cmd.Env = slices.Concat(withoutMarker(os.Environ()), variables, []string{markerKey + "=" + dir + "|" + name})
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return child{}, fmt.Errorf("start %s: %w", name, err)

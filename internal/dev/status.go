@@ -25,6 +25,7 @@ type worldStatus struct {
 	Supervisor *supervisorView `json:"supervisor"`
 	Hub        hubView         `json:"hub"`
 	Clusters   []clusterView   `json:"clusters"`
+	Kafka      *kafkaView      `json:"kafka,omitempty"`
 
 	up string // the command that brings back what is missing
 }
@@ -40,6 +41,11 @@ type hubView struct {
 	Agents  string `json:"agents"`
 	Metrics string `json:"metrics"`
 	Ready   bool   `json:"ready"`
+}
+
+type kafkaView struct {
+	ProcessStatus
+	Address string `json:"address"`
 }
 
 type clusterView struct {
@@ -104,6 +110,9 @@ func (d dev) status(ctx context.Context) (worldStatus, error) {
 		ProcessStatus: s.process(hubName),
 		Admin:         address(w.Hub.Admin), Agents: address(w.Hub.Agents), Metrics: address(w.Hub.Metrics),
 	}
+	if w.Kafka != nil {
+		out.Kafka = &kafkaView{ProcessStatus: s.process(kafkaName), Address: address(w.Kafka.Port)}
+	}
 	var wg sync.WaitGroup
 	wg.Go(func() { out.Hub.Ready = ready(ctx, w.Hub.Metrics) })
 	for i, c := range w.Clusters {
@@ -163,6 +172,9 @@ func getBounded(ctx context.Context, url string) ([]byte, error) {
 // print writes the tables for people.
 func (s worldStatus) print(out io.Writer, now time.Time) error {
 	fmt.Fprintf(out, "world    %s\n", s.Dir)
+	if s.Kafka != nil {
+		fmt.Fprintf(out, "kafka    %s\n", s.Kafka.Address)
+	}
 	if s.Supervisor == nil {
 		fmt.Fprintf(out, "no supervisor is running: `%s` starts what is missing\n", s.up)
 	}
@@ -170,6 +182,9 @@ func (s worldStatus) print(out io.Writer, now time.Time) error {
 	rows := [][]string{slices.Concat([]string{hubName}, s.Hub.row(now), []string{"", readyWord(s.Hub.Ready), "", ""})}
 	for _, c := range s.Clusters {
 		rows = append(rows, slices.Concat([]string{agentPrefix + c.Name}, c.Agent.row(now), []string{string(c.Relay.State)}, c.own(now)))
+	}
+	if s.Kafka != nil {
+		rows = append(rows, slices.Concat([]string{kafkaName}, s.Kafka.row(now), []string{"", "", "", ""}))
 	}
 	if err := cli.Columns(out, []string{"PROCESS", "STATE", "PID", "AGE", "RESTARTS", "RELAY", "HUB", "MEMORY", "JOBS"}, rows); err != nil {
 		return err

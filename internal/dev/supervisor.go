@@ -108,6 +108,9 @@ func (s *supervisor) reload() error {
 	for _, c := range w.Clusters {
 		errs = append(errs, s.relay(w, c))
 	}
+	if w.Kafka != nil {
+		s.keep(w, kafkaName, w.Kafka.Command)
+	}
 	if isFile(s.at.hubConfig()) {
 		s.keep(w, hubName, s.bin.hub(s.at))
 	}
@@ -166,7 +169,11 @@ func (s *supervisor) start(name string, argv []string) (child, error) {
 			return f.watch(string(s.at), s.ctx.Done()), nil
 		}
 	}
-	return spawn(string(s.at), name, s.at.log(name), argv)
+	w, _, err := s.at.load()
+	if err != nil {
+		return child{}, err
+	}
+	return spawn(string(s.at), name, s.at.log(name), argv, w.variables()...)
 }
 
 func (s *supervisor) status() supervision {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
+	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
 )
 
 // Times that the parts of a world get to come up.
@@ -41,6 +42,7 @@ type upOptions struct {
 	flink     []string
 	memory    string // declared memory that each agent may hand out; empty: as before
 	noRestart []string
+	kafka     bool // add a broker
 	install   bool // a JDK and pip may be installed when there is none
 }
 
@@ -81,6 +83,11 @@ func (d dev) up(ctx context.Context, o upOptions) error {
 	if err != nil {
 		return err
 	}
+	if o.kafka || w.Kafka != nil {
+		if err := p.step("kafka "+kafkadist.Version, func(say func(string)) error { return d.prepareKafka(ctx, &w, say) }); err != nil {
+			return err
+		}
+	}
 	if err := d.hubUp(ctx, p, w); err != nil {
 		return err
 	}
@@ -91,6 +98,11 @@ func (d dev) up(ctx context.Context, o upOptions) error {
 	}
 	if err := d.bringExamples(ctx, p, w, g); err != nil {
 		return err
+	}
+	if w.Kafka != nil {
+		if err := p.step(kafkaName, func(say func(string)) error { return d.waitKafka(ctx, w, say) }); err != nil {
+			return err
+		}
 	}
 	if err := d.joined(ctx, p, w); err != nil {
 		return err
@@ -150,7 +162,7 @@ func (d dev) choose(o upOptions) (world, error) {
 	if err != nil {
 		return world{}, err
 	}
-	free, done := freePorts()
+	free, done := freePorts(w.ports()...)
 	defer done()
 	if o.clusters == 0 && len(w.Clusters) == 0 {
 		o.clusters = firstClusters
@@ -186,7 +198,7 @@ func (d dev) hubUp(ctx context.Context, p *progress, w world) error {
 	if err := p.step("supervisor", func(say func(string)) error {
 		if _, err := d.at.supervision(ctx); err == nil {
 			say("exists")
-			return d.at.control(ctx, http.MethodPost, "/reload", nil, nil)
+			return d.reloadSupervisor(ctx, w)
 		}
 		return d.startSupervisor(ctx)
 	}); err != nil {
@@ -300,7 +312,7 @@ func (d dev) invite(ctx context.Context, p *progress, w world, c cluster, g grou
 			return err
 		}
 	}
-	if err := d.at.writeAgent(c, inv, g, w.Memory); err != nil {
+	if err := d.at.writeAgent(c, inv, g, w); err != nil {
 		return err
 	}
 	after, err := os.ReadFile(d.at.agentConfig(c.Name))

@@ -32,11 +32,12 @@ const upName = "up"
 
 // world is what dev.json holds: what was chosen once and stays so.
 type world struct {
-	Hub       hubPorts  `json:"hub"`
-	Clusters  []cluster `json:"clusters"`
-	Memory    string    `json:"memory"`              // declared memory that each agent may hand out
-	NoRestart []string  `json:"noRestart,omitempty"` // names of processes that stay down once they end
-	Relays    relays    `json:"-"`
+	Hub       hubPorts     `json:"hub"`
+	Clusters  []cluster    `json:"clusters"`
+	Memory    string       `json:"memory"`              // declared memory that each agent may hand out
+	NoRestart []string     `json:"noRestart,omitempty"` // names of processes that stay down once they end
+	Kafka     *kafkaBroker `json:"kafka,omitempty"`
+	Relays    relays       `json:"-"`
 }
 
 type hubPorts struct {
@@ -60,6 +61,18 @@ func (w *world) cluster(name string) (cluster, bool) {
 		return cluster{}, false
 	}
 	return w.Clusters[i], true
+}
+
+// ports are all that the world has chosen. They look free while their processes are down.
+func (w *world) ports() []int {
+	all := []int{w.Hub.Agents, w.Hub.Admin, w.Hub.Metrics}
+	for _, c := range w.Clusters {
+		all = append(all, c.Relay, c.Listen)
+	}
+	if w.Kafka != nil {
+		all = append(all, w.Kafka.Port, w.Kafka.Controller)
+	}
+	return all
 }
 
 func (c cluster) process() string { return agentPrefix + c.Name }
@@ -95,6 +108,7 @@ func (l layout) agentToken(name string) string  { return l.path("agents", name, 
 func (l layout) agentRoots(name string) string  { return l.path("agents", name, "hub-ca.pem") }
 func (l layout) usrlib() string                 { return l.path("usrlib") }
 func (l layout) state() string                  { return l.path("state") }
+func (l layout) kafka() string                  { return l.path("kafka-broker") }
 func (l layout) logs() string                   { return l.path("logs") }
 func (l layout) log(process string) string      { return l.path("logs", process+".log") }
 
@@ -104,7 +118,7 @@ const unfinished = ".waterwheel-"
 // own is all that a world makes in its directory, but for unfinished files. The file by which it is known comes last.
 func (l layout) own() []string {
 	return []string{
-		l.hub(), l.path("agents"), l.usrlib(), l.state(), l.logs(), l.context(), l.example(), l.relaysFile(),
+		l.hub(), l.path("agents"), l.usrlib(), l.state(), l.kafka(), l.logs(), l.context(), l.example(), l.relaysFile(),
 		l.path(socketName), l.lockFile(upName), l.lockFile(supervisorName), l.worldFile(),
 	}
 }
@@ -215,18 +229,22 @@ func (w *world) grow(n int, free func() (int, error)) error {
 const portLow, portHigh = 12000, 20000
 
 // freePorts gives free loopback ports, no two alike: it holds each until done is called.
-func freePorts() (free func() (int, error), done func()) {
+func freePorts(except ...int) (free func() (int, error), done func()) {
 	var held []net.Listener
 	free = func() (int, error) {
 		var refused error
 		for range 100 {
-			lis, err := net.Listen("tcp", address(portLow+rand.IntN(portHigh-portLow))) //nolint:noctx // nothing to wait for
+			port := portLow + rand.IntN(portHigh-portLow)
+			if slices.Contains(except, port) {
+				continue
+			}
+			lis, err := net.Listen("tcp", address(port)) //nolint:noctx // nothing to wait for
 			if err != nil {
 				refused = err
 				continue
 			}
 			held = append(held, lis)
-			return lis.Addr().(*net.TCPAddr).Port, nil
+			return port, nil
 		}
 		return 0, fmt.Errorf("find a free port: %w", refused)
 	}

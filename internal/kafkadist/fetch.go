@@ -1,10 +1,10 @@
 package kafkadist
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	_ "embed"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,72 +15,94 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
 )
 
 // Version is the broker's.
 const Version = "4.1.0"
 
-// Central is the default Maven repository.
-const Central = "https://repo.maven.apache.org/maven2"
+const central = "https://repo.maven.apache.org/maven2"
 
-// jars has a line "group:artifact:version sha256" for each jar that the broker loads.
+// pinned has a line "group:artifact:version sha256" for each jar that the broker loads.
 //
 //go:embed jars.txt
-var jars string
+var pinned string
 
-// Fetch returns the broker's class path. It downloads the jars that are not in the cache from a Maven repository.
-func Fetch(ctx context.Context, repository string) (classPath string, err error) {
-	dir, err := filecache.Dir("kafka")
-	if err != nil {
+// Fetch returns the broker's class path.
+func Fetch(ctx context.Context) (classPath string, err error) {
+	var jars []connector.Jar
+	for line := range strings.Lines(pinned) {
+		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
+		coordinates, err := connector.Parse(name)
+		if err != nil {
+			return "", fmt.Errorf("jars.txt: %s %w", name, err)
+		}
+		jars = append(jars, connector.Jar{Coordinates: coordinates, SHA256: sum})
+	}
+	dir, err := Cache(ctx, jars)
+	var paths []string
+	for _, jar := range jars {
+		paths = append(paths, filepath.Join(dir, jar.Path()))
+	}
+	return strings.Join(paths, string(filepath.ListSeparator)), err
+}
+
+// Cache returns a directory that has the jars, laid out as a Maven repository. It downloads missing ones from Maven Central,
+// or from the mirror that the environment names.
+func Cache(ctx context.Context, jars []connector.Jar) (dir string, err error) {
+	mirror := os.Getenv(connector.EnvMirror)
+	if err := connector.CheckMirror(mirror); err != nil {
+		return "", fmt.Errorf("%s: %w", connector.EnvMirror, err)
+	}
+	if dir, err = filecache.Dir("kafka"); err != nil {
 		return "", err
 	}
-	return fetch(ctx, repository, dir, jars)
-}
-
-func fetch(ctx context.Context, repository, dir, list string) (string, error) {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(4)
-	var paths []string
-	for line := range strings.Lines(list) {
-		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
-		parts := strings.Split(name, ":")
-		file := parts[1] + "-" + parts[2] + ".jar"
-		url := strings.Join([]string{strings.TrimRight(repository, "/"), strings.ReplaceAll(parts[0], ".", "/"), parts[1], parts[2], file}, "/")
-		path := filepath.Join(dir, file)
-		paths = append(paths, path)
+	for _, jar := range jars {
 		group.Go(func() error {
-			if _, err := filecache.Fill(ctx, path, func(ctx context.Context, to string) error { return download(ctx, url, sum, to) }); err != nil {
-				return fmt.Errorf("download %s: %w", name, err)
+			path := filepath.Join(dir, jar.Path())
+			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+				return err
 			}
-			return nil
+			_, err := filecache.Fill(ctx, path, func(ctx context.Context, to string) error {
+				content, err := download(ctx, strings.TrimRight(mirror, "/"), jar.Path())
+				if err != nil {
+					return fmt.Errorf("download %s: %w; %s can name another repository", jar, err, connector.EnvMirror)
+				}
+				if got := fmt.Sprintf("%x", sha256.Sum256(content)); got != jar.SHA256 {
+					return fmt.Errorf("download %s: its SHA-256 is %s, want %s", jar, got, jar.SHA256)
+				}
+				return os.WriteFile(to, content, 0o644)
+			})
+			return err
 		})
 	}
-	return strings.Join(paths, string(filepath.ListSeparator)), group.Wait()
+	return dir, group.Wait()
 }
 
-func download(ctx context.Context, url, sum, to string) error {
-	const maxJar = 64 << 20
+func download(ctx context.Context, mirror, path string) ([]byte, error) {
+	if dir, ok := strings.CutPrefix(mirror, "file://"); ok {
+		return os.ReadFile(filepath.Join(dir, path))
+	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, cmp.Or(mirror, central)+"/"+path, nil)
 	if err != nil {
-		return err
+		return nil, err
+	}
+	if user := os.Getenv(connector.EnvUsername); user != "" && mirror != "" {
+		req.SetBasicAuth(user, os.Getenv(connector.EnvPassword))
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return errors.New(req.URL.Redacted() + ": " + resp.Status)
+		return nil, fmt.Errorf("%s: %s", req.URL, resp.Status)
 	}
-	content, err := io.ReadAll(io.LimitReader(resp.Body, maxJar))
-	if err != nil {
-		return err
-	}
-	if got := fmt.Sprintf("%x", sha256.Sum256(content)); got != sum {
-		return fmt.Errorf("%s has the SHA-256 %s, want %s", req.URL.Redacted(), got, sum)
-	}
-	return os.WriteFile(to, content, 0o644)
+	const maxJar = 256 << 20
+	return io.ReadAll(io.LimitReader(resp.Body, maxJar))
 }

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 )
 
 func TestOnlyThePinnedJarIsCached(t *testing.T) {
@@ -16,15 +19,14 @@ func TestOnlyThePinnedJarIsCached(t *testing.T) {
 		"good/org/x/a/1/a-1.jar": {Data: []byte("jar")}, "changed/org/x/a/1/a-1.jar": {Data: []byte("other")},
 	}))
 	defer repository.Close()
-	dir, list := t.TempDir(), fmt.Sprintf("org.x:a:1 %x\n", sha256.Sum256([]byte("jar")))
-	for _, c := range [][2]string{{"/changed", "SHA-256"}, {"/empty", "404"}} {
-		if _, err := fetch(t.Context(), repository.URL+c[0], dir, list); err == nil || !strings.Contains(err.Error(), c[1]) {
-			t.Errorf("from %s: got %v, want %s", c[0], err, c[1])
-		}
-	}
-	for _, from := range []string{"/good/", "/empty"} {
-		if path, err := fetch(t.Context(), repository.URL+from, dir, list); err != nil || path != filepath.Join(dir, "a-1.jar") {
-			t.Errorf("from %s: got %s, %v", from, path, err)
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	jar := connector.Jar{Coordinates: connector.Coordinates{Group: "org.x", Artifact: "a", Version: "1"}, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("jar")))}
+	for _, c := range []struct{ from, fails string }{{"/changed", "SHA-256"}, {"/empty", "404"}, {"/good/", ""}, {"/empty", ""}} {
+		t.Setenv(connector.EnvMirror, repository.URL+c.from)
+		dir, err := Cache(t.Context(), []connector.Jar{jar})
+		_, missing := os.Stat(filepath.Join(dir, jar.Path()))
+		if good := c.fails == ""; (err == nil) != good || (missing == nil) != good || !strings.Contains(fmt.Sprint(err), c.fails) {
+			t.Errorf("%+v: got %v, and in the cache %v", c, err, missing)
 		}
 	}
 }
