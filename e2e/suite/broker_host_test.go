@@ -5,11 +5,12 @@ package suite
 import (
 	"testing"
 
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
 
 // startKafka starts a broker that the jobs of both clusters reach.
-func startKafka(t *testing.T, o kafka.Options) *kafka.Broker {
+func startKafka(t *testing.T, _ *framework.Env, o kafka.Options) *kafka.Broker {
 	t.Helper()
 	return kafka.Start(t, o)
 }

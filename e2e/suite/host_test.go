@@ -4,17 +4,24 @@ package suite
 
 import (
 	"context"
+	"errors"
 	"os"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/postgres"
 	"github.com/waterwheel-io/waterwheel/e2e/jobs/trouble"
 )
 
 var bin string
 
 func onPlatform(ctx context.Context, runTests func()) (err error) {
+	// Jobs get these from their agents.
+	if err = errors.Join(os.Setenv(kafka.PasswordVariable, kafka.Password), os.Setenv(postgres.PasswordVariable, postgres.Password)); err != nil {
+		return err
+	}
 	if bin, err = os.MkdirTemp("", "waterwheel-bin-"); err != nil {
 		return err
 	}
