@@ -8,6 +8,9 @@ import "fmt"
 func Near(word string, candidates []string) string {
 	best, at := "", min(3, max(1, len(word)/3))+1
 	for _, c := range candidates {
+		if max(len(word)-len(c), len(c)-len(word)) >= at {
+			continue
+		}
 		if d := distance(word, c); d < at {
 			best, at = c, d
 		}

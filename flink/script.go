@@ -20,6 +20,9 @@ const (
 	keyJobName     = "pipeline.name"
 )
 
+// maxSets bounds the SETs and RESETs of a script.
+const maxSets = 1000
+
 // script is SQL for Flink's SQL client, made into one job. Its steps are those that the runner takes.
 type script struct {
 	sql.Script
@@ -31,7 +34,7 @@ func readScript(text string) script {
 	s := script{Script: sql.Parse(text), options: map[string]sql.Step{}}
 	written := s.Steps
 	s.Steps = nil
-	inserted := false
+	inserted, sets := false, 0
 	var late []sql.Step // SET and RESET since the last INSERT
 	for _, step := range written {
 		switch {
@@ -40,9 +43,14 @@ func readScript(text string) script {
 			s.Steps, late, inserted = append(s.Steps, step), nil, true
 		case step.Do == sql.Run:
 			s.Steps = append(s.Steps, step)
+		case sets == maxSets:
+			s.Faults = append(s.Faults, sql.Fault{Position: step.Position, Remedy: fmt.Sprintf("a script can have at most %d SETs and RESETs", maxSets)})
+			return s
 		case inserted:
+			sets++
 			late = append(late, renamed(step))
 		default:
+			sets++
 			s.set(renamed(step))
 		}
 	}
@@ -98,6 +106,9 @@ func setIn(options map[string]sql.Step, step sql.Step) {
 
 // between refuses options that would give the next INSERT other values than the first one has.
 func (s *script) between(steps []sql.Step) {
+	if len(steps) == 0 {
+		return
+	}
 	next := maps.Clone(s.options)
 	for _, step := range steps {
 		if step.Key == keyJobName {

@@ -28,6 +28,7 @@ func TestScriptsForTheSQLClientAreTaken(t *testing.T) {
 		{"SET 'sql-client.execution.result-mode' = 'tableau';" + insert, "", "has no effect: Waterwheel runs no SQL client"},
 		{"SET state.checkpoints.dir = file:///tmp/a;" + insert, "", "has no effect: set spec.stateStorage.root"},
 		{"SET taskmanager.memory.managed.size = 1g;" + insert, "", "has no effect: write it into spec.flinkConfiguration"},
+		{"SET pipeline.time-characteristic = EventTime;" + insert, "pipeline.time-characteristic=EventTime", "Flink 2.3 has no option"},
 		{"SET table.planner = blink;" + insert, "table.planner=blink", "Flink 2.3 has no option 'table.planner'"},
 		{"INSERT INTO t SELECT '${OTHER}' -- ${TAG}", "", "${OTHER} is not replaced"},
 		{"-- password: from the environment\nINSERT INTO t SELECT REGEXP_REPLACE(u, 'password=[^&]*', 'password=***') FROM v WHERE 'token' = 'BTC'", "", ""},
@@ -56,6 +57,7 @@ func TestAScriptThatWouldDoSomethingElseIsRefused(t *testing.T) {
 		"SET parallelism.default = $(N);":           "is '$(N)': must be 1 to 1024",
 		"INSERT INTO t SELECT '${TAG}';":            "line 1, column 22: ${TAG} is not replaced: write $(TAG)",
 		"INSERT INTO t SELECT ${TAG};":              "line 1, column 22: ${TAG} is not replaced: write $(TAG)",
+		strings.Repeat("RESET;\n", maxSets+1):       "line 1001, column 1: a script can have at most 1000",
 		"SET s3.secret-key = made-up-1;":            "line 1, column 21: looks like the value of a secret",
 	} {
 		for _, version := range flinkVersions {

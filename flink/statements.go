@@ -44,7 +44,7 @@ func (f *faults) statements(s Spec) {
 		found.statementText(s, l)
 	}
 	for _, step := range script.Steps {
-		if step.Do != sql.Set || f.taken {
+		if step.Do != sql.Set || f.taken || option.Missing(s.FlinkVersion, step.Key) { // a script for another version gets a note
 			continue
 		}
 		if why := withoutEffect(s.FlinkVersion, step.Key, braces.ReplaceAllString(step.Text(), ""), option.Of(step.Key)); why != "" {
@@ -112,8 +112,8 @@ func Notes(s Spec) []string {
 	script := readScript(s.SQL)
 	notes := script.Notes
 	for key, step := range script.options {
-		if known := option.Resembling(s.FlinkVersion, key); len(known) > 0 {
-			notes = append(notes, sql.Fault{Position: step.Position, Remedy: fmt.Sprintf("Flink %s has no option '%s'%s", s.FlinkVersion, shortened(key), Meant(key, known))})
+		if option.Missing(s.FlinkVersion, key) || len(option.Resembling(s.FlinkVersion, key)) > 0 {
+			notes = append(notes, sql.Fault{Position: step.Position, Remedy: fmt.Sprintf("Flink %s has no option '%s'", s.FlinkVersion, shortened(key))})
 		}
 	}
 	for _, l := range script.Literals {

@@ -80,19 +80,23 @@ func (a assignment) isSetting() bool {
 	return begins && ends
 }
 
-// structured is what stands before a parameter of a URL, an option of a login, a property of Java, or the key of a SET.
-var structured = regexp.MustCompile(`(?:(?:://|jdbc:)\S*[?&;]|LoginModule\s.*|-D|^\W*(?i:set)\s+)$`)
+// structured reports whether a text stands before a parameter of a URL, an option of a login, a property of Java, or the key of a SET.
+func structured(before string) bool {
+	word := before[strings.LastIndexByte(before, ' ')+1:]
+	inURL := (strings.Contains(word, "://") || strings.Contains(word, "jdbc:")) && strings.ContainsAny(word[len(word)-1:], "?&;")
+	return inURL || strings.HasSuffix(word, "-D") || strings.Contains(before, "LoginModule") || strings.EqualFold(strings.Trim(before, " \t-/*#"), "set")
+}
 
 // isOption reports whether an assignment in a comment or a query has more structure than its own sign.
 func (a assignment) isOption() bool {
 	ownLine := a.before == "" && !a.firstLine && a.sign == "=" && !a.valueQuote
-	return strings.Contains(a.sign, "=") && (a.nameQuote != "" && a.valueQuote || ownLine || structured.MatchString(a.before))
+	return strings.Contains(a.sign, "=") && (a.nameQuote != "" && a.valueQuote || ownLine || structured(a.before))
 }
 
 // assigned finds a secret that a text gives to a name.
 func assigned(text string, counts func(assignment) bool, prose bool) string {
 	for a := range assignments(text) {
-		if !under(a.name, a.value) || isPlaceholder(a.value, prose) || !counts(a) {
+		if !counts(a) || !under(a.name, a.value) || isPlaceholder(a.value, prose) {
 			continue
 		}
 		if strings.EqualFold(a.name, "password") {

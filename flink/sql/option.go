@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -56,6 +57,8 @@ func (p *parsing) key(s []token) (key string, ok bool) {
 // optionLists are the words before a list of options.
 var optionLists = []string{"WITH", "OPTIONS", "SET", "PROPERTIES", "TBLPROPERTIES"}
 
+var shellVariable = regexp.MustCompile(`^\$\{[\w.]+\}?`)
+
 // literals collects the texts of a statement. One has a name only in a list of options: elsewhere = compares.
 func (p *parsing) literals(s []token) {
 	inList := false
@@ -69,8 +72,8 @@ func (p *parsing) literals(s []token) {
 			p.literal(t, key, p.value(t))
 		case t.kind == literal, t.kind == name:
 			p.literal(t, "", p.value(t))
-		case w == "$" && strings.HasPrefix(p.text[t.end:], "{"):
-			p.literal(t, "", p.text[t.start:t.start+upTo(p.text[t.start:], "}")]+"}")
+		case w == "$" && shellVariable.MatchString(p.text[t.start:]):
+			p.literal(t, "", shellVariable.FindString(p.text[t.start:]))
 		}
 	}
 }

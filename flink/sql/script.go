@@ -235,6 +235,10 @@ func (p *parsing) statementParts(statement []token) []Part {
 type places struct {
 	text  string
 	lines []int // where each begins
+
+	// The last answer. Counting goes on from there, since a line can be long.
+	offset int
+	last   Position
 }
 
 func newPlaces(text string) places {
@@ -247,7 +251,16 @@ func newPlaces(text string) places {
 	return p
 }
 
-func (p places) at(offset int) Position {
+func (p *places) at(offset int) Position {
 	line, _ := slices.BinarySearch(p.lines, offset+1)
-	return Position{Line: line, Column: 1 + utf8.RuneCountInString(p.text[p.lines[line-1]:offset])}
+	if line != p.last.Line {
+		p.offset, p.last = p.lines[line-1], Position{Line: line, Column: 1}
+	}
+	if offset >= p.offset {
+		p.last.Column += utf8.RuneCountInString(p.text[p.offset:offset])
+	} else {
+		p.last.Column -= utf8.RuneCountInString(p.text[offset:p.offset])
+	}
+	p.offset = offset
+	return p.last
 }
