@@ -30,6 +30,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/snapshots"
 	"github.com/waterwheel-io/waterwheel/agent/tuner"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -161,6 +162,7 @@ func host(ctx context.Context, cfg Config, deps Deps) (place, error) {
 		rt, err := process.New(process.Config{
 			Dir: cfg.Dir, Dists: cfg.Runtime.Flink, Java: cfg.Runtime.Java, UsrLib: cfg.Runtime.UsrLib,
 			StateRoot: cfg.StateStorage.Root, MemoryTotal: memory, Logger: deps.Logger,
+			Maven: process.Mirror{URL: cfg.Maven.Mirror, Username: os.Getenv(connector.EnvUsername), Password: os.Getenv(connector.EnvPassword)},
 		})
 		if err != nil {
 			return place{}, err

@@ -44,6 +44,10 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	if err != nil {
 		return place{}, err
 	}
+	for name, t := range tenants {
+		t.Maven.URL, t.Maven.Secret = cfg.Maven.Mirror, cfg.Maven.Secret
+		tenants[name] = t
+	}
 	member, err := inSecrets(k)
 	if err != nil {
 		return place{}, err

@@ -13,6 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -32,6 +33,7 @@ type Config struct {
 	// StateStorage.Root is where the state of jobs goes that name no root of their own; default: file://<dir>/state.
 	StateStorage StorageConfig  `yaml:"stateStorage"`
 	Capacity     CapacityConfig `yaml:"capacity"`
+	Maven        MavenConfig    `yaml:"maven"`
 	Log          LogConfig      `yaml:"log"`
 }
 
@@ -76,6 +78,13 @@ type CapacityConfig struct {
 	// LargestProcess is the memory of the largest process that a machine of this place can take; empty: not known. The hub places
 	// no job here that needs a larger one.
 	LargestProcess string `yaml:"largestProcess"`
+}
+
+// MavenConfig is the repository of connectors, and of jars that jobs name by coordinates. On a host its login is in the
+// agent's environment, see connector.EnvUsername.
+type MavenConfig struct {
+	Mirror string `yaml:"mirror"` // empty: Maven Central
+	Secret string `yaml:"secret"` // Kubernetes only: in each tenant's namespace, with the keys username and password
 }
 
 // LogConfig is how the agent logs.
@@ -154,6 +163,14 @@ func (c Config) Validate() error {
 		need(err == nil, "metrics.listen", fmt.Sprintf("%q: must be host:port", addr))
 		need(c.Metrics.Public || telemetry.Loopback(addr), "metrics.listen",
 			fmt.Sprintf("other hosts can reach %q: use 127.0.0.1:PORT, or set metrics.public: true", addr))
+	}
+	if err := connector.CheckMirror(c.Maven.Mirror); err != nil {
+		need(false, "maven.mirror", err.Error())
+	}
+	if c.Maven.Secret != "" {
+		need(c.Maven.Mirror != "", "maven.mirror", "is required with maven.secret: Maven Central needs no login")
+		need(c.Runtime.Kind == kindKubernetes, "maven.secret",
+			fmt.Sprintf("%q: a host has no Secrets: set %s and %s for the agent", c.Maven.Secret, connector.EnvUsername, connector.EnvPassword))
 	}
 	if c.Capacity.Memory != "" {
 		_, err := flink.ParseMemory(c.Capacity.Memory)

@@ -41,6 +41,9 @@ func TestWhatAPlaceSaysOfRunsIsRefusedAtTheAgentsStart(t *testing.T) {
 		`runtime.kubernetes.podTemplate.taskManager: pod template of the taskmanager: spec.containers[tas`: "    podTemplate: {taskManager: {spec: {containers: [{name: taskmanager, command: [sh]}]}}}",
 		`runtime.kubernetes.podTemplate.jobManager: pod template of the jobmanager: spec.containers[x].se`: "    podTemplate: {jobManager: {spec: {containers: [{name: x, image: i, securityContext: {privileged: true}}]}}}",
 		`runtime.kubernetes.podTemplate.jobManager: pod template of the jobmanager: spec.volumes[tmp]`:     "    podTemplate: {jobManager: {spec: {volumes: [{name: tmp, emptyDir: {}}]}}}",
+
+		`maven.mirror: "nexus/maven": must be the root`: "maven: {mirror: nexus/maven}",
+		`maven.mirror: is required with maven.secret`:   "maven: {secret: login}",
 	} {
 		path := filepath.Join(t.TempDir(), "agent.yaml")
 		if err := os.WriteFile(path, []byte("runtime:\n  kind: kubernetes\n  kubernetes:\n"+text+"\n"), 0o600); err != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/memory"
 	"github.com/waterwheel-io/waterwheel/flink/version"
 )
@@ -33,11 +34,20 @@ func Default(s Spec) Spec {
 	fill(&s.Switch, SwitchWarm)
 	fill(&s.Checkpointing.Interval, DefaultCheckpointInterval.String())
 	fill(&s.JobManager.CPU, defaultCPU)
-	fill(&s.JobManager.Memory, memory.DefaultJobManager(s.MainClass(), s.FlinkConfiguration))
+	fill(&s.JobManager.Memory, s.defaultMemory(memory.DefaultJobManager))
 	fill(&s.TaskManager.CPU, defaultCPU)
-	fill(&s.TaskManager.Memory, memory.DefaultTaskManager(s.MainClass(), s.FlinkConfiguration))
+	fill(&s.TaskManager.Memory, s.defaultMemory(memory.DefaultTaskManager))
 	fill(&s.TaskManager.Slots, 1)
 	return s
+}
+
+// defaultMemory is that of a process. Large connectors get more, unless the job's settings decide the amount.
+func (s Spec) defaultMemory(of func(entryClass string, settings map[string]string) string) string {
+	amount := of(s.MainClass(), s.FlinkConfiguration)
+	if connector.Large(s.Connectors) && amount == of(s.MainClass(), nil) {
+		return "1Gi"
+	}
+	return amount
 }
 
 func fill[T comparable](field *T, value T) {

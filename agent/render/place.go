@@ -21,7 +21,7 @@ type Place struct {
 	ImagePullSecrets []string
 	Accounts         Accounts
 	Credentials      Credentials
-	Maven            Mirror
+	Maven            Mirror `json:",omitzero"`
 	TmpSize          string // most that a pod may write to /tmp; empty: DefaultTmpSize
 	ClusterUser      bool   // the cluster chooses the user of each pod and refuses others, as OpenShift does
 

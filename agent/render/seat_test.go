@@ -56,8 +56,7 @@ func TestASeatHasWhatTheJobHasToItself(t *testing.T) {
 func TestWhatASeatCannotHave(t *testing.T) {
 	for want, change := range map[string]func(*flink.Spec){
 		"spec.jar.entryClass: is required":       func(s *flink.Spec) { s.Jar.EntryClass = "" },
-		"cannot download jars":                   func(s *flink.Spec) { s.Jar.URI = "https://repo.example.org/a.jar" },
-		"spec.jar.libraries[0]: s3://b/a.jar":    func(s *flink.Spec) { s.Jar.Libraries[0].URI = "s3://b/a.jar" },
+		"is a file on a host":                    func(s *flink.Spec) { s.Jar.Libraries[0].URI = "file:///a.jar" },
 		"$(REGION) stands for a variable of the": func(s *flink.Spec) { s.FlinkConfiguration["pipeline.name"] = "$(REGION)" },
 	} {
 		l := sharing()

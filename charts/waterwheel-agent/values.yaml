@@ -58,6 +58,12 @@ stateStorage:
   pathStyle: false
   region: ""
 
+maven:
+  # Maven repository for connectors and for jars that jobs name by coordinates. Empty: Maven Central. Changes apply to new runs.
+  mirror: ""
+  # Secret with the mirror's username and password in each tenant's namespace. Jobs can read it.
+  secret: ""
+
 # Memory of the largest pod that a node can take, such as 30Gi. The hub places no job here that needs a larger one. Empty: not known.
 largestPod: ""
 

@@ -1,25 +1,29 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/agent"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/build"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
 func command() *cobra.Command {
-	var file string
+	var file, mirror string
 	root := &cobra.Command{
 		Use: "waterwheel-agent", Short: "Runs the hub's Flink jobs in one cluster", Args: cobra.NoArgs,
 		SilenceUsage: true, SilenceErrors: true, CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		RunE: func(c *cobra.Command, _ []string) error { return run(c.Context(), file) },
+		RunE: func(c *cobra.Command, _ []string) error { return run(c.Context(), file, mirror) },
 	}
 	root.PersistentFlags().StringVar(&file, "config", "agent.yaml", "the agent's configuration file")
+	root.Flags().StringVar(&mirror, "maven-mirror", "", "`URL` of the Maven repository for connectors and jars (default: maven.mirror of the file, or Maven Central)")
 	root.AddCommand(
 		rbacCommand(&file), doctorCommand(&file),
 		&cobra.Command{
@@ -35,11 +39,15 @@ func command() *cobra.Command {
 	return root
 }
 
-func run(ctx context.Context, file string) error {
+func run(ctx context.Context, file, mirror string) error {
+	if err := connector.CheckMirror(mirror); err != nil {
+		return fmt.Errorf("--maven-mirror: %w", err)
+	}
 	cfg, err := agent.LoadConfig(file)
 	if err != nil {
 		return err
 	}
+	cfg.Maven.Mirror = cmp.Or(mirror, cfg.Maven.Mirror)
 	log, err := telemetry.NewLogger(os.Stderr, cfg.Log.Format, cfg.Log.Level)
 	if err != nil {
 		return err

@@ -91,6 +91,13 @@ func Jars(names []string, flinkVersion string, compiled bool) []Jar {
 	return jars
 }
 
+// Large reports whether one of the connectors loads Hadoop. Such connectors also keep the files that they write in memory.
+func Large(names []string) bool {
+	wanted := map[string]bool{}
+	want(wanted, names)
+	return wanted[hadoop]
+}
+
 func want(wanted map[string]bool, names []string) {
 	for _, name := range names {
 		if c, ok := Find(name); ok {

@@ -1,57 +1,102 @@
 package failure
 
-import "slices"
+import (
+	"path"
+	"slices"
+	"strings"
 
-// connectors are the jars that tables need beside Flink's own, by the names of their connectors, formats and catalogs.
-var connectors = []struct {
-	jar   string
-	names []string
-}{
-	{"flink-sql-connector-kafka", []string{"kafka", "upsert-kafka"}},
-	{"flink-connector-jdbc and the driver of the database", []string{"jdbc"}},
-	{"flink-sql-connector-elasticsearch7", []string{"elasticsearch-7"}},
-	{"flink-sql-connector-elasticsearch6", []string{"elasticsearch-6"}},
-	{"flink-sql-connector-opensearch", []string{"opensearch"}},
-	{"flink-sql-connector-mongodb", []string{"mongodb"}},
-	{"flink-sql-connector-hbase-2.2", []string{"hbase-2.2"}},
-	{"flink-sql-connector-pulsar", []string{"pulsar"}},
-	{"flink-sql-connector-kinesis", []string{"kinesis"}},
-	{"flink-sql-connector-aws-kinesis-firehose", []string{"firehose"}},
-	{"flink-sql-connector-dynamodb", []string{"dynamodb"}},
-	{"flink-sql-connector-mysql-cdc", []string{"mysql-cdc"}},
-	{"flink-sql-connector-postgres-cdc", []string{"postgres-cdc"}},
-	{"flink-sql-connector-oracle-cdc", []string{"oracle-cdc"}},
-	{"flink-sql-connector-sqlserver-cdc", []string{"sqlserver-cdc"}},
-	{"flink-sql-connector-mongodb-cdc", []string{"mongodb-cdc"}},
-	{"flink-sql-connector-hive", []string{"hive"}},
-	{"iceberg-flink-runtime", []string{"iceberg"}},
-	{"paimon-flink", []string{"paimon"}},
-	{"flink-sql-avro", []string{"avro"}},
-	{"flink-sql-avro-confluent-registry", []string{"avro-confluent", "debezium-avro-confluent"}},
-	{"flink-sql-parquet", []string{"parquet"}},
-	{"flink-sql-orc", []string{"orc"}},
-	{"flink-sql-protobuf", []string{"protobuf"}},
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
+)
+
+// otherFactories are the artifacts of usual connectors that spec.connectors has no name for.
+var otherFactories = [][2]string{
+	{"elasticsearch-6", "elasticsearch6"},
+	{"opensearch", "opensearch"},
+	{"opensearch-2", "opensearch2"},
+	{"hbase-2.2", "hbase-2.2"},
+	{"pulsar", "pulsar"},
+	{"kinesis", "aws-kinesis-streams"},
+	{"firehose", "aws-kinesis-firehose"},
+	{"dynamodb", "dynamodb"},
+	{"oracle-cdc", "oracle-cdc"},
+	{"sqlserver-cdc", "sqlserver-cdc"},
+	{"mongodb-cdc", "mongodb-cdc"},
+	{"hive", "hive-3.1.3_2.12"},
 }
 
-const intoUsrlib = ", for the job's version of Flink: name it in spec.jar.libraries, or put it into usrlib"
+// otherDrivers are the same for JDBC: the name in a URL, the class, and the artifact.
+var otherDrivers = [][3]string{
+	{"sqlserver", "com.microsoft.sqlserver.jdbc.SQLServerDriver", "com.microsoft.sqlserver:mssql-jdbc"},
+	{"oracle", "oracle.jdbc.OracleDriver", "com.oracle.database.jdbc:ojdbc11"},
+	{"db2", "com.ibm.db2.jcc.DB2Driver", "com.ibm.db2:jcc"},
+	{"trino", "io.trino.jdbc.TrinoDriver", "io.trino:trino-jdbc"},
+}
 
-// withConnectors puts a row for each connector, and one for all others, before those of a table.
+const (
+	noFactory = "Could not find any factory for identifier '"
+	noFormat  = "Could not find any format factory for identifier '" // of the connector for files
+	noDriver  = "No suitable driver found for jdbc:"
+	noDialect = "factory that can handle url 'jdbc:"
+)
+
+// withConnectors puts rows for missing connectors, formats, catalogs and drivers before those of a table.
 func withConnectors(table []Row) []Row {
-	const missing = "Could not find any factory for identifier '"
 	var out []Row
-	for _, c := range connectors {
-		texts := make([]string, len(c.names))
-		for i, name := range c.names {
-			texts[i] = missing + name + "'"
+	for _, c := range connector.All() {
+		for _, name := range c.Factories {
+			out = append(out, missing(addConnector(c.Name), noFactory+name+"'", noFormat+name+"'"))
 		}
-		out = append(out, Row{
-			ID: "connector-missing", Where: []Where{AtStart, InLog}, Texts: texts, Kind: Permanent,
-			Sentence: "a table needs the jar " + c.jar + intoUsrlib,
-		})
+		for _, class := range c.Classes {
+			out = append(out, missingClass(addConnector(c.Name), class)...)
+		}
 	}
-	out = append(out, Row{
-		ID: "connector-missing", Where: []Where{AtStart, InLog}, Texts: []string{missing}, Kind: Permanent,
-		Sentence: "no jar has this connector or format of a table; correct its name, or name its jar in spec.jar.libraries",
-	})
-	return slices.Concat(out, table)
+	for _, f := range otherFactories {
+		out = append(out, missing(addLibrary("org.apache.flink:flink-sql-connector-"+f[1]), noFactory+f[0]+"'"))
+	}
+	for _, d := range otherDrivers {
+		out = append(out, missing(addLibrary(d[2]), noDriver+d[0]), missing(addLibrary("org.apache.flink:flink-connector-jdbc-"+d[0]), noDialect+d[0]))
+		out = append(out, missingClass(addLibrary(d[2]), d[1])...)
+	}
+	return slices.Concat(out, []Row{
+		missing(addConnector("jdbc"), noDriver+"postgresql", noDialect+"postgresql", noDialect+"mysql"),
+		missing(addConnector("mysql-driver"), noDriver+"mysql"),
+		missing(addConnector("kafka"), "Could not found the Java class 'org.apache.flink.connector.kafka."), // PyFlink
+		missing("no jar has this connector, format, catalog or driver; correct its name, or add "+libraryLine("GROUP:ARTIFACT"),
+			noFactory, noFormat, noDriver, noDialect),
+		missing("no jar has this login class; with `connectors: [kafka]` write org.apache.kafka.common.security.plain.PlainLoginModule "+
+			"or ….scram.ScramLoginModule, or add the jar of another class to spec.jar.libraries", "No LoginModule found for"),
+	}, table)
+}
+
+func missing(sentence string, texts ...string) Row {
+	return Row{ID: "connector-missing", Texts: texts, Kind: Permanent, Sentence: sentence}
+}
+
+// missingClass matches a class that is not found, or another one of its package. A class whose initializer failed exists:
+// Java names it with dots in a NoClassDefFoundError.
+func missingClass(sentence, class string) []Row {
+	slashed := path.Dir(strings.ReplaceAll(class, ".", "/")) + "/"
+	dotted := strings.ReplaceAll(slashed, "/", ".")
+	direct, linked := missing(sentence, dotted), missing(sentence, slashed)
+	direct.Classes, linked.Classes = []string{"ClassNotFoundException"}, []string{"NoClassDefFoundError"}
+	quoted := missing(sentence, dotted, slashed) // in the message about a statement
+	quoted.Where, quoted.With = []Where{AtStart}, direct.Classes
+	return []Row{direct, linked, quoted}
+}
+
+func addConnector(name string) string {
+	sentence := "a jar is missing; add to the spec `connectors: [" + name + "]`"
+	if c, _ := connector.Find(name); len(c.Versions()) < len(flink.FlinkVersions()) {
+		sentence += " (for Flink " + strings.Join(c.Versions(), ", ") + "), or else " + libraryLine("GROUP:ARTIFACT")
+	}
+	return sentence
+}
+
+func addLibrary(artifact string) string {
+	return "a jar is missing; add to the spec " + libraryLine(artifact)
+}
+
+func libraryLine(artifact string) string {
+	return "`jar: {libraries: [{uri: \"" + artifact + ":VERSION\"}]}`"
 }

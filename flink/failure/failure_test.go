@@ -394,7 +394,7 @@ Caused by: %[1]s: %[2]s
 		{"org.apache.flink.table.api.TableException", "Table sink 't' doesn't support consuming update changes", "sql", failure.Permanent, "correct"},
 		{
 			"org.apache.flink.table.api.ValidationException", "Could not find any factory for identifier 'kafka' that implements 'DynamicTableFactory'",
-			"connector-missing", failure.Permanent, "flink-sql-connector-kafka",
+			"connector-missing", failure.Permanent, "`connectors: [kafka]`",
 		},
 		{"java.net.ConnectException", "Connection refused", "connection-refused", failure.Transient, "does not answer"},
 	} {

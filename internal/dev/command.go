@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/dev/relay"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -113,6 +114,12 @@ func upCommand(open opener) *cobra.Command {
 			if _, err := flink.ParseMemory(o.memory); o.memory != "" && err != nil {
 				return fmt.Errorf("--memory %q: must be an amount such as 8Gi", o.memory)
 			}
+			if f := c.Flag("maven-mirror"); f.Changed {
+				o.mirror = new(f.Value.String())
+				if err := connector.CheckMirror(*o.mirror); err != nil {
+					return fmt.Errorf("--maven-mirror: %w", err)
+				}
+			}
 			d, err := open(c)
 			if err != nil {
 				return err
@@ -125,6 +132,7 @@ func upCommand(open opener) *cobra.Command {
 	c.Flags().StringVar(&o.memory, "memory", "", "memory limit for all jobs of one cluster (default: unchanged, 8Gi at first)")
 	c.Flags().StringSliceVar(&o.noRestart, "no-restart", nil, "`name` of a process (hub, kafka or a cluster) that is not restarted when it exits")
 	c.Flags().BoolVar(&o.kafka, "kafka", false, "also run a Kafka broker, from now on; jobs reach it at $("+kafkaVariable+")")
+	c.Flags().String("maven-mirror", "", "`URL` of the Maven repository for connectors and jars (default: unchanged, Maven Central at first)")
 	c.Flags().BoolVar(&o.install, "install", false, "install a JDK and pip if they are missing (needs root and apt-get)")
 	return c
 }

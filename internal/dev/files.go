@@ -105,6 +105,9 @@ func (l layout) writeAgent(c cluster, inv invitation, g ground, w world) error {
 	if w.Memory != "" {
 		fmt.Fprintf(&b, "capacity:\n  memory: %s\n", w.Memory)
 	}
+	if w.Mirror != "" {
+		fmt.Fprintf(&b, "maven:\n  mirror: %q\n", w.Mirror)
+	}
 	for _, v := range w.variables() { // a change of this file restarts the agent
 		fmt.Fprintf(&b, "# started with %s\n", v)
 	}

@@ -40,7 +40,8 @@ const (
 type upOptions struct {
 	clusters  int // at least; 0: as many as there are
 	flink     []string
-	memory    string // declared memory that each agent may hand out; empty: as before
+	memory    string  // declared memory that each agent may hand out; empty: as before
+	mirror    *string // of Maven Central; nil: as before
 	noRestart []string
 	kafka     bool // add a broker
 	install   bool // a JDK and pip may be installed when there is none
@@ -172,6 +173,9 @@ func (d dev) choose(o upOptions) (world, error) {
 	}
 	if w.Memory = cmp.Or(o.memory, w.Memory); w.Memory == "" {
 		w.Memory = firstMemory
+	}
+	if o.mirror != nil {
+		w.Mirror = *o.mirror
 	}
 	w.NoRestart = o.noRestart
 	for i, name := range w.NoRestart {

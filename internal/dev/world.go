@@ -37,6 +37,7 @@ type world struct {
 	Memory    string       `json:"memory"`              // declared memory that each agent may hand out
 	NoRestart []string     `json:"noRestart,omitempty"` // names of processes that stay down once they end
 	Kafka     *kafkaBroker `json:"kafka,omitempty"`
+	Mirror    string       `json:"mavenMirror,omitempty"`
 	Relays    relays       `json:"-"`
 }
 

@@ -26,6 +26,12 @@ stateStorage:
 capacity:
   largestProcess: {{ . | quote }}
 {{- end }}
+{{- $maven := .Values.maven | default dict }}
+{{- if or $maven.mirror $maven.secret }}
+maven:
+  mirror: {{ required "maven.mirror is required with maven.secret" $maven.mirror | quote }}
+  secret: {{ $maven.secret | default "" | quote }}
+{{- end }}
 runtime:
   kind: kubernetes
   kubernetes:

@@ -54,6 +54,9 @@ final class UserCode {
                 .setUserClassPaths(all)
                 .setArguments(withFiles(args))
                 .build();
+        if (!libraries.isEmpty()) {
+            Hadoop.connect(program.getUserCodeClassLoader());
+        }
         if (named.readInPlace) { // to copy large jars would prolong the outage of each edit
             encode(config, program.getJobJarAndDependencies(), all);
             return program;
