@@ -94,8 +94,12 @@ func (f facts) run(rule, symptom, evidence string, tasks int32) Advice {
 
 // at adds how fast the job is now.
 func (a Advice) at(p pace) Advice {
-	if now := (flink.Pace{Read: p.read, Arrived: p.arriving()}); known(now.Read) && known(now.Arrived) { // it is saved as JSON
-		a.Pace = now
+	if !known(p.read) || !known(p.arriving()) { // it is saved as JSON
+		return a
+	}
+	a.Pace = flink.Pace{Read: p.read, Arrived: p.arriving(), Partitions: p.partitions}
+	if v := p.bottleneck(); known(v.rate) && known(v.load()) {
+		a.Pace.Vertex, a.Pace.Rate, a.Pace.Load = v.id, v.rate, v.load()
 	}
 	return a
 }

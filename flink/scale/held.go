@@ -8,23 +8,24 @@ import (
 
 // Names of what holds a change although the job is behind.
 const (
-	AtLimit    = "at-limit"
-	NoRoom     = "no-room"
-	NoGain     = "no-gain"     // more tasks did not help lately
-	FewKeys    = "few-keys"    // have most of the records
-	FixedTasks = "fixed-tasks" // the program limits the slowest vertex
+	AtLimit       = "at-limit"
+	NoRoom        = "no-room"
+	NoGain        = "no-gain"        // more tasks did not help lately
+	FewKeys       = "few-keys"       // have most of the records
+	FixedTasks    = "fixed-tasks"    // the program limits the slowest vertex
+	FewPartitions = "few-partitions" // of Kafka: the slowest vertex has a task for each
 )
 
 // held is the advice to change nothing. The reason has no figures that differ from look to look.
 func (f facts) held(rule, symptom string, p pace, why string) Advice {
-	return Advice{Rule: rule, Symptom: symptom, Evidence: f.evidence(p), Holds: why}
+	return Advice{Rule: rule, Symptom: symptom, Evidence: f.evidence(p), Holds: why}.at(p)
 }
 
 // useless says why a job that needs tasks gets none: even so many would hardly help. Empty: they would.
 func (f facts) useless(p pace, tasks int32) (rule, why string) {
 	const hardly = 1.1 // times what the job does now
-	v, _ := p.fullest()
-	now, then := v.can(v.power), v.can(f.power(tasks))
+	v := p.bottleneck()
+	now, then := v.can(v.power), v.canWith(tasks)
 	switch {
 	case v.fixed:
 		return FixedTasks, fmt.Sprintf("The program limits %q to %d tasks, and they are full. Raise their parallelism in the program", v.name, v.tasks)
@@ -32,6 +33,8 @@ func (f facts) useless(p pace, tasks int32) (rule, why string) {
 		return "", ""
 	case v.hot > 0 && v.can(flink.MaxParallelism) < 2*now:
 		return FewKeys, fmt.Sprintf("One task of %q is full: a few keys or partitions have most of the records. Divide them more finely", v.name)
+	case v.atPartitions():
+		return FewPartitions, v.partitionWords()
 	case f.doubtful(p):
 		return NoGain, vainWords
 	case f.limits.program:

@@ -1,7 +1,9 @@
 package scale
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -34,27 +36,35 @@ func Judge(c Case, d flink.Decision) (flink.Outcome, string) {
 // watched is how long a change is watched that has not shown yet what it brings.
 const watched = 2 * time.Minute
 
-// gained is how many times as much a job must read at least with more tasks, if it is still behind.
+// gained is how many times as much a job must be able to do at least with more tasks.
 const gained = 1.07
+
+// loadFell is why tasks are taken back that had no chance to help. It does not count against the next try.
+const loadFell = "The load fell before the added tasks showed a gain"
 
 func (f facts) judgeMore(d flink.Decision, late bool) (flink.Outcome, string) {
 	now := f.paceOf(last(f.steady, 3))
-	if !f.overloaded(3) && now.behind() < f.Spec.Autoscale.Behind() {
-		return flink.Proven, "The job keeps up with its sources"
+	keepsUp := !f.overloaded(3) && now.behind() < f.Spec.Autoscale.Behind()
+	rate, then, load := now.read, d.Pace.Read, now.load()
+	// The vertex that was the fullest says more than the sources: after a start they fill empty buffers.
+	if i := slices.IndexFunc(now.parts, func(v part) bool { return v.id == d.Pace.Vertex }); i >= 0 && d.Pace.Rate > 0 {
+		rate, then, load = now.parts[i].rate, d.Pace.Rate, now.parts[i].load()
 	}
-	read, _, ok := paceThen(d)
-	before, after := tasksOf(d)
-	if !ok || before == 0 {
-		return flink.Proven, "The job runs with it"
-	}
+	faster := rate > gained*then
+	lighter := rate*min(cmp.Or(d.Pace.Load, 1), 1) > gained*then*load // a record takes less of its time
 	switch {
-	case now.read >= gained*read:
-		return flink.Proven, fmt.Sprintf("Sources read %s records/s, %s before", rateText(now.read), rateText(read))
-	case late || f.covers(watched):
-		return flink.Undone, fmt.Sprintf("%d tasks read %s records/s, and %d tasks %s: more tasks do not help",
-			after, rateText(now.read), before, rateText(read))
+	case keepsUp && (faster || lighter):
+		return flink.Proven, "The job keeps up with its sources"
+	case faster:
+		return flink.Proven, fmt.Sprintf("The slowest tasks read %s records/s, %s before", rateText(rate), rateText(then))
+	case !late && !f.covers(watched):
+		return flink.Trying, ""
+	case keepsUp && gained*rate < then:
+		return flink.Undone, loadFell
 	}
-	return flink.Trying, ""
+	before, after := tasksOf(d)
+	return flink.Undone, fmt.Sprintf("%d tasks read %s records/s, and %d tasks %s: more tasks do not help",
+		after, rateText(rate), before, rateText(then))
 }
 
 func (f facts) judgeFewer(d flink.Decision, late bool) (flink.Outcome, string) {

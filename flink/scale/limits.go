@@ -39,11 +39,11 @@ func (f facts) vain(now pace) int32 {
 	return max(high, 1)
 }
 
-// likeAt reports whether the job reads no more than when something was decided.
+// likeAt reports whether the job reads no more, and from no more partitions, than when something was decided.
 func (p pace) likeAt(d flink.Decision) bool {
 	const more = 1.15
 	read, _, ok := paceThen(d)
-	return !ok || p.read < more*read
+	return !ok || p.read < more*read && p.partitions <= d.Pace.Partitions
 }
 
 // firstWait is how long a change is not repeated that was undone. The next time it is twice as long, and so on.
@@ -67,7 +67,7 @@ func (f facts) undoneOf(rule string) flink.Decision {
 }
 
 func isUndone(d flink.Decision, rule string) bool {
-	return d.By == flink.ByAutoscale && d.Rule == rule && d.Outcome == flink.Undone
+	return d.By == flink.ByAutoscale && d.Rule == rule && d.Outcome == flink.Undone && d.Why != loadFell
 }
 
 // lastOf is the last decision of a rule that was carried out.

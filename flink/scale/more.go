@@ -22,7 +22,9 @@ func moreTasks(f facts) Advice {
 		return Advice{}
 	}
 	to := f.wanted(p)
-	if v, load := p.fullest(); load <= over && (v.fixed || to <= f.tasks) {
+	v, load := p.fullest()
+	stuck := v.atPartitions() && p.behind() > f.Spec.Autoscale.Behind()
+	if load <= over && (v.fixed || to <= f.tasks) && !stuck {
 		return Advice{} // it keeps up
 	}
 	if rule, why := f.useless(p, to); why != "" {
@@ -130,6 +132,6 @@ func (f facts) doubtful(now pace) bool {
 	d := f.lastOf(MoreTasks)
 	read, _, ok := paceThen(d)
 	before, after := tasksOf(d)
-	return ok && after == f.tasks && before > 0 && f.Now.Sub(d.At) < remembered &&
+	return ok && after == f.tasks && before > 0 && f.Now.Sub(d.At) < remembered && now.partitions <= d.Pace.Partitions &&
 		now.read < read*(1+half*(float64(after)/float64(before)-1))
 }

@@ -13,6 +13,9 @@ type pace struct {
 	waiting float64 // records in front of the sources at the end
 	hidden  bool    // growth is a guess: a source is held back, and cannot tell what waits
 	parts   []part  // the vertices whose busy time is known
+
+	sources    int
+	partitions int32 // of those that read Kafka
 }
 
 const (
@@ -31,13 +34,14 @@ func (f facts) paceOf(window []flink.Load) pace {
 	first, end := window[0], window[len(window)-1]
 	over := end.At.Sub(first.At).Seconds()
 	var sources []source
-	unknown := "" // a source whose busy time is not known
+	var unknown *part // a source whose busy time is not known
 	for i, v := range end.Vertices {
 		m := meanOf(window[1:], i)
 		if v.Source {
-			sources = append(sources, sourceOf(m, first.Vertices[i].Lag, v.Lag, over))
+			sources = append(sources, f.backlog(sourceOf(m, first.Vertices[i].Lag, v.Lag, over), v, i))
+			p.sources, p.partitions = p.sources+1, p.partitions+v.Partitions
 			if m.busy < 0 && m.held < heldBack {
-				unknown = v.Name
+				unknown = new(f.part(v, mean{rate: m.rate}))
 			}
 		}
 		if m.busy >= 0 {
@@ -46,8 +50,9 @@ func (f facts) paceOf(window []flink.Load) pace {
 	}
 	full := p.mostBusy() >= idle
 	p.sum(sources, full)
-	if unknown != "" && p.growth > 1.05 && !full { // no other vertex can be the reason
-		p.parts = append(p.parts, part{name: unknown, tasks: f.tasks, work: f.power(f.tasks), most: 1, power: f.power(f.tasks)})
+	if unknown != nil && p.growth > 1.05 && !full { // no other vertex can be the reason
+		unknown.work, unknown.most = unknown.power, 1
+		p.parts = append(p.parts, *unknown)
 	}
 	return p
 }

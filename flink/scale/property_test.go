@@ -29,6 +29,7 @@ func anyWindow(t *rapid.T) []flink.Load {
 	}
 	n, vertices := rapid.IntRange(0, 31).Draw(t, "looks"), rapid.IntRange(0, 4).Draw(t, "vertices")
 	tasks, deaf := rapid.Int32Range(-1, 40).Draw(t, "tasks"), rapid.Bool().Draw(t, "deaf")
+	partitions := rapid.SampledFrom([]int32{0, 0, 1, 2, 30}).Draw(t, "partitions")
 	window := looks(n, func(i int) flink.Load {
 		l := flink.Load{Heap: number(0.9), CPU: -1}
 		for v := range vertices {
@@ -39,6 +40,7 @@ func anyWindow(t *rapid.T) []flink.Load {
 			l.Vertices = append(l.Vertices, flink.VertexLoad{
 				ID: fmt.Sprint(v), Name: fmt.Sprint(v), Source: v == 0, Parallelism: tasks, Rate: number(rate), Lag: lag,
 				Busy: number(busy), BackPressure: number(held), MostBusy: number(busy),
+				Partitions: partitions, Saturated: busy+held > 1, LagSeconds: number(lag / max(rate, 1)),
 			})
 		}
 		return l

@@ -15,7 +15,9 @@ func (f facts) repeat(a Advice) Advice {
 	})
 	acts := f.Spec.Autoscale.Does() == flink.TuningOn
 	switch {
-	case said.Rule == "" || !f.possible(said) || acts && (len(a.Changes) > 0 || len(said.Changes) > 0):
+	case f.partitionsChanged(said) && len(a.Changes) == 0:
+		return Advice{} // ends it, so that the next advice has the new number
+	case said.Rule == "" || !f.possible(said) || f.partitionsChanged(said) || acts && (len(a.Changes) > 0 || len(said.Changes) > 0):
 		return a
 	case a.Rule == "" && f.well(), a.Rule != "" && a.Rule != said.Rule && f.Now.Sub(said.At) > lasts:
 		return a

@@ -228,6 +228,7 @@ func TestAChangeIsJudgedByWhatItPromised(t *testing.T) {
 		"it reads more, though too few":  {after(3900, 1, 1000, 10), flink.Proven},
 		"it reads no more, for a moment": {after(1300, 1, 2700, 5), flink.Trying},
 		"it reads no more":               {after(1300, 1, 2700, 16), flink.Undone},
+		"it keeps up with less effort":   {after(1300, 0.3, -660, 16), flink.Proven},
 		"it does not run yet":            {facts, flink.Trying},
 	} {
 		if got, why := scale.Judge(c.facts, d); got != c.want {

@@ -4,7 +4,7 @@ import "github.com/waterwheel-io/waterwheel/flink"
 
 // size is how many tasks do so many times the present work with some reserve. TaskManagers are filled where that costs nothing.
 func (f facts) size(p pace, times float64) int32 {
-	return f.fill(f.fewest(p, times/target))
+	return f.fill(p, f.fewest(p, times/target))
 }
 
 // thrifty is size for a job that gets more tasks, which then work in the given part of their time. A third more tasks have to
@@ -16,12 +16,16 @@ func (f facts) thrifty(p pace, times, time float64) int32 {
 	if 3*n > 4*less {
 		n = less
 	}
-	return f.fill(n)
+	return f.fill(p, n)
 }
 
-func (f facts) fill(tasks int32) int32 {
+func (f facts) fill(p pace, tasks int32) int32 {
+	high := f.limits.high
+	if v := p.bottleneck(); v.partitions > 0 {
+		high = min(high, max(v.partitions, tasks))
+	}
 	if slots := f.Spec.TaskManager.Slots; slots > 1 && slots <= flink.MaxSlots && f.Spec.Slots <= f.Spec.Parallelism {
-		return min((tasks+slots-1)/slots*slots, f.limits.high)
+		return min((tasks+slots-1)/slots*slots, high)
 	}
 	return tasks
 }
@@ -30,17 +34,17 @@ func (f facts) fill(tasks int32) int32 {
 // it is the lowest that does as much as any.
 func (f facts) fewest(p pace, times float64) int32 {
 	const enough = 0.97 // a small part of a task is not worth another one
-	n := f.limits.low
+	n, times := f.limits.low, min(times, p.ceiling()/target)
 	for _, v := range p.parts {
 		if v.fixed { // it needs a slot for each of its tasks
 			n = max(n, min(v.tasks, f.limits.high))
 			continue
 		}
-		wanted := enough * min(v.work*times, v.can(f.power(f.limits.high)))
+		wanted := enough * min(v.work*times, v.canWith(f.limits.high))
 		if v.hot > 0 { // the last part of what is possible takes very many tasks
 			wanted = min(wanted, 0.85/v.hot)
 		}
-		for n < f.limits.high && v.can(f.power(n)) < wanted {
+		for n < f.limits.high && v.canWith(n) < wanted {
 			n++
 		}
 	}

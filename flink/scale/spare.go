@@ -2,19 +2,20 @@ package scale
 
 import "slices"
 
-// spareTasks takes tasks away from a job that is behind for a reason that they do not cure: the program limits its slowest
-// vertex, or more tasks did not help lately. Judge sees whether it reads as much without them.
+// spareTasks takes tasks away from a job that is behind for a reason that they do not cure: the program or partitions limit
+// its slowest vertex, or more tasks did not help lately. Judge sees whether it reads as much without them.
 func spareTasks(f facts) Advice {
 	const long = 24 // looks
 	if !f.overloaded(long) || f.avoids(SpareTasks) {
 		return Advice{}
 	}
 	p := f.paceOf(f.steady)
-	v, _ := p.fullest()
-	if !v.fixed && !f.helpless(p) {
+	v := p.bottleneck()
+	limited := v.fixed || v.atPartitions()
+	if !limited && !f.helpless(p) {
 		return Advice{}
 	}
-	if !v.fixed { // nobody knows how many tasks it needs
+	if !limited { // nobody knows how many tasks it needs
 		p.parts = slices.DeleteFunc(p.parts, func(o part) bool { return o.name == v.name })
 		p.parts = append(p.parts, part{tasks: f.tasks * 2 / 3, fixed: true})
 	}
