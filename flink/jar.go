@@ -14,7 +14,7 @@ import (
 
 // Jar names the program: where its jar is, which class, which arguments.
 type Jar struct {
-	URI        string // see IsRemote; others are local:///opt/flink/usrlib/X.jar and file:///…
+	URI        string // see IsRemote; others are local:///PATH, in the image, and file:///PATH
 	SHA256     string `json:",omitzero"` // of a remote one
 	EntryClass string
 	Args       []string
@@ -107,10 +107,10 @@ func (f *faults) jar(parent, uri, sum string) {
 		f.add(field, uri, "must not have .., // or . in its path")
 	case !strings.HasPrefix(u.Path, "/") || !strings.HasSuffix(u.Path, ".jar"):
 		f.add(field, uri, remedy)
-	case u.Scheme == "local":
-		if _, _, ok := JarPath(uri); !ok {
-			f.add(field, uri, "must be below local://"+UserLib+"/, or below lib, opt or examples of local:///opt/flink/")
-		}
+	case strings.HasPrefix(uri, "local://"+flinkHome+"conf/"):
+		f.add(field, uri, "must be below local://"+UserLib+"/ or elsewhere in the image: Waterwheel replaces the directory conf")
+	case u.Scheme == "local" && !strings.HasPrefix(uri, "local:///"):
+		f.add(field, uri, remedy)
 	}
 }
 

@@ -31,7 +31,7 @@ func TestBadAddressesOfJarsAreNamed(t *testing.T) {
 		"token":            {flink.Jar{URI: "https://repo.example.org/a.jar?token=hunter2", SHA256: sum}, "looks like"},
 		"in the clear":     {flink.Jar{URI: "http://ci:$(REPO_TOKEN)@repo.example.org/a.jar", SHA256: sum}, "can have a user only with https"},
 		"other scheme":     {flink.Jar{URI: "ftp://repo.example.org/a.jar", SHA256: sum}, "spec.jar.uri"},
-		"elsewhere":        {lib("local:///etc/a.jar", ""), `spec.jar.libraries[1].uri: "local:///etc/a.jar": must be below`},
+		"elsewhere":        {lib("local:///app/a.jar", ""), ""},
 		"climbs":           {lib("local:///opt/flink/lib/../conf/a.jar", ""), "spec.jar.libraries[1].uri"},
 		"library is empty": {lib("", ""), "spec.jar.libraries[1].uri: is required"},
 	} {

@@ -62,9 +62,8 @@ func (r *rendering) ownJar() (content []byte, name string) {
 
 // imagePath is the path of a jar in the image.
 func imagePath(uri string) (string, error) {
-	directory, name, ok := flink.JarPath(uri)
-	if ok {
-		return path.Join(home, directory, name), nil
+	if file, is := strings.CutPrefix(uri, "local://"); is && path.IsAbs(file) && file == path.Clean(file) && path.Ext(file) == ".jar" {
+		return file, nil
 	}
 	if file, is := strings.CutPrefix(uri, "file://"); is {
 		return "", fmt.Errorf("%q is a file on a host, which pods cannot read: put the jar into the image and write local://%s/%s", uri, flink.UserLib, path.Base(file))

@@ -58,7 +58,7 @@ if [ -d "${FLINK_PLUGINS_DIR-}" ]; then
 fi
 
 set -f # names are no patterns
-IFS=";$IFS"
+IFS=";,$IFS"
 for name in ${ENABLE_BUILT_IN_PLUGINS-}; do
 	set +f
 	plugin=${name%.jar}

@@ -131,6 +131,9 @@ func (c *conversion) pod(n *node, template string, chart *strings.Replacer) {
 
 // remaining explains a value, or those of its elements that are not in the job.
 func (c *conversion) remaining(n *node, text string) {
+	if c.seen[n] {
+		return
+	}
 	if !slices.ContainsFunc(n.elements(), func(item *node) bool { return c.seen[item] }) {
 		c.explain(n, text)
 		return

@@ -13,6 +13,11 @@ func (c *conversion) image() {
 	spec := c.cluster.get("spec")
 	c.text("spec.image", spec.get("image"), &c.Spec.Image)
 	c.adopt("spec.image", &c.Spec.Image, "kubernetes.container.image.ref", "kubernetes.container.image")
+	for _, container := range spec.get("podTemplate", "spec", "containers").elements() {
+		if c.Spec.Image == "" && container.get("name").value() == mainContainer {
+			c.text("spec.image", container.get("image"), &c.Spec.Image)
+		}
+	}
 	n := spec.get("flinkVersion")
 	if n == nil || !n.leaf {
 		c.tell("spec.flinkVersion", cmp.Or(n, spec, c.cluster), "spec.flinkVersion", "is missing: set it to one of "+strings.Join(flink.FlinkVersions(), ", "), true)

@@ -39,6 +39,7 @@ func convert(root, cluster *node, o Options) (Job, manifest.Faults) {
 	if cluster != nil {
 		c.share()
 	}
+	c.libraries()
 	c.image()
 	c.resources()
 	c.shape()

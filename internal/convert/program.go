@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/manifest"
 )
 
@@ -36,6 +37,10 @@ func (c *conversion) program(job *node) manifest.Faults {
 
 // jar has the program where Waterwheel looks for it.
 func (c *conversion) jar(uri *node, python bool) {
+	if c.Spec.Jar.URI = jarAddress(c.Spec.Jar.URI); connector.IsCoordinates(c.Spec.Jar.URI) {
+		c.note("spec.jar.uri", uri, "the jar comes from the cluster's Maven repository")
+		return
+	}
 	if flink.IsRemote(c.Spec.Jar.URI) {
 		c.need("spec.jar.sha256", uri, "set spec.jar.sha256 of this jar: `sha256sum FILE` prints it")
 		return
@@ -46,6 +51,10 @@ func (c *conversion) jar(uri *node, python bool) {
 	u, err := url.Parse(c.Spec.Jar.URI)
 	if err != nil || path.Ext(u.Path) != ".jar" {
 		c.Spec.Jar.URI = "" // check says what is right
+		return
+	}
+	if u.Scheme == "local" && u.Host == "" && !python {
+		c.Spec.Jar.URI = "local://" + path.Clean(u.Path)
 		return
 	}
 	c.Spec.Jar.URI = "local://" + flink.UserLib + "/" + path.Base(u.Path)

@@ -226,7 +226,7 @@ var operatorSettings = map[string]string{
 	"checkpoint.":                     "see spec.checkpointing.interval",
 	"job.savepoint-on-deletion":       "`waterwheel delete job NAME` stops the job with a savepoint, unless it is stateless",
 	"job.drain-on-savepoint-deletion": "Waterwheel does not drain jobs",
-	"user.artifacts.":                 "Waterwheel downloads no jars",
+	"user.artifacts.":                 "the JobManager downloads the jars of spec.jar",
 	"pod-template.":                   "podTemplate of the agent's chart is merged by container name",
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 // surroundings are environment variables, Java options and log levels. A job has the same for all its processes.
@@ -27,6 +28,7 @@ func (c *conversion) surroundings() {
 					c.need("spec.env", item, "its Secret or ConfigMap must exist in the tenant's namespace")
 				}
 			}
+			c.plugins(template, container)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.settings)) {
@@ -76,7 +78,11 @@ func variableIn(key string) (name string, ok bool) {
 
 // variable adds one, unless the job has another one with this name.
 func (c *conversion) variable(v flink.Variable, n *node) bool {
-	for _, other := range c.Spec.Env {
+	for i, other := range c.Spec.Env {
+		if other.Name == v.Name && v.Name == plugins.EnvNames && other.Value != "" && v.Value != "" {
+			c.Spec.Env[i].Value = bothPlugins(other.Value, v.Value)
+			return true
+		}
 		if other.Name == v.Name {
 			return other == v
 		}

@@ -2,11 +2,13 @@ package convert
 
 import (
 	"encoding/json"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/config"
 )
 
 // What a job may say about its pods. The owner of the cluster says the rest, with the agent's chart.
@@ -19,9 +21,12 @@ var (
 // flinkContainer is what Waterwheel calls mainContainer.
 const flinkContainer = "flink"
 
-// podTemplate carries over what is for all pods. Templates for one kind of process have no counterpart in a job.
+// podTemplate carries over what is for all pods. A template for one kind of process has no counterpart in a job.
 func (c *conversion) podTemplate() {
 	template := c.cluster.get("spec", "podTemplate")
+	if template == nil {
+		template = c.twinTemplate()
+	}
 	metadata, spec := map[string]any{}, map[string]any{}
 	for _, name := range []string{"labels", "annotations"} {
 		c.carry(metadata, template.get("metadata", name))
@@ -31,7 +36,7 @@ func (c *conversion) podTemplate() {
 	}
 	var volumes, containers []any
 	for _, v := range template.get("spec", "volumes").elements() {
-		if slices.ContainsFunc(v.entries(), func(source *node) bool { return slices.Contains(volumeSources, source.key) }) || len(v.entries()) == 1 {
+		if jobCanHave(v) {
 			c.seen[v] = true
 			volumes = append(volumes, v.any())
 		}
@@ -67,6 +72,25 @@ func (c *conversion) podTemplate() {
 	}
 }
 
+// twinTemplate is the JobManager's template, if the TaskManagers' says the same.
+func (c *conversion) twinTemplate() *node {
+	jm, tm := c.cluster.get("spec", "jobManager", "podTemplate"), c.cluster.get("spec", "taskManager", "podTemplate")
+	if jm == nil || tm == nil {
+		return nil
+	}
+	for _, path := range [][]string{{"spec"}, {"metadata", "labels"}, {"metadata", "annotations"}} {
+		if a, b := jm.get(path...), tm.get(path...); (a == nil) != (b == nil) || a != nil && !reflect.DeepEqual(a.any(), b.any()) {
+			return nil
+		}
+	}
+	c.explain(tm, "is the same as spec.jobManager.podTemplate: comments about that are for both kinds of process")
+	return jm
+}
+
+func jobCanHave(volume *node) bool {
+	return len(volume.entries()) == 1 || slices.ContainsFunc(volume.entries(), func(source *node) bool { return slices.Contains(volumeSources, source.key) })
+}
+
 func (c *conversion) setTemplate(whole map[string]any) {
 	if text, err := json.Marshal(whole); err == nil {
 		c.Spec.PodTemplate = string(text)
@@ -87,6 +111,9 @@ func (c *conversion) flinkContainer(n *node) map[string]any {
 	for _, name := range ownFields {
 		var items []any
 		for _, item := range n.get(name).elements() {
+			if v := item.get("name").value(); name == "env" && !c.seen[item] && (v == config.EnvPodIP || v == config.EnvPodName) {
+				c.explain(item, "each pod has this variable already")
+			}
 			if !c.seen[item] {
 				c.seen[item] = true
 				items = append(items, item.any())

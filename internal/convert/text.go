@@ -21,7 +21,7 @@ func (c *conversion) statements(job *node) bool {
 	c.seen[jar], c.seen[entry], c.seen[args[0]], c.from["spec.sqlFile"] = true, true, true, args[0]
 	c.Spec.SQLFile = path.Base(args[0].text)
 	c.need("spec.sqlFile", args[0], "save this script beside this manifest as "+c.Spec.SQLFile+
-		". Waterwheel runs it itself: if the runner's jar contains connectors, name their jars in spec.jar.libraries")
+		". Waterwheel runs it itself: if the runner's jar contains connectors, name them in spec.connectors")
 	return true
 }
 
