@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // Diff names the fields that differ between two specs, as paths of the manifest
@@ -35,7 +34,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.flinkVersion", before.FlinkVersion, after.FlinkVersion)
 	add(&d, "spec.image", before.Image, after.Image)
 	d = append(d, diffJar(before.Jar, after.Jar)...)
-	add(&d, "spec.connectors", strings.Join(before.Connectors, ", "), strings.Join(after.Connectors, ", "))
+	add(&d, "spec.connectors", argsText(before.Connectors), argsText(after.Connectors))
 	addText(&d, "spec.sql", before.SQL, after.SQL)
 	add(&d, "spec.sqlFile", before.SQLFile, after.SQLFile)
 	addText(&d, "spec.python", before.Python, after.Python)

@@ -40,14 +40,14 @@ func command() *cobra.Command {
 }
 
 func run(ctx context.Context, file, mirror string) error {
-	if err := connector.CheckMirror(mirror); err != nil {
-		return fmt.Errorf("--maven-mirror: %w", err)
-	}
 	cfg, err := agent.LoadConfig(file)
 	if err != nil {
 		return err
 	}
-	cfg.Maven.Mirror = cmp.Or(mirror, cfg.Maven.Mirror)
+	cfg.Maven.Mirror = cmp.Or(mirror, cfg.Maven.Mirror, os.Getenv(connector.EnvMirror))
+	if err := connector.CheckMirror(cfg.Maven.Mirror); err != nil {
+		return fmt.Errorf("--maven-mirror or %s: %w", connector.EnvMirror, err)
+	}
 	log, err := telemetry.NewLogger(os.Stderr, cfg.Log.Format, cfg.Log.Level)
 	if err != nil {
 		return err

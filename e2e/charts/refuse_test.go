@@ -31,6 +31,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"agent", map[string]string{
 			"hub.adress=x:1":                         "adress",
+			"maven.mirror=https://me:pw@a.example":   "/maven/mirror",
 			"replicas=two":                           "/replicas",
 			"tenants[0].nmae=x":                      "nmae",
 			"flink.lease.duration=15":                "/flink/lease/duration",

@@ -25,7 +25,7 @@ func startKafka(t *testing.T, env *framework.Env, o kafka.Options) *kafka.Broker
 	framework.Must(t, err)
 	o.Host, o.Secret = host.String(), "kafka"
 	if mirror == nil {
-		dir, err := kafkadist.Cache(t.Context(), connector.Jars([]string{"kafka"}, flinkVersion, false))
+		dir, err := kafkadist.Cache(t.Context(), "", connector.Jars([]string{"kafka"}, flinkVersion, false))
 		framework.Must(t, err)
 		lis, err := net.Listen("tcp", framework.FreeAddress(t, o.Host))
 		framework.Must(t, err)

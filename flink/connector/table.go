@@ -29,7 +29,7 @@ var table = []Connector{
 		},
 	},
 	{
-		// Its licence is the GPL, so no other name brings it.
+		// Its licence is the GPL, so jdbc does not bring it.
 		Name: "mysql-driver", Classes: []string{"com.mysql.cj.jdbc.Driver", "com.mysql.jdbc.Driver"},
 		releases: []release{{flink: eachFlink, jars: []string{"mysql:mysql-connector-java:8.0.28"}}}, // the one that Debezium was built with
 	},
@@ -43,6 +43,7 @@ var table = []Connector{
 	},
 	{
 		Name: "mysql-cdc", Factories: []string{"mysql-cdc"}, Classes: []string{"org.apache.flink.cdc.connectors.mysql.source.MySqlSource"},
+		needs: []string{"mysql-driver"},
 		releases: []release{
 			{flink: flink120, jars: []string{apacheFlink + "sql-connector-mysql-cdc:3.5.0"}},
 			{flink: since20, jars: changeCapture("mysql", "io.debezium:debezium-ddl-parser:"+debezium, "org.antlr:antlr4-runtime:4.8",

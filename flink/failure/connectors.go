@@ -80,8 +80,7 @@ func missingClass(sentence, class string) []Row {
 	dotted := strings.ReplaceAll(slashed, "/", ".")
 	direct, linked := missing(sentence, dotted), missing(sentence, slashed)
 	direct.Classes, linked.Classes = []string{"ClassNotFoundException"}, []string{"NoClassDefFoundError"}
-	quoted := missing(sentence, dotted, slashed) // in the message about a statement
-	quoted.Where, quoted.With = []Where{AtStart}, direct.Classes
+	quoted := missing(sentence, "ClassNotFoundException: "+dotted, "NoClassDefFoundError: "+slashed) // by the runners of SQL and Python
 	return []Row{direct, linked, quoted}
 }
 

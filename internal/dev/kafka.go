@@ -50,7 +50,7 @@ func (d dev) prepareKafka(ctx context.Context, w *world, say func(string)) error
 		return fmt.Errorf("%s is Java %d, and the broker needs %d or newer: set JAVA_HOME", jdk.Java, jdk.Version, kafkadist.MinJava)
 	}
 	say("downloading")
-	classPath, err := kafkadist.Fetch(ctx)
+	classPath, err := kafkadist.Fetch(ctx, w.Mirror)
 	if err != nil {
 		return err
 	}

@@ -29,8 +29,8 @@ const central = "https://repo.maven.apache.org/maven2"
 //go:embed jars.txt
 var pinned string
 
-// Fetch returns the broker's class path.
-func Fetch(ctx context.Context) (classPath string, err error) {
+// Fetch returns the broker's class path. See Cache for the mirror.
+func Fetch(ctx context.Context, mirror string) (classPath string, err error) {
 	var jars []connector.Jar
 	for line := range strings.Lines(pinned) {
 		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -40,7 +40,7 @@ func Fetch(ctx context.Context) (classPath string, err error) {
 		}
 		jars = append(jars, connector.Jar{Coordinates: coordinates, SHA256: sum})
 	}
-	dir, err := Cache(ctx, jars)
+	dir, err := Cache(ctx, mirror, jars)
 	var paths []string
 	for _, jar := range jars {
 		paths = append(paths, filepath.Join(dir, jar.Path()))
@@ -48,10 +48,10 @@ func Fetch(ctx context.Context) (classPath string, err error) {
 	return strings.Join(paths, string(filepath.ListSeparator)), err
 }
 
-// Cache returns a directory that has the jars, laid out as a Maven repository. It downloads missing ones from Maven Central,
-// or from the mirror that the environment names.
-func Cache(ctx context.Context, jars []connector.Jar) (dir string, err error) {
-	mirror := os.Getenv(connector.EnvMirror)
+// Cache returns a directory that has the jars, laid out as a Maven repository. It downloads missing ones from the mirror;
+// if that is empty, from the one that the environment names, or else from Maven Central.
+func Cache(ctx context.Context, mirror string, jars []connector.Jar) (dir string, err error) {
+	mirror = cmp.Or(mirror, os.Getenv(connector.EnvMirror))
 	if err := connector.CheckMirror(mirror); err != nil {
 		return "", fmt.Errorf("%s: %w", connector.EnvMirror, err)
 	}

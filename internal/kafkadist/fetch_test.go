@@ -23,7 +23,7 @@ func TestOnlyThePinnedJarIsCached(t *testing.T) {
 	jar := connector.Jar{Coordinates: connector.Coordinates{Group: "org.x", Artifact: "a", Version: "1"}, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("jar")))}
 	for _, c := range []struct{ from, fails string }{{"/changed", "SHA-256"}, {"/empty", "404"}, {"/good/", ""}, {"/empty", ""}} {
 		t.Setenv(connector.EnvMirror, repository.URL+c.from)
-		dir, err := Cache(t.Context(), []connector.Jar{jar})
+		dir, err := Cache(t.Context(), "", []connector.Jar{jar})
 		_, missing := os.Stat(filepath.Join(dir, jar.Path()))
 		if good := c.fails == ""; (err == nil) != good || (missing == nil) != good || !strings.Contains(fmt.Sprint(err), c.fails) {
 			t.Errorf("%+v: got %v, and in the cache %v", c, err, missing)

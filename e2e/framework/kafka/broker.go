@@ -58,7 +58,7 @@ func Start(tb testing.TB, o Options) *Broker {
 	tb.Helper()
 	jdk, err := flinkdist.FindJDK(tb.Context(), flinkdist.Runtime, nil)
 	must(tb, err)
-	classPath, err := kafkadist.Fetch(tb.Context())
+	classPath, err := kafkadist.Fetch(tb.Context(), "")
 	must(tb, err)
 	const loopback = "127.0.0.1"
 	host := cmp.Or(o.Host, loopback)
