@@ -65,7 +65,7 @@ func TestScriptEnablesOnePluginForEachScheme(t *testing.T) {
 		"in lib":              {file: "lib/" + presto, addresses: "s3://a"},
 		"renamed":             {file: "plugins/s3/s3.jar", addresses: "s3://a", want: []string{"s3.jar"}},
 		"the variable wins":   {names: presto, addresses: "s3://a", want: []string{presto}},
-		"several names":       {names: ";" + gs + "; " + azure + ";;" + gs + "\n", want: []string{gs, azure}},
+		"several names":       {names: ";" + gs + "; " + azure + ",;" + gs + "\n", want: []string{gs, azure}},
 		"another version":     {names: "flink-s3-fs-presto-1.20.1.jar", want: []string{presto}},
 		"named and enabled":   {names: metrics},
 		"the image's own jar": {file: "opt/own.jar", names: "own.jar", want: []string{"own.jar"}},
