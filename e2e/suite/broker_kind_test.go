@@ -3,39 +3,13 @@
 package suite
 
 import (
-	"net"
-	"net/http"
-	"net/http/httptest"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
-	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
-	"github.com/waterwheel-io/waterwheel/flink/connector"
-	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
 )
 
-// mirror serves the connector's jars until the tests end, so that pods need no internet.
-var mirror *httptest.Server
-
-// startKafka starts a broker on this machine, where pods reach it as they reach the storage. Its password is in a Secret.
 func startKafka(t *testing.T, env *framework.Env, o kafka.Options) *kafka.Broker {
 	t.Helper()
-	host, err := cluster.HostAddress(t.Context(), kube.Engine)
-	framework.Must(t, err)
-	o.Host, o.Secret = host.String(), "kafka"
-	if mirror == nil {
-		dir, err := kafkadist.Cache(t.Context(), "", connector.Jars([]string{"kafka"}, flinkVersion, false))
-		framework.Must(t, err)
-		lis, err := net.Listen("tcp", framework.FreeAddress(t, o.Host))
-		framework.Must(t, err)
-		mirror = &httptest.Server{Listener: lis, Config: &http.Server{Handler: http.FileServer(http.Dir(dir))}}
-		mirror.Start()
-	}
-	for _, name := range env.Clusters {
-		kube.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": mirror.URL}})
-		kube.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found")
-		kube.Kubectl(t, name, "create", "secret", "generic", o.Secret, "--from-literal", "password="+kafka.Password)
-	}
-	return kafka.Start(t, o)
+	return kube.StartKafka(t, env, o)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,6 +28,7 @@ type Platform struct {
 
 	version string
 	clients map[string]*http.Client
+	mirror  *httptest.Server // serves connectors until the tests end, so that pods need no internet
 }
 
 // Run creates the clusters for a Flink version such as 2.3, calls tests, and removes the clusters.

@@ -1,0 +1,36 @@
+package kind
+
+import (
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
+	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
+)
+
+// StartKafka starts a broker on this machine, where pods reach it as they reach the storage. Its password is in a Secret.
+func (p *Platform) StartKafka(t *testing.T, env *framework.Env, o kafka.Options) *kafka.Broker {
+	t.Helper()
+	host, err := cluster.HostAddress(t.Context(), p.Engine)
+	framework.Must(t, err)
+	o.Host, o.Secret = host.String(), "kafka"
+	if p.mirror == nil {
+		dir, err := kafkadist.Cache(t.Context(), "", connector.Jars([]string{"kafka"}, p.version, false))
+		framework.Must(t, err)
+		lis, err := net.Listen("tcp", framework.FreeAddress(t, o.Host))
+		framework.Must(t, err)
+		p.mirror = &httptest.Server{Listener: lis, Config: &http.Server{Handler: http.FileServer(http.Dir(dir))}}
+		p.mirror.Start()
+	}
+	for _, name := range env.Clusters {
+		p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
+		p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found")
+		p.Kubectl(t, name, "create", "secret", "generic", o.Secret, "--from-literal", "password="+kafka.Password)
+	}
+	return kafka.Start(t, o)
+}
