@@ -223,6 +223,7 @@ type JobObserved struct {
 	Retention         string // what becomes of its checkpoints when it is canceled, RetentionKept or RetentionDropped; empty: not asked, or not known
 	Restarts          int32
 	Cause             *Cause   // why it FAILED, or its newest exception
+	WithoutBroker     string   // a source whose Kafka clients have tried to connect in vain for about a minute; empty: none is known
 	Vertices          []Vertex // empty while unknown
 	StateTold         bool     // asked which of them have state, and answered
 	// Uncommitted is what the job's sinks gave up since its tasks started; asked for alone. CommitsTold: they all answered.

@@ -132,6 +132,9 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 	if !flink.JobTerminal(job.State) && ask("/metrics?get=numRestarts", &metrics) {
 		job.Restarts = metrics.count("numRestarts")
 	}
+	if job.AllRunning() {
+		job.WithoutBroker = c.withoutBroker(ctx, endpoint, job)
+	}
 	if job.State == flink.JobFailed {
 		var result resultAnswer
 		if ask("/execution-result", &result) && result.Result != nil && result.Result.Failure != nil {

@@ -495,7 +495,7 @@ func TestAHealthyJobCostsNoCallForExceptions(t *testing.T) {
 	if n := w.count("GET /jobs/ID/exceptions?maxExceptions=1") + w.count("GET /jobs/ID/execution-result"); n != 0 {
 		t.Errorf("%d calls", n)
 	}
-	if len(w.asked) != 6 {
+	if len(w.asked) != 7 {
 		t.Errorf("asked %v", w.asked)
 	}
 }

@@ -72,6 +72,8 @@ func (j *job) planFailure(from time.Time) {
 	j.tasks.failAt = time.Time{}
 	if after, cause := failure(j.launch.Spec, j.place.needsMemory); after > 0 {
 		j.tasks.failAt, j.tasks.failsWith = from.Add(after), cause
+	} else if f := j.place.fault; f.After > 0 {
+		j.tasks.failAt, j.tasks.failsWith = from.Add(f.After), f.Cause
 	}
 }
 
@@ -169,6 +171,10 @@ func (j *job) abortSavepoints() {
 func (j *job) fail(at time.Time) {
 	j.tasks.cause = new(j.tasks.failsWith)
 	j.tasks.cause.At = at
+	if j.place.fault.GivesUp {
+		j.end(flink.JobFailed, at)
+		return
+	}
 	j.tasks.restarts++
 	if n := len(j.checkpoints); n > 0 {
 		j.restored = j.checkpoints[n-1]
@@ -191,7 +197,7 @@ func (j *job) observe() *flink.JobObserved {
 		ID: j.launch.Run.JobID(), Name: j.launch.Name, State: j.state, TasksTotal: spec.Parallelism + 1,
 		Parallelism: spec.Parallelism, Wanted: spec.Parallelism, StartTime: j.submitted, Latest: j.latest.Snapshot, Completed: j.completed,
 		CheckpointEvery: spec.CheckpointInterval(), CheckpointTimeout: 10 * time.Minute, Retention: flink.RetentionKept,
-		Restarts: t.restarts, Cause: t.cause, StateTold: true, CommitsTold: true,
+		Restarts: t.restarts, Cause: t.cause, WithoutBroker: j.place.fault.Source, StateTold: true, CommitsTold: true,
 	}
 	if f := j.restored; !f.IsZero() {
 		o.Restored = &flink.Restored{Path: f.Path, ID: f.Number, IsSavepoint: f.Run != j.launch.Run, At: t.upAt.Add(-deployTakes)}

@@ -18,8 +18,9 @@ type Place struct {
 
 	runs        map[flink.Run]*cluster
 	needsMemory int64 // bytes below which a TaskManager runs out of heap
-	acts        int   // stops, cancels, ends of runs: what a user would call a disturbance
-	stale       int   // jobs that were handed in with a snapshot that was not the newest
+	fault       Fault
+	acts        int // stops, cancels, ends of runs: what a user would call a disturbance
+	stale       int // jobs that were handed in with a snapshot that was not the newest
 }
 
 // cluster is the Flink cluster of one run.
@@ -66,6 +67,26 @@ func (p *Place) Working(uid string) int {
 func (p *Place) NeedMemory(bytes int64) {
 	defer p.Storage.lock()()
 	p.needsMemory = bytes
+	p.planFailures()
+}
+
+// Fault is how all programs fail for a while. Zero: they do not.
+type Fault struct {
+	Main    error         // what main() answers
+	Cause   flink.Cause   // of the tasks,
+	After   time.Duration // this long after each of their starts
+	GivesUp bool          // Flink does not restart them
+	Source  string        // that reaches no Kafka broker, without a failure
+}
+
+// SetFault has the jobs fail like this from now on.
+func (p *Place) SetFault(f Fault) {
+	defer p.Storage.lock()()
+	p.fault = f
+	p.planFailures()
+}
+
+func (p *Place) planFailures() {
 	for _, c := range p.runs {
 		if c.job.working() && c.launch.Spec.Jar.EntryClass == Works {
 			c.job.planFailure(time.Now())

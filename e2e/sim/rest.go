@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,7 +82,7 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 		case f.Operators > operators(c.launch.Spec):
 			g.Lost = []flink.LostState{{Name: "count", Bytes: 1024}}
 		}
-		return runMain(c.launch.Spec)
+		return cmp.Or(r.place.fault.Main, runMain(c.launch.Spec))
 	})
 	return g, err
 }
@@ -89,7 +90,7 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 // Submit implements reconcile.Flink. A snapshot that cannot be restored fails the job, as it does in Flink.
 func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) error {
 	return r.call(endpoint, func(c *cluster) error {
-		if err := runMain(c.launch.Spec); err != nil || c.job != nil {
+		if err := cmp.Or(r.place.fault.Main, runMain(c.launch.Spec)); err != nil || c.job != nil {
 			return err
 		}
 		storage, path, now := r.place.Storage, flink.NormalizePath(s.SnapshotPath), time.Now()

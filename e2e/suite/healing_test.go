@@ -50,7 +50,7 @@ func TestHealing(t *testing.T) {
 func TestHealingStopsAHopelessJobWithItsState(t *testing.T) {
 	job := troubleJob(t, setup(t), "--rate", "100", "--after", "15s", "--fault", "missing-class")
 	job.Apply(t)
-	job.WaitUpTo(t, 20*time.Minute, "stopped with a snapshot", func(o framework.Object) bool {
+	job.WaitUpTo(t, 10*time.Minute, "stopped with a snapshot", func(o framework.Object) bool {
 		return lastDecision(o.Status).Outcome == "Stopped" && o.Status.State == "Failed" && o.Status.Snapshot.Path != ""
 	})
 }

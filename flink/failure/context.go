@@ -15,8 +15,8 @@ const maxContext = 160
 var (
 	coordinator = regexp.MustCompile(`^Global failure triggered by OperatorCoordinator for '(.*)' \(operator`)
 	subtask     = regexp.MustCompile(` \(\d+/\d+\).*$`)
-	// table matches the names that Flink SQL gives the operators of sources and sinks.
-	table = regexp.MustCompile(`(?:Source|Sink): ([^\s\[]+)\[\d+\]|([^\s\[(]+)\[\d+\]: (?:Writer|Committer)`)
+	// table matches the names that Flink SQL and Kafka's connector give the operators of sources and sinks.
+	table = regexp.MustCompile(`(?:Source|Sink): ([^\s\[]+)\[\d+\]|([^\s\[(]+)\[\d+\]: (?:Writer|Committer)|KafkaSource-\S+\.(\S+)`)
 	// login matches the user of a URL, and all from a secret option on: outer messages often quote how a client connects.
 	login = regexp.MustCompile(`(?i)(://)\S*@|((?:password|pwd|secret|token|signature|sig|[a-z._-]key|user.info)['"]?\s*[=:]).*`)
 )
@@ -67,7 +67,7 @@ func outer(chain []Link) string {
 func Context(c flink.Cause) string {
 	var tables []string
 	for _, m := range table.FindAllStringSubmatch(c.Task, -1) {
-		tables = append(tables, m[1]+m[2])
+		tables = append(tables, m[1]+m[2]+m[3])
 	}
 	text := ""
 	switch tables = slices.Compact(tables); {

@@ -8,6 +8,9 @@ import (
 // KafkaUnreachable is the row of a Kafka client that has waited for its brokers in vain.
 const KafkaUnreachable = "service-kafka"
 
+// NoBroker is the message of a cause that the metrics of a Kafka source show, without an exception.
+const NoBroker = "the source reaches no broker"
+
 const (
 	noTopic         = "service-no-topic"
 	kafkaSentence   = "Kafka does not answer; check the brokers and bootstrap.servers"
@@ -34,7 +37,7 @@ var networkRows = []Row{
 	},
 	{
 		ID:       KafkaUnreachable,
-		Texts:    []string{"No resolvable bootstrap urls", "kafka.common.errors.TimeoutException"},
+		Texts:    []string{NoBroker, "No resolvable bootstrap urls", "kafka.common.errors.TimeoutException"},
 		Kind:     Transient,
 		Sentence: kafkaSentence,
 	},

@@ -459,7 +459,7 @@ var rows = withConnectors([]Row{
 	},
 	{
 		ID:       "taskmanager-lost",
-		Texts:    []string{"is no longer reachable", "Connection unexpectedly closed by remote task manager"},
+		Texts:    []string{"is no longer reachable", "Connection unexpectedly closed by remote task manager", "The TaskExecutor is shutting down", "Disconnect from JobManager responsible for"},
 		Kind:     Transient,
 		Sentence: "a TaskManager stopped or cannot be reached; it will be replaced",
 	},

@@ -45,6 +45,9 @@ func Notice(had []flink.Sign, run flink.RunObserved, users []flink.HealingRule, 
 			excuse(signs)
 		}
 	}
+	if j := run.REST.Job; j != nil && j.WithoutBroker != "" {
+		excuse(signs)
+	}
 	for len(signs) > flink.MaxSigns {
 		oldest := slices.MinFunc(signs, func(a, b flink.Sign) int { return a.Last.Compare(b.Last) })
 		signs = slices.DeleteFunc(signs, func(s flink.Sign) bool { return s == oldest })

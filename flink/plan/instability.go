@@ -44,7 +44,8 @@ func ofProcess(c flink.Cause) bool {
 
 // with is f after one more failure.
 func (f Instability) with(c flink.Cause, now time.Time) Instability {
-	if f.Count == 0 || f.Steady && ofProcess(c) && !ofProcess(f.Cause) {
+	same := c.Class == f.Cause.Class || ofProcess(c) && ofProcess(f.Cause)
+	if f.Count == 0 || f.Steady && !same {
 		f = Instability{Since: now, Reported: f.Reported, Cause: c}
 	}
 	if !ofProcess(c) || ofProcess(f.Cause) {
@@ -114,6 +115,11 @@ func (p *ledger) noteInstability(c *RunRecord, j *flink.JobObserved) {
 			p.failed(*j.Cause)
 		}
 	}
+	if runs && p.withoutBroker(c) {
+		if runs = false; !f.lasts() || f.verdict().ID != failure.KafkaUnreachable {
+			p.failed(flink.Cause{Message: failure.NoBroker, Task: j.WithoutBroker, By: flink.ByJob})
+		}
+	}
 	switch {
 	case f.Count == 0:
 	case runs:
@@ -122,6 +128,12 @@ func (p *ledger) noteInstability(c *RunRecord, j *flink.JobObserved) {
 		*f = f.down(p.now)
 		f.Stalled = f.Stalled || f.lasts() && p.now.Sub(f.Since) > waitingLong && (f.proof() > 0 || p.now.Sub(f.Last) > waitingLong)
 	}
+}
+
+// withoutBroker reports whether Kafka does not answer a source of a run. Its first tries to connect say too little.
+func (p *facts) withoutBroker(c *RunRecord) bool {
+	j := p.look(c).REST.Job
+	return j != nil && j.WithoutBroker != "" && p.now.Sub(c.RunningAt) >= steadyAfter
 }
 
 func (p *ledger) failed(c flink.Cause) { p.m.Instability = p.m.Instability.with(c, p.now) }
@@ -138,6 +150,9 @@ func tellUnstable(p *pass, c *RunRecord) *Plan {
 	f := p.m.Instability
 	if !f.lasts() {
 		return nil
+	}
+	if p.withoutBroker(c) {
+		return p.wait(Unstable, flink.Failing, p.rhythm(), runsWithoutBroker, c.Run, p.remedy(f.Cause))
 	}
 	return p.wait(Unstable, flink.Failing, time.Second, runsAgain, c.Run, times(f.Count), clock(f.Since), age(f.proof()))
 }
@@ -167,6 +182,8 @@ func (p *facts) tellInstability(st flink.JobState, msg string, s said) (flink.Jo
 	}
 	if stalled {
 		s.stalled = or(s.stalled, f.reason())
+	} else {
+		s.requeue = min(s.requeue, slow) // so that Stalled is not late
 	}
 	return st, msg, s
 }

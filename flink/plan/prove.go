@@ -166,9 +166,10 @@ func deploy(p *pass, c *RunRecord) *Plan {
 		return p.cancel(c, endsTooSmall, c.Run, shortWords(c))
 	}
 	msg := fmt.Sprintf(deploying, c.Run, j.State, j.TasksRunning, j.TasksTotal, p.reason(c))
-	restarts := j.Cause != nil && !ofProcess(*j.Cause) // each restart passes through CREATED
-	if j.State == flink.JobCreated && !restarts && p.now.Sub(c.PhaseSince) > stuckLimit {
-		msg = fmt.Sprintf(waitsForSlots, c.Run, age(p.now.Sub(c.PhaseSince)), s.REST.SlotsFree, s.REST.SlotsTotal)
+	restarts := j.Cause != nil && !ofProcess(*j.Cause)             // each restart passes through CREATED
+	waited := min(p.now.Sub(c.PhaseSince), p.now.Sub(j.StartTime)) // without the time of main()
+	if j.State == flink.JobCreated && !restarts && s.REST.SlotsFree == 0 && waited > stuckLimit {
+		msg = fmt.Sprintf(waitsForSlots, c.Run, age(waited), s.REST.SlotsFree, s.REST.SlotsTotal)
 	}
 	if j.Cause != nil {
 		msg += lastFailure + p.remedy(*j.Cause) + lastWords(s, *j.Cause) + p.setBack(c)

@@ -124,7 +124,7 @@ func (p *pass) impossible() *Plan {
 // remedy is a cause of which a job fails again and again, with what it means unless Flink's restart is the cure.
 func (p *facts) remedy(c flink.Cause) string {
 	v := failure.ClassifyCause(&c, failure.AtRunning)
-	if v.Kind == failure.Permanent || v.Away() && c.Class != "" || v.ID == "initializer-failed" {
+	if v.Kind == failure.Permanent || v.Away() && (c.Class != "" || c.Task != "") || v.ID == "initializer-failed" {
 		return p.sentence(c, failure.AtRunning)
 	}
 	return explained(failure.Context(c)+c.String(), c.Message)

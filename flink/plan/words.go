@@ -138,6 +138,7 @@ const (
 	tuningRefused        = "A change of settings by the agent failed: %s. Run %s keeps running without it"
 	editRefused          = "Generation %d was refused: %s. Generation %d keeps running"
 	otherJobs            = "%s. Its JobManager runs %d more jobs, which its program did not start: cancel them, a run is for one job"
+	runsWithoutBroker    = "The tasks of run %s run, but %s. The job continues by itself"
 	runsAgain            = "The tasks of run %s run again, but the job failed %s since %s. It is ready after %s with checkpoints and no failure"
 	tasksNotRunning      = "Run %s: %d of %d tasks are running, Flink says %s"
 	parallelismInProgram = "%s. Its parallelism is %d instead of %d: the program sets %d itself, and spec.parallelism is %d. Set spec.parallelism to %d, or leave it out of the program"
