@@ -1,6 +1,7 @@
 package flinkrest
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -47,6 +48,7 @@ type verticesAnswer struct {
 	Vertices []struct {
 		ID          string `json:"id"`
 		Name        string `json:"name"`
+		Status      string `json:"status"`
 		Group       string `json:"slotSharingGroupId"`
 		Parallelism int32  `json:"parallelism"`
 		Max         int32  `json:"maxParallelism"`
@@ -59,6 +61,17 @@ func (a verticesAnswer) parallelism() int32 {
 		p = max(p, v.Parallelism)
 	}
 	return p
+}
+
+// suspect is the vertex that threw a stack, as far as that can be told.
+func (a verticesAnswer) suspect(stack string) string {
+	var all, failed []string
+	for _, v := range a.Vertices {
+		if all = append(all, v.Name); v.Status == flink.JobFailed {
+			failed = append(failed, v.Name)
+		}
+	}
+	return failure.Suspect(stack, all, failed)
 }
 
 // requirementsAnswer is by vertex.
@@ -205,14 +218,14 @@ type exceptionsAnswer struct {
 }
 
 // newest is the newest exception, nil when there is none.
-func (a exceptionsAnswer) newest() *flink.Cause {
+func (a exceptionsAnswer) newest(vertices verticesAnswer) *flink.Cause {
 	var best *flink.Cause
 	for _, e := range a.History.Entries {
 		at := millis(e.At)
 		if best != nil && !at.After(best.At) {
 			continue
 		}
-		c := cause(e.Name, e.Stack, e.Task)
+		c := cause(e.Name, e.Stack, cmp.Or(e.Task, vertices.suspect(e.Stack)))
 		c.At = at
 		best = &c
 	}

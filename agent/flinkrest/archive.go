@@ -185,7 +185,7 @@ func (a *archiveAnswer) job() *flink.JobObserved {
 		}
 		job.Unread = a.checkpoints == nil && job.State != flink.JobFinished // one that is finished leaves none
 		if job.State == flink.JobFailed {
-			job.Cause = a.exceptions.newest()
+			job.Cause = a.exceptions.newest(verticesAnswer{})
 		}
 		return job
 	}

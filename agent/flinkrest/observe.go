@@ -139,24 +139,15 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 		var result resultAnswer
 		if ask("/execution-result", &result) && result.Result != nil && result.Result.Failure != nil {
 			f := result.Result.Failure
-			job.Cause = new(cause(f.Class, f.Stack, c.failedTask(ctx, endpoint, job.ID)))
+			job.Cause = new(cause(f.Class, f.Stack, vertices.suspect(f.Stack)))
 			return first
 		}
 	}
 	var exceptions exceptionsAnswer
 	if wantsExceptions(*job) && ask("/exceptions?maxExceptions=1", &exceptions) {
-		job.Cause = exceptions.newest()
+		job.Cause = exceptions.newest(vertices)
 	}
 	return first
-}
-
-// failedTask is the task that failed last, which the result of a job does not name; empty: not known.
-func (c *Client) failedTask(ctx context.Context, endpoint, jobID string) string {
-	var a exceptionsAnswer
-	if c.get(ctx, endpoint, jobPath(jobID, "/exceptions?maxExceptions=1"), &a) != nil || len(a.History.Entries) == 0 {
-		return ""
-	}
-	return a.History.Entries[0].Task
 }
 
 // wanted fills in what only some looks ask for. It goes on past a part that cannot be had, and returns the first error.

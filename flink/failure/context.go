@@ -28,7 +28,7 @@ var boilerplate = []string{
 	"Could not complete snapshot", "Exception while creating StreamOperatorStateContext",
 }
 
-// OfJob is the cause in the stack text of a job's failure. task is the name that Flink reports beside it, if any.
+// OfJob is the cause in the stack text of a job's failure. task is the one that failed, if that is known.
 func OfJob(stack, task string) flink.Cause {
 	chain := Parse(stack)
 	c := Innermost(chain)

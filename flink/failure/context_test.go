@@ -1,6 +1,7 @@
 package failure_test
 
 import (
+	"os"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -20,6 +21,31 @@ func TestContextNamesTheTableAndTheOuterMessage(t *testing.T) {
 	} {
 		if got := failure.Context(failure.OfJob(stackOf(c.links), c.task)); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.links, got, c.want)
+		}
+	}
+}
+
+// The stacks are of Flink 2.3.0 with the Kafka connector 5.0.0.
+func TestRecordedFailuresWithKafka(t *testing.T) {
+	const src = "Source: KafkaSource-default_catalog.default_database.src -> Calc[2]"
+	vertices := []string{src, "Source: rates[3]", "Join[4] -> dst[6]: Writer -> dst[6]: Committer"}
+	for _, c := range []struct {
+		file, id, context string
+		failed            []string
+	}{
+		{"missing-topic", "service-no-topic", "at table src: Failed to get metadata for topics [in]: ", nil},
+		{"no-broker", failure.KafkaUnreachable, "at table src: Failed to get metadata for topics [in]: ", nil},
+		{"not-json", "record-unreadable", "at table src: Failed to deserialize JSON 'no JSON': ", []string{src}},
+		{"not-json", "record-unreadable", "at table src or rates: Failed to deserialize JSON 'no JSON': ", nil},
+		{"taskmanager-ends", "taskmanager-lost", "", []string{src}},
+	} {
+		stack, err := os.ReadFile("testdata/kafka/" + c.file + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		cause := failure.OfJob(string(stack), failure.Suspect(string(stack), vertices, c.failed))
+		if id, context := failure.ClassifyCause(&cause, failure.AtRunning).ID, failure.Context(cause); id != c.id || context != c.context {
+			t.Errorf("%s is %q with %q, want %q with %q", c.file, id, context, c.id, c.context)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func ofJob(signs []flink.Sign, run flink.RunObserved, now time.Time) []failed {
 		f := failed{source: "", said: failure.Context(*c) + shortened(c.String()), class: c.Class, message: c.Message, at: c.At, whole: int64(j.Restarts)}
 		seen := !c.At.After(last) || now.Sub(c.At) > oneDay
 		if c.At.IsZero() { // Flink does not say when a job failed for good: each run does that once
-			f.at, seen = now, slices.Contains(said, f.said)
+			f.at, seen = now, slices.ContainsFunc(said, func(s string) bool { return strings.HasSuffix(s, shortened(c.String())) })
 		}
 		if !seen {
 			return kindsOf(f, c)

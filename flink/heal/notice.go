@@ -3,6 +3,7 @@ package heal
 import (
 	"hash/crc32"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -134,6 +135,9 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 		digest := int64(crc32.ChecksumIEEE([]byte(f.class + f.message)))
 		if digest != s.Digest && saved(*s, run.REST.Job) >= movedOnAfter {
 			s.Count = 0
+		}
+		if digest == s.Digest && strings.HasSuffix(s.Said, f.said) {
+			f.said = s.Said // it may name the table, which not every look can tell
 		}
 		s.Digest, s.Up = digest, time.Time{}
 	}

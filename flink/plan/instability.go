@@ -42,6 +42,14 @@ func ofProcess(c flink.Cause) bool {
 	return strings.HasPrefix(id, "taskmanager-") || id == "no-slots"
 }
 
+// located is a cause with the task that was known when it was new: during a restart Flink lists no vertices.
+func (f Instability) located(c flink.Cause) flink.Cause {
+	if c.Class == f.Cause.Class && (c.Task == "" || c.At.Equal(f.Cause.At)) {
+		c.Task = or(f.Cause.Task, c.Task)
+	}
+	return c
+}
+
 // with is f after one more failure.
 func (f Instability) with(c flink.Cause, now time.Time) Instability {
 	same := c.Class == f.Cause.Class || ofProcess(c) && ofProcess(f.Cause)
@@ -49,7 +57,7 @@ func (f Instability) with(c flink.Cause, now time.Time) Instability {
 		f = Instability{Since: now, Reported: f.Reported, Cause: c}
 	}
 	if !ofProcess(c) || ofProcess(f.Cause) {
-		f.Cause = c
+		f.Cause = f.located(c)
 	}
 	f = f.down(now)
 	f.Count, f.Last, f.Steady = f.Count+1, now, false
@@ -178,7 +186,11 @@ func (p *facts) tellInstability(st flink.JobState, msg string, s said) (flink.Jo
 		return st, msg, s
 	}
 	if st == flink.Failing && !strings.Contains(msg, strings.TrimSuffix(bounded(f.Cause.String()), "…")) {
-		msg += lastFailure + p.remedy(f.Cause)
+		lead := lastFailure
+		if strings.Contains(msg, lastFailure) {
+			lead = earlierFailure
+		}
+		msg = strings.TrimSuffix(msg, ".") + lead + p.remedy(f.Cause)
 	}
 	if stalled {
 		s.stalled = or(s.stalled, f.reason())

@@ -172,7 +172,7 @@ func waitForTasks(p *pass, c *RunRecord) *Plan {
 	}
 	msg := fmt.Sprintf(tasksNotRunning, c.Run, j.TasksRunning, j.TasksTotal, j.State)
 	if j.Cause != nil {
-		msg += lastFailure + p.remedy(*j.Cause) + lastWords(s, *j.Cause)
+		msg += lastFailure + p.remedy(p.m.Instability.located(*j.Cause)) + lastWords(s, *j.Cause)
 	}
 	return p.wait(TasksNotRunning, flink.Failing, time.Second, "%s", msg)
 }

@@ -172,7 +172,7 @@ func deploy(p *pass, c *RunRecord) *Plan {
 		msg = fmt.Sprintf(waitsForSlots, c.Run, age(waited), s.REST.SlotsFree, s.REST.SlotsTotal)
 	}
 	if j.Cause != nil {
-		msg += lastFailure + p.remedy(*j.Cause) + lastWords(s, *j.Cause) + p.setBack(c)
+		msg += lastFailure + p.remedy(p.m.Instability.located(*j.Cause)) + lastWords(s, *j.Cause) + p.setBack(c)
 	}
 	return p.wait(Starting, p.state(c), quick, "%s", msg)
 }

@@ -115,6 +115,7 @@ const (
 	deploying           = "Run %s is %s, %d of %d tasks running, %s"
 	waitsForSlots       = "Run %s has waited for slots for %s: %d of %d are free"
 	lastFailure         = ". Last failure: "
+	earlierFailure      = ". Before that: "
 	runWasStopped       = "run %s was stopped: %s"
 	stopsSince          = "Stopping run %s: %s"
 	startedFrom         = "started from "
