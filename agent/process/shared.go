@@ -39,6 +39,9 @@ func (r *Runtime) Join(_ context.Context, shared flink.Run, l flink.Launch) (fli
 	if err := errors.Join(own.installJar(), own.offerJar(in.offered(m.Seat))); err != nil {
 		return flink.Member{}, err
 	}
+	if err := own.offerVariables(m.Seat); err != nil {
+		return flink.Member{}, err
+	}
 	if paths, err := own.classPaths(); err != nil {
 		return flink.Member{}, err
 	} else if paths != "" {

@@ -3,6 +3,7 @@ package process
 import (
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	statements "github.com/waterwheel-io/waterwheel/flink/sql"
@@ -19,4 +20,16 @@ func statementVariables(s flink.Spec) []string {
 		}
 	}
 	return env
+}
+
+// offerVariables gives them to a job in a shared Flink, whose environment is fixed already. They may be secrets, so the job's
+// settings, which Flink shows, only name a file.
+func (e *ensuring) offerVariables(seat flink.Seat) error {
+	env := statementVariables(e.launch.Spec)
+	if len(env) == 0 {
+		return nil
+	}
+	file := e.dir.path("variables")
+	seat.Settings["waterwheel.variables"] = file
+	return os.WriteFile(file, []byte(strings.Join(env, "\x00")), 0o600)
 }

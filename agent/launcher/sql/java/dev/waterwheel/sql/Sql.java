@@ -26,8 +26,8 @@ public final class Sql {
     private final Snapshot snapshot;
     private final Set<String> done;
 
-    private Sql(List<Statement> script, Start start) throws IOException {
-        this.script = script;
+    private Sql(String steps, Start start) throws IOException {
+        script = Statement.all(PlanStore.JSON.readTree(steps), Variables.of(config));
         this.start = start;
         config.set(CoreOptions.DEFAULT_PARALLELISM, env.getParallelism());
         store = new PlanStore(config);
@@ -37,7 +37,7 @@ public final class Sql {
 
     public static void main(String[] args) throws Exception {
         Start start = PlanStore.JSON.readValue(args.length > 1 ? args[1] : "{}", Start.class);
-        new Sql(Statement.all(PlanStore.JSON.readTree(args[0])), start).run();
+        new Sql(args[0], start).run();
     }
 
     private void run() throws Exception {

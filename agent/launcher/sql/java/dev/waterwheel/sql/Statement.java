@@ -3,6 +3,7 @@ package dev.waterwheel.sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,12 +38,12 @@ final class Statement {
         /** The ways in which a message can repeat the value of the variable. */
         final List<String> forms;
 
-        Part(JsonNode part) {
+        Part(JsonNode part, Map<String, String> variables) {
             line = part.get("line").asInt();
             column = part.get("column").asInt();
             variable = part.path("variable").asText();
             String quote = part.path("quote").asText();
-            String value = variable.isEmpty() ? part.path("text").asText() : System.getenv(variable);
+            String value = variable.isEmpty() ? part.path("text").asText() : variables.get(variable);
             if (value == null) {
                 throw new StatementException(place(line, column) + "$(" + variable + "): there is no such environment variable: set it in spec.env", null);
             }
@@ -62,20 +63,20 @@ final class Statement {
         }
     }
 
-    private Statement(JsonNode step) {
+    private Statement(JsonNode step, Map<String, String> variables) {
         does = step.get("do").asText();
         key = step.path("key").asText();
         line = step.get("line").asInt();
         set = step.path("set").asInt();
         place = place(line, step.get("column").asInt());
         for (JsonNode part : step.get("parts")) {
-            parts.add(new Part(part));
+            parts.add(new Part(part, variables));
         }
     }
 
-    static List<Statement> all(JsonNode steps) {
+    static List<Statement> all(JsonNode steps, Map<String, String> variables) {
         List<Statement> script = new ArrayList<>();
-        steps.forEach(step -> script.add(new Statement(step)));
+        steps.forEach(step -> script.add(new Statement(step, variables)));
         return script;
     }
 
