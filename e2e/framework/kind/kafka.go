@@ -1,14 +1,17 @@
 package kind
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
 )
@@ -29,7 +32,12 @@ func (p *Platform) StartKafka(t *testing.T, env *framework.Env, o kafka.Options)
 	}
 	for _, name := range env.Clusters {
 		p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
+		framework.Eventually(t, "the end of the agent without a mirror", func(ctx context.Context) error {
+			ending, err := p.Node(name).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}")
+			return framework.Unless(strings.TrimSpace(ending) == "", err, "it is terminating")
+		})
 		p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found")
+		t.Cleanup(func() { p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found") })
 		p.Kubectl(t, name, "create", "secret", "generic", o.Secret, "--from-literal", "password="+kafka.Password)
 	}
 	return kafka.Start(t, o)
