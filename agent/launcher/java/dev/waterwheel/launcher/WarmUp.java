@@ -2,6 +2,8 @@ package dev.waterwheel.launcher;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.java.functions.NullByteKeySelector;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 
@@ -18,7 +20,8 @@ public final class WarmUp {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Cluster cluster = new Cluster(env);
         env.getCheckpointConfig().disableCheckpointing(); // the job would wait for its last one
-        env.fromSequence(1, env.getParallelism()).sinkTo(new DiscardingSink<>()).disableChaining();
+        // The key loads the state backend. TaskManagers have only Flink's own classes.
+        env.fromSequence(1, env.getParallelism()).keyBy(new NullByteKeySelector<>(), Types.BYTE).sum(0).sinkTo(new DiscardingSink<>());
         JobID job = env.executeAsync("Waterwheel warm-up").getJobID();
         try {
             cluster.client(job, WarmUp.class.getClassLoader()).getJobExecutionResult().get(LIMIT_S, TimeUnit.SECONDS);
