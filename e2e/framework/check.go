@@ -23,7 +23,8 @@ func (j *Job) WaitFlink(t *testing.T, what string, ok func(FlinkJob) bool) (f Fl
 // Flink is the first answer of that JobManager: on a busy machine it may miss a request.
 func (j *Job) Flink(t *testing.T) FlinkJob {
 	t.Helper()
-	return j.WaitFlink(t, "an answer from Flink", func(FlinkJob) bool { return true })
+	answers := 0 // the first may come from a cache that is older than the agent's report
+	return j.WaitFlink(t, "an answer from Flink", func(f FlinkJob) bool { answers++; return f.Running || answers > 1 })
 }
 
 // WaitCheckpoint waits until the job has completed another checkpoint.
