@@ -67,3 +67,35 @@ CREATE TABLE sold (id BIGINT) WITH ('file.format' = 'avro', 'write-only' = 'true
 	job.WaitCheckpoint(t)
 	intact(2)
 }
+
+func TestSQLTableFromAQueryInALakeIsCreatedOnce(t *testing.T) {
+	t.Parallel()
+	env := host.New(t, bin, "1.20")
+	job := sqlJob(env, "lake", `CREATE CATALOG lake WITH ('type' = 'paimon', 'warehouse' = '$(OUT)'); USE CATALOG lake;
+CREATE TEMPORARY TABLE tickets (id BIGINT) WITH ('connector' = 'datagen', 'rows-per-second' = '2');
+CREATE OR REPLACE TABLE sold WITH ('file.format' = 'avro', 'write-only' = 'true') AS SELECT id FROM tickets;`)
+	job.Spec.Extra = "  connectors: [paimon]"
+	files := func(pattern string) []string {
+		found, err := filepath.Glob(filepath.Join(env.Path(t, job.Output), "default.db", pattern))
+		framework.Must(t, err)
+		return found
+	}
+	job.Start(t)
+	framework.Eventually(t, "a commit", func(context.Context) error {
+		return framework.Unless(len(files("sold/snapshot/snapshot-*")) > 0, nil, "there is none")
+	})
+	written, first := files("sold/manifest/manifest-list-*")[0], job.Spec.SQL
+
+	job.Spec.SQL = strings.Replace(first, "SELECT id", "SELECT id AS seat", 1)
+	checkEdit(t, env, job, "exists with the columns [id], but the query has [seat]")
+	job.Spec.SQL = strings.Replace(first, "FROM tickets;", "FROM tickets WHERE id > 0;\nCREATE TABLE more_sold WITH ('file.format' = 'avro') AS SELECT id FROM tickets;", 1)
+	checkEdit(t, env, job, "line 4: changes a lasting catalog", "INSERT INTO sold: keeps its state")
+	if len(files("*")) != 1 {
+		t.Fatalf("after the check the lake has %v", files("*"))
+	}
+	job.Upgrade(t)
+	job.WaitCheckpoint(t)
+	if !slices.Contains(files("sold/manifest/*"), written) || len(files("*")) != 2 {
+		t.Fatalf("want %s and two tables, the lake has %v", written, files("*/*/*"))
+	}
+}
