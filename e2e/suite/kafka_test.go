@@ -53,7 +53,7 @@ func TestKafkaInASharedFlink(t *testing.T) {
 
 func TestKafkaWrongPasswordIsRolledBack(t *testing.T) {
 	p := newKafkaPipeline(t, 2)
-	literal := strings.ReplaceAll(p.job.Manifest(), "$("+kafka.PasswordVariable+")", kafka.Password)
+	literal := strings.ReplaceAll(p.job.Manifest(), "$("+kafka.PasswordVariable+")", "made-up-1")
 	p.env.RunFails(t, "$(", literal, "apply", "-f", "-")
 	p.through(t, p.wrongPassword)
 }
