@@ -1,7 +1,6 @@
 package process_test
 
 import (
-	"errors"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -91,12 +90,11 @@ func TestASharedFlinkGrowsWithoutARestart(t *testing.T) {
 	w.end(r, one)
 }
 
-func TestAJobThatSharesAFlinkDownloadsNoJar(t *testing.T) {
-	w := newWorld(t)
+func TestTheSeatOfAJobNamesItsDownloads(t *testing.T) {
 	l, shared := sharing("u1", 1)
-	l.Spec.Jar.URI = "https://repo.example.org/a.jar"
-	_, err := w.agent().Join(t.Context(), shared, l)
-	if refusal, is := errors.AsType[*flink.Refusal](err); !is || refusal.Kind != flink.RefusedJar || !strings.Contains(err.Error(), "spec.shareWith") {
-		t.Errorf("%v", err)
+	l.Spec.Jar.URI, l.Spec.Connectors = "org.a:b:1", []string{"kafka"}
+	m, err := newWorld(t).agent().Join(t.Context(), shared, l)
+	if jars := m.Seat.Settings[flink.OptionJars]; err != nil || !strings.Contains(jars, "org/a/b/1/b-1.jar") || !strings.Contains(jars, "kafka-clients") {
+		t.Errorf("%s, %v", jars, err)
 	}
 }
