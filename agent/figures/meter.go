@@ -47,6 +47,20 @@ func (m *meter) next(f flink.Figures, c flink.Counted) (flink.Figures, flink.Loa
 	return f, l
 }
 
+// repeats reports whether a count has the same metrics of a vertex as the last one, since the JobManager was slow to fetch them.
+// Leaving it out keeps the loads without a gap. A vertex that stays so does not hold up the others for long.
+func (m *meter) repeats(c flink.Counted) bool {
+	if len(c.Vertices) != len(m.last.Vertices) || c.At.Sub(m.last.At) > outdated {
+		return false
+	}
+	for i, v := range c.Vertices {
+		if passed := v.Clock.Elapsed - m.last.Vertices[i].Clock.Elapsed; v.Clock.Elapsed > 0 && passed >= 0 && passed < 1 {
+			return true
+		}
+	}
+	return false
+}
+
 func addSource(f *flink.Figures, v flink.VertexLoad) {
 	if v.Rate >= 0 {
 		f.Records = max(f.Records, 0) + v.Rate

@@ -2,6 +2,7 @@ package figures
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -148,6 +149,9 @@ func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures
 	f, counted, err := s.flink.Load(ctx, r.Endpoint, r.JobID, j.gauges)
 	if err != nil {
 		return f, flink.Load{}, err
+	}
+	if j.meter.repeats(counted) {
+		return f, flink.Load{}, errors.New("the JobManager has no newer metrics")
 	}
 	f, load := j.meter.next(f, counted)
 	if j.steady++; len(load.Vertices) == 0 {

@@ -93,6 +93,7 @@ func TestOneJobThatDoesNotAnswerHoldsUpNoOther(t *testing.T) {
 // lateKafka has a source that gets its first record, and with that its metric of lag, at one time. It stops answering at another.
 type lateKafka struct {
 	flinks
+
 	first, gone time.Time
 }
 
@@ -131,6 +132,33 @@ func TestLagComesWithTheFirstRecordAndGoesWithFlink(t *testing.T) {
 		}
 		if f := newest(k.gone.Add(30 * time.Second)); f != flink.Unmeasured(f.At) {
 			t.Errorf("without answers: %+v", f)
+		}
+	})
+}
+
+// slowFetch has new metrics only every 20 s.
+type slowFetch struct{ flinks }
+
+func (slowFetch) Load(context.Context, string, string, flink.Gauges) (flink.Figures, flink.Counted, error) {
+	now := time.Now()
+	fetched := float64(now.Unix() / 20 * 20)
+	v := flink.VertexCounted{Source: true, Records: 100 * fetched, Clock: flink.TaskClock{Elapsed: fetched}}
+	return flink.Unmeasured(now), flink.Counted{At: now, Vertices: []flink.VertexCounted{v}}, nil
+}
+
+func TestASlowJobManagerLeavesNoGapInTheLoad(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := figures.New(slowFetch{}, func() []figures.Running { return []figures.Running{{UID: "a", Scaled: true}} }, slog.New(slog.DiscardHandler))
+		go s.Run(t.Context())
+		time.Sleep(125 * time.Second)
+		all := s.Loads("a")
+		if len(all) != 6 {
+			t.Fatalf("%d loads", len(all))
+		}
+		for i, l := range all[1:] {
+			if l.Vertices[0].Rate != 100 || l.At.Sub(all[i].At) != l.Over {
+				t.Errorf("%+v after one at %s", l, all[i].At)
+			}
 		}
 	})
 }

@@ -21,11 +21,15 @@ func TestTheMessageSaysWhenMaxLagIsExceeded(t *testing.T) {
 		{flink.Autoscale{}, flink.Figures{LagSeconds: 900}, nil, "Running"},
 		{flink.Autoscale{MaxParallelism: 8}, flink.Figures{LagSeconds: 60}, advice, "Running"},
 		{
-			flink.Autoscale{MaxParallelism: 8}, flink.Figures{LagSeconds: 90, LagAtLeast: true}, advice,
+			flink.Autoscale{MaxParallelism: 8},
+			flink.Figures{LagSeconds: 90, LagAtLeast: true},
+			advice,
 			"Running. The job is at least 1m30s behind its sources: maxLag of 1m0s is exceeded. Add partitions",
 		},
 		{
-			flink.Autoscale{Mode: flink.TuningOff, MaxLag: "30s"}, flink.Figures{LagSeconds: 30.2}, nil,
+			flink.Autoscale{Mode: flink.TuningOff, MaxLag: "30s"},
+			flink.Figures{LagSeconds: 30.2},
+			nil,
 			"Running. The job is 31s behind its sources: maxLag of 30s is exceeded",
 		},
 	} {
