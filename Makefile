@@ -10,6 +10,7 @@ MAKEFLAGS += --no-builtin-rules --no-print-directory
 export CGO_ENABLED := 0
 
 LONG_VERSIONS := $(or $(VERSION),1.20.5 2.3.0)
+ALL_VERSIONS := $(or $(VERSION),$(patsubst flink/option/flink-%.txt,%,$(wildcard flink/option/flink-*.txt)))
 VERSION ?= 2.3.0
 MODULES := . e2e/bench/peers e2e/offline/node
 BUF := go tool -modfile=.ci/tools/buf.mod buf
@@ -98,7 +99,7 @@ SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-tests ## linters, all packages, six short tests on real Flink; needs no root and no Docker
+test: need-flink-tests-kafka ## linters, all packages, seven short tests on real Flink; needs no root and no Docker
 	@$(STEPS) modules test-unit test-flink $(CHECKS)
 
 .PHONY: e2e
@@ -109,25 +110,31 @@ e2e: need-docker-flink-tests ## tests against a real API server, and Helm with r
 FAULTS := Partition|Recovery|Random|Failover|Move
 STATE := SQL|Snapshots|ACutOff|RunningVersion|Program
 TUNING := Healing|Scaling
+KAFKA := Kafka|Connectors
+STATUS := KafkaStatus|KafkaMetrics|KafkaScaling|Alerts
 CLUSTER := Kubectl|Outage|JobManager|Why
 INSTALL := Helm|Certificates|Pod
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING))'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|FlinkVersion)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
-scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL))'
+scenarios.host-kafka := -tags e2e -run '^Test($(KAFKA))' -skip '^Test($(STATUS))'
+scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
+scenarios.versions := -tags e2e -short -run '^TestFlinkVersion'
+scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka$$'
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
-PARTS := packages explore release host-jobs host-state host-faults host-tuning kind-jobs kind-state kind-faults kind-cluster kind-install
+PARTS := packages explore release versions host-jobs host-state host-faults host-tuning host-kafka host-status kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install
 PART ?= $(PARTS)
 
 .PHONY: test-long
-test-long: ## all scenarios on each Flink version; one part of at most 30 minutes: PART=host-faults VERSION=1.20
+test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
-	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(LONG_VERSIONS:%='long-$p VERSION=%'),long-$p))
+	.ci/require flink tests kafka $(if $(filter host-kafka,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
+	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
@@ -152,8 +159,8 @@ test-unshortened:
 	$(GOTEST) ./e2e/sim # the race detector makes its simulated hours take too long
 
 .PHONY: test-flink
-test-flink: ## edit, rollback, partition, move, failover and SQL on real Flink; VERSION=1.20
-	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Move|Failover|SQL)$$'
+test-flink: ## edit, rollback, partition, move, failover, SQL and Kafka on real Flink; VERSION=1.20
+	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Move|Failover|SQL|Kafka)$$'
 
 .PHONY: test-apiserver
 test-apiserver: ## the tests against a real API server, which is compiled the first time; needs no Docker
@@ -206,6 +213,10 @@ lint:
 .PHONY: bench
 bench: ## benchmarks of packages
 	go test -run '^$$' -bench . -benchmem ./...
+
+.PHONY: bench-jobs
+bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a Kafka job's output at an edit, a move, a lost JobManager; on kind, or FLAGS='-host -rounds 1'
+	go test -tags e2e -v -count=1 -timeout 3h ./e2e/bench/jobs $(FLAGS)
 
 .PHONY: bench-hub
 bench-hub: ## the hub beside etcd, NATS and go-control-plane; FLAGS=-quick, FLAGS=-h lists more
