@@ -2,6 +2,7 @@ package scale
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -46,10 +47,14 @@ func (f facts) useless(p pace, tasks int32) (rule, why string) {
 const vainWords = "More tasks did not help lately. Check whether a sink or an external service is slow"
 
 func (f facts) vainWords() string {
-	if why := f.undoneOf(MoreTasks).Why; why != "" {
+	switch why := f.undoneOf(MoreTasks).Why; {
+	case why == "":
+		return vainWords
+	case strings.HasSuffix(why, noHelp):
 		return vainWords + ". " + why
+	default:
+		return "The last try with more tasks was undone: " + why
 	}
-	return vainWords
 }
 
 func (f facts) roomWords() string {
