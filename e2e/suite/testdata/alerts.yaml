@@ -1,0 +1,36 @@
+# For promtool: which alerts of the hub's chart fire after 40 minutes of these series.
+rule_files: [rules.yaml]
+evaluation_interval: 30s
+tests:
+  - interval: 30s
+    input_series:
+      - {series: 'waterwheel_job_down{job_name="never-starts"}', values: 1x90}
+      - {series: 'waterwheel_job_down{job_name="crash-loop"}', values: 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0 1x7 0}
+      - {series: 'waterwheel_job_down{job_name="starts-slowly"}', values: 0x60 1x14 0x15}
+      - {series: 'waterwheel_job_stalled{job_name="stalled"}', values: 1x90}
+      - {series: 'waterwheel_job_restarts{job_name="restarts-in-each-run"}', values: 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1 0x3 1x3 2x1}
+      - {series: 'waterwheel_job_restarts{job_name="restarted-once"}', values: 0x60 1x30}
+      - {series: 'waterwheel_job_last_failure_timestamp_seconds{job_name="loses-each-run"}', values: 0x9 1x9 2x9 3x9 4x9 5x9 6x9 7x9 8x9}
+      - {series: 'waterwheel_job_lag_records{job_name="slow-kafka"}', values: 9000-100x90}
+      - {series: 'waterwheel_job_lag_seconds{job_name="slow-kafka"}', values: 0+20x90}
+      - {series: 'waterwheel_job_max_lag_seconds{job_name="slow-kafka"}', values: 60x90}
+      - {series: 'waterwheel_job_lag_seconds{job_name="keeps-up"}', values: 1x90}
+      - {series: 'waterwheel_job_max_lag_seconds{job_name="keeps-up"}', values: 60x90}
+      - {series: 'waterwheel_job_stopped{job_name="tried-again"}', values: 1x70 stale}
+      - {series: 'waterwheel_job_heap_ratio{job_name="full"}', values: 0.99x90}
+      - {series: 'waterwheel_cluster_connected{cluster="lost"}', values: 1x60 0x30}
+      - {series: 'waterwheel_cluster_connected{cluster="restarts"}', values: 1x76 0x4 1x9}
+    promql_expr_test:
+      - expr: count by (alertname, job_name, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="WaterwheelJobDown", job_name="never-starts"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobDown", job_name="crash-loop"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobStalled", job_name="stalled"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobRestarts", job_name="restarts-in-each-run"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobRestarts", job_name="loses-each-run"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobFallsBehind", job_name="slow-kafka"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobExceedsMaxLag", job_name="slow-kafka"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobStopped", job_name="tried-again"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobHeapFull", job_name="full"}', value: 1}
+          - {labels: '{alertname="WaterwheelClusterLost", cluster="lost"}', value: 1}
