@@ -9,6 +9,7 @@ import org.apache.flink.client.program.ProgramInvocationException;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
 
 /**
  * Tries the state storage, then runs the program's main() up to its first execute() and starts nothing. Flink's call for a
@@ -46,8 +47,24 @@ public final class Check {
             if (snapshot != null && !args[0].equals(SQL)) {
                 graph.setJobName(Answer.JSON.writeValueAsString(State.compare(snapshot, graph, program.getUserCodeClassLoader())));
             }
+            compileOperators(graph, program.getUserCodeClassLoader());
             env.executeAsync(graph);
         }
         Answer.give(env, Map.of("runs", true)); // of the old DataSet API
+    }
+
+    /**
+     * With checkpoints, Flink compiles the generated operators of SQL for the plan, and sees only the launcher's classes then.
+     * An operator keeps what is compiled here, where the program's functions are found.
+     */
+    private static void compileOperators(StreamGraph graph, ClassLoader classes) {
+        if (!graph.getCheckpointConfig().isCheckpointingEnabled()) {
+            return;
+        }
+        for (StreamNode node : graph.getStreamNodes()) {
+            if (node.getOperatorFactory() != null) {
+                node.getOperatorFactory().getStreamOperatorClass(classes);
+            }
+        }
     }
 }
