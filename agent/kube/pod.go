@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
@@ -164,7 +165,7 @@ func lastWords(message string) string {
 	last, found, place := "", "", ""
 	for line := range strings.Lines(message) {
 		line = strings.TrimSpace(line)
-		if line == "" {
+		if line == "" || failure.OfShutdown(line) {
 			continue
 		}
 		last = line

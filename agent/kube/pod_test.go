@@ -71,6 +71,7 @@ java.util.concurrent.CompletionException: org.apache.flink.util.FlinkException: 
 	at java.base/java.util.concurrent.CompletableFuture.encodeThrowable(CompletableFuture.java:315)
 Caused by: java.nio.file.AccessDeniedException: s3://bucket/state: 403 Forbidden
 	... 12 more
+java.lang.NoClassDefFoundError: org/apache/hadoop/util/ShutdownHookManager$2
 `
 
 func TestAPodSaysWhyItDoesNotWork(t *testing.T) {

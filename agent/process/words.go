@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // listening is what a JobManager logs when its REST is up.
@@ -57,7 +59,9 @@ func (r *Runtime) lastWords(d runDir, ro role, exit int) string {
 func cause(log string) string {
 	var memory, inner, outer string
 	for line := range strings.Lines(log) {
-		line = strings.TrimSpace(line)
+		if line = strings.TrimSpace(line); failure.OfShutdown(line) {
+			continue
+		}
 		if i := strings.Index(line, "java.lang.OutOfMemoryError"); i >= 0 {
 			memory = line[i:]
 		}

@@ -101,6 +101,7 @@ func TestConnectorsWriteAndReadFormats(t *testing.T) {
 	job.WaitStopped(t, "Finished")
 	job.Spec.SQL = strings.Join(tables, "\n") + "INSERT INTO in_csv " + strings.Join(reads[1:], " UNION ALL ")
 	job.Apply(t)
+	env.Run(t, "restart", job.Name)
 	framework.Eventually(t, "a row from each format", func(context.Context) error {
 		var got []string
 		for _, file := range glob(t, env.Path(t, job.Output), "csv", "part-*") {
