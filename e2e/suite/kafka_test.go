@@ -41,7 +41,7 @@ func TestKafka(t *testing.T) {
 
 func TestKafkaWithTransactionVersion1(t *testing.T) {
 	p := newKafkaPipeline(t, 1)
-	p.through(t, p.rescale, p.killTaskManager)
+	p.through(t, p.rescale, p.brokerOutage)
 }
 
 func TestKafkaInASharedFlink(t *testing.T) {
