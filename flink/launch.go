@@ -70,6 +70,7 @@ type RESTQuery struct {
 	State     bool   // ask which vertices have state
 	Commits   bool   // ask what the job's sinks could not commit
 	Shared    bool   // the JobManager has other jobs too: what it says of a main() may be about theirs
+	Replaced  bool   // the run has a successor, whose start must not wait for questions about main()
 	Archive   string // where to look how the job ended if its JobManager does not have it, see RunObserved; empty: nowhere
 }
 

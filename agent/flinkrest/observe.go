@@ -78,7 +78,7 @@ func (c *Client) Observe(ctx context.Context, endpoint string, q flink.RESTQuery
 		note(c.details(ctx, endpoint, r.Job))
 		note(c.wanted(ctx, endpoint, q, r.Job))
 	}
-	if !q.Shared && r.Job != nil && (r.Job.State == flink.JobFinished || r.Job.State == flink.JobCanceled) {
+	if !q.Shared && !q.Replaced && r.Job != nil && (r.Job.State == flink.JobFinished || r.Job.State == flink.JobCanceled) {
 		r.Program = c.main(ctx, endpoint)
 	}
 	r.Trigger, r.TriggerGone = stop.Trigger, stop.TriggerGone
