@@ -54,6 +54,7 @@ func (b Broker) properties() string {
 		listeners += ",SASL_PLAINTEXT://" + b.SASL
 		login = fmt.Sprintf("sasl.enabled.mechanisms=PLAIN\nlistener.name.sasl_plaintext.plain.sasl.jaas.config="+
 			"org.apache.kafka.common.security.plain.PlainLoginModule required user_%s=%q;\n", b.User, b.Password)
+		login = strings.ReplaceAll(login, `\`, `\\`) // a file of properties has escapes of its own
 	}
 	// Kafka splits log.dirs at commas and reads it as Latin-1, so the path is relative.
 	data := filepath.Join(filepath.Base(b.Dir), "data")

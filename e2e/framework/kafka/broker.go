@@ -23,7 +23,7 @@ import (
 // The login of the SASL listener, and the variable from which jobs read the password.
 const (
 	User             = "job"
-	Password         = "only-for-tests"
+	Password         = `only-for-tests\n"; $1''\` // with what SQL and JAAS have to escape
 	PasswordVariable = "KAFKA_PASSWORD"
 )
 
