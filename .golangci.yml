@@ -141,6 +141,7 @@ linters:
           - misspell      # near-misses are what some tests are about
           - noctx
           - unparam
+          - unqueryvet    # the SQL is a user's, for Flink
       - path: ^(cmd|e2e|internal/(tools|image|filecache|example))/
         linters:
           - forbidigo     # it prints

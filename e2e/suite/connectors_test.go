@@ -4,7 +4,7 @@ package suite
 
 import (
 	"context"
-	"crypto/sha1" //nolint:gosec // Maven's own checksum
+	"crypto/sha1"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -159,7 +159,7 @@ func TestConnectorsAndJarsOutliveTheirMirror(t *testing.T) {
 		case r.URL.Path == "/"+path:
 			w.Write(content)
 		case r.URL.Path == "/"+path+".sha1":
-			fmt.Fprintf(w, "%x  ledger-1.0.jar\n", sha1.Sum(content)) //nolint:gosec // as above
+			fmt.Fprintf(w, "%x  ledger-1.0.jar\n", sha1.Sum(content))
 		default:
 			others.ServeHTTP(w, r)
 		}

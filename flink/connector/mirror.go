@@ -11,7 +11,7 @@ import (
 const (
 	EnvMirror   = "WATERWHEEL_MAVEN_MIRROR"
 	EnvUsername = "WATERWHEEL_MAVEN_USERNAME"
-	EnvPassword = "WATERWHEEL_MAVEN_PASSWORD"
+	EnvPassword = "WATERWHEEL_MAVEN_PASSWORD" //nolint:gosec // the name of a variable
 	// EnvCache is a directory for all jobs of a host. It also says that TaskManagers can read the files of the JobManager.
 	EnvCache = "WATERWHEEL_MAVEN_CACHE"
 )

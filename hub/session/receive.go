@@ -315,7 +315,7 @@ func trim(st *flink.Status) {
 	st.Decisions = st.Decisions[max(0, len(st.Decisions)-flink.MaxDecisions):]
 	for i := range st.Decisions {
 		d := &st.Decisions[i]
-		shorten(&d.By, &d.Rule, &d.Symptom, &d.Evidence, (*string)(&d.Outcome), &d.Why)
+		shorten(&d.By, &d.Rule, &d.Symptom, &d.Evidence, (*string)(&d.Outcome), &d.Why, &d.Pace.Vertex)
 		d.Changes = d.Changes[:min(len(d.Changes), maxOverrides)]
 		for k := range d.Changes {
 			shorten(&d.Changes[k].Field, &d.Changes[k].Before, &d.Changes[k].After)

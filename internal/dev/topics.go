@@ -129,7 +129,7 @@ func readTopic(ctx context.Context, client *kgo.Client, topic string, follow boo
 	for follow || len(unread) > 0 {
 		fetches := client.PollFetches(ctx)
 		if follow && ctx.Err() != nil {
-			return nil
+			return nil //nolint:nilerr // an interrupt is how --follow ends
 		}
 		if err := fetches.Err(); err != nil {
 			return err

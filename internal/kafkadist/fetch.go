@@ -88,14 +88,14 @@ func download(ctx context.Context, mirror, path string) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, cmp.Or(mirror, central)+"/"+path, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, cmp.Or(mirror, central)+"/"+path, nil) //nolint:gosec // the user names the mirror
 	if err != nil {
 		return nil, err
 	}
 	if user := os.Getenv(connector.EnvUsername); user != "" && mirror != "" {
 		req.SetBasicAuth(user, os.Getenv(connector.EnvPassword))
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := http.DefaultClient.Do(req) //nolint:gosec // as above
 	if err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ func (p *Platform) StartKafka(t *testing.T, env *framework.Env, o kafka.Options)
 	if p.mirror == nil {
 		dir, err := kafkadist.Cache(t.Context(), "", connector.Jars([]string{"kafka"}, p.version, false))
 		framework.Must(t, err)
-		lis, err := net.Listen("tcp", framework.FreeAddress(t, o.Host))
+		lis, err := new(net.ListenConfig).Listen(t.Context(), "tcp", framework.FreeAddress(t, o.Host))
 		framework.Must(t, err)
 		p.mirror = &httptest.Server{Listener: lis, Config: &http.Server{Handler: http.FileServer(http.Dir(dir))}}
 		p.mirror.Start()
