@@ -208,6 +208,7 @@ type JobObserved struct {
 	State        string
 	TasksRunning int32 // RUNNING, and FINISHED ones of a bounded source
 	TasksTotal   int32 // of a batch job those that have begun, once there are any
+	BatchDone    int32 // finished tasks of a batch job; 0 for a streaming one
 	Parallelism  int32 // greatest parallelism of any vertex, 0 while unknown
 	Wanted       int32 // the same as the program asks for it, given the slots; 0 while unknown
 	StartTime    time.Time

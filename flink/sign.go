@@ -17,6 +17,7 @@ type Sign struct {
 	// Of failures that count only while the job makes no progress.
 	Digest int64     `json:",omitzero"` // of the newest one's innermost class and message
 	Up     time.Time `json:",omitzero"` // when all tasks were first seen to run after it
+	Done   int32     `json:",omitzero"` // the most tasks that a batch job has had finished
 
 	// Of a user's rule only.
 	Row    int    `json:",omitzero"` // failures after the last completed checkpoint

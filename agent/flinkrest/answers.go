@@ -52,7 +52,21 @@ type verticesAnswer struct {
 		Group       string `json:"slotSharingGroupId"`
 		Parallelism int32  `json:"parallelism"`
 		Max         int32  `json:"maxParallelism"`
+		Tasks       struct {
+			Finished int32 `json:"FINISHED"`
+		} `json:"tasks"`
 	} `json:"vertices"`
+}
+
+// batchDone counts the finished tasks of a batch job. Those of a streaming job run again after each failure.
+func (a verticesAnswer) batchDone() (n int32) {
+	if a.Type != batch {
+		return 0
+	}
+	for _, v := range a.Vertices {
+		n += v.Tasks.Finished
+	}
+	return n
 }
 
 func (a verticesAnswer) parallelism() int32 {

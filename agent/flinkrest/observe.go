@@ -111,7 +111,7 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 
 	var vertices verticesAnswer
 	if ask("", &vertices) {
-		job.Parallelism, job.Vertices = vertices.parallelism(), vertices.vertices()
+		job.Parallelism, job.Vertices, job.BatchDone = vertices.parallelism(), vertices.vertices(), vertices.batchDone()
 		if vertices.Type == batch && job.TasksRunning > 0 {
 			job.TasksTotal = job.TasksRunning // the others follow when these are done: a batch job runs in stages
 		}

@@ -469,6 +469,16 @@ func TestAStopThatEndsWithItsJobIsNoStopOfOneThatRuns(t *testing.T) {
 	}
 }
 
+func TestOnlyABatchJobTellsItsFinishedTasks(t *testing.T) {
+	for kind, want := range map[string]int32{"BATCH": 3, "STREAMING": 0} {
+		w := newWorld(t, "1.20.5").recorded("overview").recorded("jobs-overview-batch").
+			says("GET /jobs/ID", 200, `{"job-type":"`+kind+`","vertices":[{"tasks":{"FINISHED":2}},{"tasks":{"FINISHED":1,"RUNNING":1}}]}`)
+		if r := client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1}); r.Job == nil || r.Job.BatchDone != want {
+			t.Errorf("%s: got %+v", kind, r.Job)
+		}
+	}
+}
+
 func TestABatchJobRunsThoughItsLaterStagesDoNotYet(t *testing.T) {
 	w := newWorld(t, "1.20.5").recorded("overview").recorded("jobs-overview-batch").recorded("job-batch")
 	r := client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1})

@@ -60,7 +60,7 @@ func Notice(had []flink.Sign, run flink.RunObserved, users []flink.HealingRule, 
 func Forgive(signs []flink.Sign) []flink.Sign {
 	signs = slices.Clone(signs)
 	for i := range signs {
-		signs[i].Count = 0
+		signs[i].Count, signs[i].Done = 0, 0
 	}
 	return signs
 }
@@ -150,7 +150,7 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 	}
 	s.Last, s.Said, s.Run, s.Whole = f.at, f.said, run.Run, f.whole
 	if j := run.REST.Job; j != nil {
-		s.Saved = j.Completed
+		s.Saved, s.Done = j.Completed, max(s.Done, j.BatchDone)
 	}
 	return signs
 }

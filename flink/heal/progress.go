@@ -22,6 +22,9 @@ func noteProgress(s flink.Sign, j *flink.JobObserved, now time.Time) flink.Sign 
 	case j.AllRunning() && (s.Up.IsZero() || s.Up.Before(j.StartTime)):
 		s.Up = now
 	}
+	if j != nil && j.BatchDone > s.Done { // a batch job takes no checkpoints
+		s.Count, s.Done = 0, j.BatchDone
+	}
 	return s
 }
 

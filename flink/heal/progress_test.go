@@ -42,6 +42,29 @@ func TestAJobIsStoppedByItsBehaviour(t *testing.T) {
 	}
 }
 
+func TestABatchJobProgressesByItsFinishedTasks(t *testing.T) {
+	for name, c := range map[string]struct {
+		done    func(failures int32) int32
+		stopped bool
+	}{
+		"more after each failure": {func(n int32) int32 { return n }, false},
+		"always the same":         {func(int32) int32 { return 4 }, true},
+		"one is repeated":         {func(n int32) int32 { return 4 + n%2 }, true},
+	} {
+		s := newStory("2.3")
+		for n := int32(0); n < 10 && Decide(s.Case).Stop == ""; n++ {
+			s.works(0)
+			s.Run.REST.Job.BatchDone = c.done(n)
+			s.pass(2 * time.Minute)
+			s.look()
+			s.fails("a.B: no")
+		}
+		if r := Decide(s.Case); (r.Stop != "") != c.stopped {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
+}
+
 func TestAJobThatEndsItsTaskManagerIsStopped(t *testing.T) {
 	if r, times := repeat(newStory("2.3"), taskManager, "exited with code 134"); r.Stop == "" || times > 10 {
 		t.Errorf("after %d minutes: %+v", times, r)
