@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 )
 
+const loginInURL = "a URL with a password"
+
 // tokens are secrets wherever they stand.
 var tokens = []struct {
 	what  string
@@ -24,6 +26,8 @@ var tokens = []struct {
 	{"a Google OAuth token", []string{"ya29."}, regexp.MustCompile(`\bya29\.[A-Za-z0-9_-]{20,}`)},
 	{"a Stripe key", []string{"k_live_"}, regexp.MustCompile(`\b[sr]k_live_[A-Za-z0-9]{16,}`)},
 	{"an Azure storage key", []string{"accountkey", "sharedaccesskey"}, regexp.MustCompile(`(?i)\b(AccountKey|SharedAccessKey)=[A-Za-z0-9+/=]{16,}`)},
+	// SQL Server has braces around a password with special characters. Without those, braces are the gap of a template.
+	{loginInURL, []string{"password={"}, regexp.MustCompile(`(?i)jdbc:sqlserver:\S*password=\{[^{}]*[;@!#=&^][^{}]*\}`)},
 	{"a signed URL", []string{"sig"}, regexp.MustCompile(`(?i)[?&](sig|x-amz-signature|x-goog-signature)=[A-Za-z0-9%+/=]{16,}`)},
 }
 
@@ -53,7 +57,7 @@ func byForm(text string, prose bool) string {
 	case (has("bearer ") || has("basic ")) && slices.ContainsFunc(header.FindAllStringSubmatch(text, -1), isHeader):
 		return "an authorization header"
 	case has("@") && hasURLLogin(text, prose):
-		return "a URL with a password"
+		return loginInURL
 	}
 	return ""
 }

@@ -26,16 +26,22 @@ var endings = []struct {
 	{password, []string{"password", "passwd", "passphrase", "storepass", "keypass"}},
 	{key, []string{
 		"-pwd", "-pass", "-token", "authtoken", "accesstoken", "sessiontoken", "secret", "secretkey", "accesskey", "accesskeyid",
-		"privatekey", "accountkey", "apikey", "encryptionkey", "keystorekey", "licensekey",
+		"privatekey", "accountkey", "apikey", "encryptionkey", "keystorekey", "licensekey", "credentialskey",
 	}},
 	{pair, []string{"credential", "credentials", "basicauth", "authuserinfo"}},
 	{login, []string{"jaasconfig", "sasljaas"}},
 }
 
+// azureAccount ends the name of an option that holds for one storage account.
+var azureAccount = regexp.MustCompile(`-[a-z0-9]+-(dfs|blob)-core-.*$`)
+
 func kindOf(name string) kind {
 	words := "-" + hyphenated(name)
 	if strings.Contains(words, "fs-azure-account-key-") { // the account's name follows
 		return key
+	}
+	if strings.Contains(words, "fs-azure-") {
+		words = azureAccount.ReplaceAllString(words, "")
 	}
 	joined := strings.ReplaceAll(words, "-", "")
 	for _, e := range endings {
@@ -52,8 +58,8 @@ func IsName(name string) bool { return kindOf(name) != ordinary }
 var (
 	// references stand for something that is kept elsewhere.
 	references = regexp.MustCompile(`\$(?:\{[^{}]+\}|\([^()]+\))`)
-	// answer is the value of a switch, as in --use-token=true.
-	answer = regexp.MustCompile(`(?i)^(true|false|yes|no|on|off|none|null|\d{0,2})$`)
+	// answer is the value of a switch, as in --use-token=true, or fills an option that a login requires and does not read.
+	answer = regexp.MustCompile(`(?i)^(true|false|yes|no|on|off|none|null|unused|\d{0,2})$`)
 	// filePath has a first directory in lower case, which a key in Base64 hardly has.
 	filePath = regexp.MustCompile(`^(file:/*|\.)?/[a-z]+([/.][\w.-]+)+$`)
 	jaas     = regexp.MustCompile(`(?i)^\s*[\w.$()]+\s+(required|requisite|sufficient|optional)\b`)

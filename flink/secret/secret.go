@@ -16,8 +16,8 @@ func InOption(name, value string) string {
 	return InValue(value)
 }
 
-// statement begins SQL, perhaps after the name of its flag, and comments.
-var statement = regexp.MustCompile(`(?is)^(?:[\w.-]+=)?(?:\s|--[^\n]*\n|/\*.*?\*/)*(?:select\s|insert\s+(?:into|overwrite)\s|create\s|drop\s|set\s+'|with\s+\w+\s+as\b)`)
+// statement begins SQL or a subquery, perhaps after the name of its flag, and comments.
+var statement = regexp.MustCompile(`(?is)^(?:[\w.-]+=)?(?:[\s(]|--[^\n]*\n|/\*.*?\*/)*(?:select\s|insert\s+(?:into|overwrite)\s|create\s|drop\s|set\s+'|with\s+\w+\s+as\b)`)
 
 // InValue looks at a text that a program reads: it can hold settings, a login, a URL, options of Java, a command, or SQL.
 func InValue(text string) string {
