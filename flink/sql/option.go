@@ -69,11 +69,23 @@ func (p *parsing) literals(s []token) {
 			inList = w == "(" && i > 0 && slices.Contains(optionLists, p.word(s[i-1]))
 		case t.kind == literal && inList && p.word(s[i-1]) == "=":
 			key, _ := p.key(s[i-2 : i-1])
-			p.literal(t, key, p.value(t))
+			p.literal(t, key, p.continued(s[i:]))
 		case t.kind == literal, t.kind == name:
 			p.literal(t, "", p.value(t))
 		case w == "$" && shellVariable.MatchString(p.text[t.start:]):
 			p.literal(t, "", shellVariable.FindString(p.text[t.start:]))
 		}
 	}
+}
+
+// continued is the text that the first token begins. SQL joins texts in quotes that follow each other.
+func (p *parsing) continued(s []token) string {
+	var b strings.Builder
+	for _, t := range s {
+		if t.kind != literal || t.open {
+			break
+		}
+		b.WriteString(p.value(t))
+	}
+	return b.String()
 }

@@ -87,6 +87,7 @@ func TestWhatCannotRunIsNamedWithItsPlace(t *testing.T) {
 		insert + "CRATE TABLE t;":   `line 2, column 1: "CRATE" begins no statement`,
 		insert + `INSERT INTO "a";`: "line 2, column 13: Flink has no double quotes",
 		"SET a = b\n" + insert:      "line 1, column 1: write SET 'KEY' = 'VALUE';",
+		"## orders\n" + insert:      "line 1, column 1: # begins no comment in SQL: write --",
 		"SET a b;" + insert:         "line 1, column 1: write SET 'KEY' = 'VALUE'",
 		"SHOW TABLES\n" + insert:    "line 2, column 1: INSERT must begin its statement",
 		"QUIT;\n" + insert:          "line 2, column 1: Flink's SQL client runs nothing after QUIT",
@@ -106,9 +107,18 @@ func TestAViewOfAQueryIsNoTable(t *testing.T) {
 	for _, text := range []string{
 		"CREATE TEMPORARY VIEW `table` AS SELECT 1", "CREATE VIEW v AS (SELECT * FROM TABLE(f()))", "CREATE FUNCTION f AS 'a.B'",
 		"CREATE TABLE t (a INT, b AS a + 1, PRIMARY KEY (a) NOT ENFORCED) WITH ('x' = 'y')",
+		"CREATE TABLE t (a INT) ROW FORMAT DELIMITED NULL DEFINED AS '-' STORED AS parquet",
 	} {
 		if s := sql.Parse(text + "; INSERT INTO t SELECT 1"); len(s.Faults) > 0 || s.Steps[0].Do != sql.Run {
 			t.Errorf("%s: %+v", text, s.Faults)
+		}
+	}
+}
+
+func TestATableFromAQueryIsAnInsert(t *testing.T) {
+	for _, text := range []string{"CREATE TABLE stored AS SELECT 1", "CREATE TABLE t STORED AS orc AS SELECT 1"} {
+		if s := sql.Parse(text); len(s.Faults) > 0 || s.Steps[0].Do != sql.Insert {
+			t.Errorf("%s: %+v", text, s)
 		}
 	}
 }

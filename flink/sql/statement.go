@@ -73,6 +73,8 @@ func (p *parsing) statement(s []token) {
 		p.reset(s)
 	case slices.Contains(running, first):
 		p.step(Run, s)
+	case first == "#":
+		p.fault(s[0], "# begins no comment in SQL: write --")
 	case s[0].kind == literal: // it can be a secret
 		p.fault(s[0], "a text in quotes begins no statement of SQL")
 	default:
@@ -160,11 +162,16 @@ func (p *parsing) fromQuery(s []token) bool {
 			table = true
 		case w == "VIEW" && !table, w == "FUNCTION" && !table, w == "MODEL" && !table:
 			return false
-		case w == "AS" && depth == 0 && table:
+		case w == "AS" && depth == 0 && table && !p.hiveClause(s[i-1:]):
 			return true
 		}
 	}
 	return false
+}
+
+// hiveClause reports whether a word and the AS after it begin STORED AS or NULL DEFINED AS. A table can have such a name too.
+func (p *parsing) hiveClause(s []token) bool {
+	return len(s) > 2 && (p.begins(s, "STORED") || p.begins(s, "DEFINED")) && !slices.Contains(queries, p.word(s[2]))
 }
 
 // word is a token in upper case; empty: it is in quotes.
