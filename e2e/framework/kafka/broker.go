@@ -114,6 +114,7 @@ func (b *Broker) Client(tb testing.TB, options ...kgo.Opt) *kgo.Client {
 		kgo.SeedBrokers(b.Plain), kgo.MetadataMinAge(retry), kgo.RetryBackoffFn(func(int) time.Duration { return retry }),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.UnknownTopicRetries(-1), kgo.RequestRetries(100), kgo.DisableClientMetrics(),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.AlwaysRetryEOF(), // a broker that shuts down closes new connections
 	}, options...)...)
 	must(tb, err)
 	tb.Cleanup(client.Close)
