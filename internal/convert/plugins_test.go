@@ -41,3 +41,14 @@ func TestALibraryWithAPasswordIsLeftOut(t *testing.T) {
 		t.Errorf("%s", job.YAML())
 	}
 }
+
+func TestSecretsThatFlinkWouldMountLeaveATodo(t *testing.T) {
+	for _, setting := range []string{
+		"kubernetes.secrets: kafka:/etc/kafka", `kubernetes.env.secretKeyRef: "env:A,secret:kafka,key:a"`, "kubernetes.hadoop.conf.config-map.name: site",
+	} {
+		job := converted(t, "f", head+"spec:\n  flinkVersion: v2_2\n  job: {jarURI: local:///app/a.jar}\n  flinkConfiguration:\n    "+setting).Jobs[0]
+		if len(job.Left()) != 1 {
+			t.Errorf("%s: want one TODO, got\n%s", setting, job.YAML())
+		}
+	}
+}

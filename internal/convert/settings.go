@@ -105,7 +105,18 @@ func (c *conversion) options() {
 	}
 }
 
+// mounted are the settings by which a program gets files or variables, with what a job has in their place.
+var mounted = map[string]string{
+	"kubernetes.secrets":                     "mount these Secrets with spec.podTemplate",
+	"kubernetes.env.secretKeyRef":            "add these variables to spec.env, from their Secrets",
+	"kubernetes.hadoop.conf.config-map.name": "mount this ConfigMap with spec.podTemplate, and name its path in HADOOP_CONF_DIR of spec.env",
+}
+
 func (c *conversion) option(key string, s setting) {
+	if remedy, ok := mounted[key]; ok {
+		c.tell("", s.node, s.key, remedy, true)
+		return
+	}
 	if own, ok := strings.CutPrefix(key, "kubernetes.operator."); ok {
 		c.about(s, "", operators(own))
 		return
