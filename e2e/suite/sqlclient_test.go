@@ -4,6 +4,7 @@ package suite
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -48,4 +49,16 @@ func TestSQLOfTheClientRunsAndIgnoresItsLayout(t *testing.T) {
 		whole := len(ids) > written && ids[0] == 1 && ids[len(ids)-1] == len(ids) && len(slices.Compact(slices.Clone(ids))) == len(ids)
 		return framework.Unless(whole, nil, "there are %v", ids)
 	})
+}
+
+// checkEdit runs `diff --check`, which must print all texts.
+func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) {
+	t.Helper()
+	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
+	out = fmt.Sprint(out, err)
+	for _, text := range want {
+		if !strings.Contains(out, text) {
+			t.Fatalf("the check does not print %q:\n%s", text, out)
+		}
+	}
 }

@@ -17,18 +17,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
-// checkEdit runs `diff --check`, which must print all texts.
-func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) {
-	t.Helper()
-	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	out = fmt.Sprint(out, err)
-	for _, text := range want {
-		if !strings.Contains(out, text) {
-			t.Fatalf("the check does not print %q:\n%s", text, out)
-		}
-	}
-}
-
 func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
 	env := setup(t)
 	text, err := os.ReadFile("testdata/queries.sql")
