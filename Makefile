@@ -93,7 +93,7 @@ GOTESTSUM := go tool -modfile=.ci/tools/dev.mod gotestsum --format-hide-empty-pk
 GOTEST := RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
 GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race,$(GOTEST))
 # RACED are the packages in which goroutines meet. `make e2e` has those of Kubernetes.
-RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|journal|telemetry)|e2e/protocol)$$
+RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|telemetry)|e2e/protocol)$$
 SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION)
 # STEPS makes each of its arguments, also after one has failed, and ends with a table.
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps

@@ -379,7 +379,7 @@ func TestHubWithoutItsFilesOrOfAnotherTrustDomainIsRefused(t *testing.T) {
 }
 
 func TestHubThatLostAFileIsRefusedWithTheRemedy(t *testing.T) {
-	for _, name := range []string{"ca/root.key", "ca/root.pem", "mac.key", "store/log.journal"} {
+	for _, name := range []string{"ca/root.key", "ca/root.pem", "mac.key", "store/rows.db"} {
 		for how, spoil := range map[string]func(string) error{
 			"gone":  os.Remove,
 			"empty": func(path string) error { return os.Truncate(path, 0) },

@@ -90,7 +90,7 @@ func rawAppends(b *testing.B) float64 {
 }
 
 // BenchmarkOpen is the start of a hub with so many jobs, each with its order, its history and a status. Its peer, measured in
-// the same run, is the least that a whole check costs: both files read once, with a CRC-32C. ratio is the time against the peer's.
+// the same run, is the least that a whole check costs: the file read once, with a CRC-32C. ratio is the time against the peer's.
 func BenchmarkOpen(b *testing.B) {
 	for _, jobs := range []int{2_000, 20_000} {
 		b.Run(fmt.Sprint(jobs), func(b *testing.B) {
@@ -99,11 +99,9 @@ func BenchmarkOpen(b *testing.B) {
 			var opened, peer time.Duration
 			for b.Loop() {
 				began := time.Now()
-				for _, name := range []string{logFile, rowsFile} {
-					content, err := os.ReadFile(filepath.Join(dir, name))
-					if err != nil || crc32.Checksum(content, castagnoli) == 0 {
-						b.Fatal(err)
-					}
+				content, err := os.ReadFile(filepath.Join(dir, rowsFile))
+				if err != nil || crc32.Checksum(content, castagnoli) == 0 {
+					b.Fatal(err)
 				}
 				peer += time.Since(began)
 				began = time.Now()
@@ -148,9 +146,6 @@ func fill(t tester, dir string, jobs int) {
 		if err := s.PutStatuses(t.Context(), cluster, told, false); err != nil {
 			t.Fatalf("statuses: %v", err)
 		}
-	}
-	if err := s.checkpoint(t.Context()); err != nil {
-		t.Fatalf("checkpoint: %v", err)
 	}
 	s.stop(t)
 }

@@ -1,21 +1,18 @@
 package store
 
 import (
-	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/hashicorp/go-memdb"
 )
 
 const (
-	maxQueue = 1024    // writes that wait for their turn; more block in Write
-	maxGroup = 512     // writes of one commit
-	logLimit = 8 << 20 // bytes of log after which a checkpoint does not wait for its time
-	// maxBacklog is where writes wait for checkpoints: the next start has to read all of it.
-	maxBacklog = 64 << 20
+	maxQueue = 1024 // writes that wait for their turn; more block in Write
+	// maxGroup bounds the writes of one commit. After more than 8,192 changed nodes, memdb walks a whole index to wake its watchers.
+	maxGroup = 256
 )
 
 // request is one Write on its way through the committer.
@@ -74,7 +71,6 @@ func (s *Store) commits(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		s.catchUp(ctx)
 		select {
 		case <-ctx.Done():
 		case e := <-s.epochs:
@@ -82,21 +78,9 @@ func (s *Store) commits(ctx context.Context) error {
 				return err
 			}
 		case r := <-s.requests:
-			if err := s.commit(s.group(r)); err != nil {
+			if err := s.commit(r); err != nil {
 				return err
 			}
-		}
-	}
-}
-
-// catchUp waits while the log is far ahead of the rows. On a full disk it would wait for ever; there the writes are refused.
-func (s *Store) catchUp(ctx context.Context) {
-	for s.backlog.Load() > maxBacklog && s.roomLeft() == nil {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.moved:
-		case <-time.After(time.Second):
 		}
 	}
 }
@@ -115,21 +99,21 @@ func (s *Store) group(first request) []request {
 	return group
 }
 
-// batch is a group under way: the pending state, and what has to be done once it is durable.
+// batch is a group under way: an open transaction of memdb, and what the accepted writes did in it.
 type batch struct {
-	edit    *edit
-	head    Revision
-	chain   []byte
-	records []Record
-	feed    []feedChange
-	touched []string
-	gone    []string
-	replies []reply // one per request
+	txn      *memdb.Txn
+	head     head
+	edits    []edit
+	changes  []change
+	writes   int
+	rowBytes int
 }
 
-// commit runs a group: each fn over the pending state, one append, one publication, then the answers.
-func (s *Store) commit(group []request) error {
+// commit runs a group: each fn in one transaction of memdb, one commit of the backend, one of memdb, then the answers.
+func (s *Store) commit(first request) error {
 	start := time.Now()
+	defer s.takeTurn()()
+	group := s.group(first)
 	if err := s.roomLeft(); err != nil {
 		for _, r := range group {
 			s.metrics.refused.Inc()
@@ -137,27 +121,25 @@ func (s *Store) commit(group []request) error {
 		}
 		return nil
 	}
-	b := &batch{edit: newEdit(s.memory), head: s.head, chain: s.chain}
-	for _, r := range group {
-		b.replies = append(b.replies, s.run(b, r))
+	b := &batch{txn: s.db.Txn(true)}
+	b.head = *headOf(b.txn)
+	replies := make([]reply, len(group))
+	for i, r := range group {
+		replies[i] = s.run(b, r)
 	}
 	var failed error
-	if len(b.records) > 0 {
-		s.step("commit")
-		if _, err := s.log.Append(context.WithoutCancel(group[0].ctx), s.head, b.records); err != nil {
-			failed = fmt.Errorf("commit revision %d: %w", b.head, err)
-		} else {
-			s.publish(b)
-		}
+	if b.writes > 0 {
+		failed = s.saveAndPublish(b)
 		s.metrics.commit.Observe(time.Since(start).Seconds())
-		s.metrics.group.Observe(float64(len(b.records)))
+		s.metrics.group.Observe(float64(b.writes))
 	}
+	b.txn.Abort() // does nothing after a commit
 	for i, r := range group {
 		if failed != nil {
 			// Also what fn said may rest on a write of this group, whose fate is unknown.
-			b.replies[i] = reply{err: fmt.Errorf("%w: %w", ErrUnknown, failed)}
+			replies[i] = reply{err: fmt.Errorf("%w: %w", ErrUnknown, failed)}
 		}
-		r.reply <- b.replies[i]
+		r.reply <- replies[i]
 	}
 	return failed
 }
@@ -167,86 +149,73 @@ func (s *Store) run(b *batch, r request) reply {
 	if err := r.ctx.Err(); err != nil {
 		return reply{err: err}
 	}
-	now := time.Now().UTC().Round(0)
-	t := newTxn(b.edit, b.head, s.epoch, now, s.mac)
+	t := newTxn(b.txn, &b.head, time.Now().UTC().Round(0), s.mac)
 	err := r.fn(t)
+	if err == nil && t.err == nil && len(t.edits) == 0 {
+		return reply{rev: b.head.revision}
+	}
+	var auditHash []byte
 	if err == nil {
-		err = t.err
+		auditHash, err = t.finish(r.audit, b.head.auditHash)
 	}
 	if err != nil {
-		b.edit.rollback()
+		if len(t.edits) > 0 {
+			b.restart(s.db)
+		}
 		return reply{err: err}
 	}
-	if len(t.written) == 0 {
-		return reply{rev: b.head}
-	}
-	a := AuditRecord{Audit: r.audit, Revision: t.revision, Prev: b.chain}
-	if a.At.IsZero() {
-		a.At = now
-	}
-	a.Detail = cmp.Or(t.detail, a.Detail)
-	header, err := json.Marshal(a)
-	if err != nil {
-		b.edit.rollback()
-		return reply{err: fmt.Errorf("encode the audit record: %w", err)}
-	}
-	b.edit.accept()
-	b.chain = link(header)
-	b.head = t.revision
-	b.records = append(b.records, Record{
-		Revision: t.revision, Epoch: s.epoch.Number, At: now, Rows: append(t.written, Row{Table: tableAudit, Header: header}),
-	})
-	b.feed, b.touched, b.gone = append(b.feed, t.feed...), append(b.touched, t.touched...), append(b.gone, t.gone...)
+	b.head.revision, b.head.auditHash = t.revision, auditHash
+	b.edits, b.changes = append(b.edits, t.edits...), append(b.changes, t.changes...)
+	b.writes, b.rowBytes = b.writes+1, b.rowBytes+t.rowBytes
 	return reply{rev: t.revision}
 }
 
-// link is the hash of an audit record, which the next one carries.
-func link(header []byte) []byte {
-	sum := sha256.Sum256(header)
-	return sum[:]
+// restart undoes a write that failed. memdb has no savepoints, so the accepted writes are applied again.
+func (b *batch) restart(db *memdb.MemDB) {
+	b.txn.Abort()
+	b.txn = db.Txn(true)
+	for _, e := range b.edits {
+		e.apply(b.txn)
+	}
 }
 
-// publish makes a durable group visible.
-func (s *Store) publish(b *batch) {
-	s.memory, s.head, s.chain = &b.edit.memory, b.head, b.chain
-	dirty := map[string]bool{}
-	for _, uid := range b.touched {
-		dirty[uid] = true
+// saveAndPublish makes a group durable, then visible.
+func (s *Store) saveAndPublish(b *batch) error {
+	s.step("commit")
+	start := time.Now()
+	if err := s.save(append(b.changes, headChanges(b.head.revision)...)); err != nil {
+		return fmt.Errorf("commit revision %d: %w", b.head.revision, err)
 	}
-	now := time.Now()
-	s.mu.Lock()
-	s.view = viewOf(s.memory, b.head, s.epoch)
-	for _, c := range b.feed {
-		f := s.feeds[c.cluster]
-		if f == nil {
-			f = &feed{}
-			s.feeds[c.cluster] = f
-		}
-		f.set(c.uid, c.row)
-		f.told = now
-		dirty[c.cluster] = true
-	}
-	for uid := range dirty {
-		s.wake(uid)
-	}
-	s.mu.Unlock()
-	for _, c := range b.feed {
-		if c.row == nil {
-			s.observed.forgetAt(c.cluster, c.uid)
+	s.metrics.save.Observe(time.Since(start).Seconds())
+	s.metrics.rowBytes.Add(float64(b.rowBytes))
+	s.step("publish")
+	renewFeeds(b.txn, b.edits, time.Now())
+	putHead(b.txn, &b.head)
+	b.txn.Commit()
+	for _, e := range b.edits {
+		switch {
+		case e.deleted && e.table == tableJobs:
+			s.observed.forget(e.row.key)
+		case e.deleted && e.table == tableOrders:
+			s.observed.forgetAt(e.row.owner, orderOf(e.row).UID)
 		}
 	}
-	s.observed.forget(b.gone)
-	size := 0
-	for _, r := range b.records {
-		size += r.size()
+	return nil
+}
+
+// takeTurn waits until the caller is the only writer of the backend; call the result to end the turn. Turns are taken in
+// order, so a change waits for at most one batch of statuses.
+func (s *Store) takeTurn() (end func()) {
+	s.turn <- struct{}{}
+	return func() { <-s.turn }
+}
+
+// save commits to the backend, in the caller's turn. After one failure it refuses, because the state on disk is unknown.
+func (s *Store) save(changes []change) error {
+	if s.failed == nil {
+		s.failed = s.backend.commit(changes)
 	}
-	s.metrics.logBytes.Add(float64(size))
-	if s.backlog.Add(int64(size)) > logLimit {
-		select {
-		case s.full <- struct{}{}:
-		default:
-		}
-	}
+	return s.failed
 }
 
 // roomLeft refuses before the disk is full: a commit that runs into the end of the disk has an unknown outcome.

@@ -1,14 +1,12 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 )
 
 func TestAnErrorOfOneWriteAbortsThatWriteAlone(t *testing.T) {
@@ -115,25 +113,28 @@ func TestTooLittleSpaceRefusesWritesAndServesReads(t *testing.T) {
 	}
 }
 
-// brokenLog appends, and then says that it failed: as a disk whose last sync failed after the data arrived.
-type brokenLog struct {
-	Log
+// brokenDisk commits writes, and then says that it failed: as a disk whose last sync failed after the data arrived.
+type brokenDisk struct {
+	backend
 	lost bool // the data did not arrive
 }
 
-func (l brokenLog) Append(ctx context.Context, after Revision, r []Record) (Revision, error) {
-	if !l.lost {
-		if _, err := l.Log.Append(ctx, after, r); err != nil {
-			return 0, err
+func (d brokenDisk) commit(changes []change) error {
+	if changes[0].table == tableEpochs {
+		return d.backend.commit(changes)
+	}
+	if !d.lost {
+		if err := d.backend.commit(changes); err != nil {
+			return err
 		}
 	}
-	return 0, errors.New("input/output error")
+	return errors.New("input/output error")
 }
 
 func TestAFailedCommitIsUnknownAndEndsRun(t *testing.T) {
 	for _, lost := range []bool{false, true} {
 		dir := t.TempDir()
-		s := start(t, Options{Dir: dir, Init: true, faults: faults{log: func(l Log) Log { return brokenLog{l, lost} }}})
+		s := start(t, Options{Dir: dir, Init: true, faults: faults{wrap: func(b backend) backend { return brokenDisk{b, lost} }}})
 		_, err := s.Write(t.Context(), who, func(txn *Txn) error { txn.PutTenant(Tenant{Name: "x"}); return nil })
 		if !errors.Is(err, ErrUnknown) {
 			t.Errorf("write: %v, want ErrUnknown", err)
@@ -181,28 +182,42 @@ func TestNobodyWaitsForEverOnceRunEnded(t *testing.T) {
 	})
 }
 
-// Writes that come faster than checkpoints carry them over must not make the next start longer and longer.
-func TestWritesWaitForCheckpointsThatAreFarBehind(t *testing.T) {
-	s := start(t, Options{Dir: t.TempDir(), Init: true})
-	defer s.stop(t)
-	s.moving.Lock() // no checkpoint gets on
-	s.backlog.Add(maxBacklog + 1)
-	answers := make(chan error, 3)
-	for range cap(answers) {
-		go func() {
-			_, err := s.Write(t.Context(), who, func(txn *Txn) error { txn.PutTenant(Tenant{Name: "x"}); return nil })
-			answers <- err
-		}()
-		time.Sleep(30 * time.Millisecond) // each in a group of its own
-	}
-	if n := len(answers); n > 1 { // the first may have been taken before
-		t.Errorf("%d writes did not wait", n)
-	}
-	s.backlog.Add(-maxBacklog - 1)
-	s.moving.Unlock()
-	for range cap(answers) {
-		if err := <-answers; err != nil {
-			t.Error(err)
+func TestQueuedWritesShareOneCommitAndAreInvisibleBeforeIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		commits, disk := 0, make(chan struct{})
+		s := start(t, Options{Dir: t.TempDir(), Init: true, faults: faults{step: func(step string) {
+			if step == "commit" {
+				commits++
+				<-disk
+			}
+		}}})
+		defer s.stop(t)
+		refused := errors.New("refused")
+		var wg sync.WaitGroup
+		for i := range 10 {
+			wg.Go(func() {
+				_, err := s.Write(t.Context(), who, func(txn *Txn) error {
+					putJob(txn, "c1", fmt.Sprint("j", i), fmt.Sprint("job-", i), 1)
+					dropJob(txn, "c1", fmt.Sprint("j", i-2))
+					if i%2 == 1 {
+						return refused
+					}
+					return nil
+				})
+				if (i%2 == 1) != errors.Is(err, refused) {
+					t.Errorf("write %d: %v", i, err)
+				}
+			})
+			synctest.Wait() // in this order
 		}
-	}
+		if v := s.View(); v.Head() != 0 || v.CountJobs("default") != 0 {
+			t.Errorf("%d jobs at revision %d before the commit", v.CountJobs("default"), v.Head())
+		}
+		close(disk)
+		wg.Wait()
+		rows, upTo, _ := s.Feed("c1", 0, 1<<20, nil)
+		if commits != 2 || upTo != 5 || fmt.Sprint(uids(rows), s.View().JobsOf("c1")) != "[j8] [j8]" {
+			t.Errorf("%d commits up to revision %d, orders %v, jobs %v", commits, upTo, uids(rows), s.View().JobsOf("c1"))
+		}
+	})
 }

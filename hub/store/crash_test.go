@@ -17,7 +17,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// A copy of the files taken before any step of a commit, a checkpoint or a status flush is what a kill there leaves.
+// A copy of the files taken before any step of a commit or a status flush is what a kill there leaves.
 func TestAKillBetweenAnyTwoStepsLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	type left struct {
@@ -57,11 +57,6 @@ func TestAKillBetweenAnyTwoStepsLosesNothing(t *testing.T) {
 		mu.Lock()
 		status = statusOf(g).Message
 		mu.Unlock()
-		if g%2 == 0 {
-			if err := s.checkpoint(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-		}
 	}
 	s.stop(t)
 	seen := map[string]int{}
@@ -86,7 +81,7 @@ func TestAKillBetweenAnyTwoStepsLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, step := range []string{"commit", "write statuses", "checkpoint read", "checkpoint moved", "checkpoint trimmed"} {
+	for _, step := range []string{"commit", "publish", "write statuses"} {
 		if seen[step] == 0 {
 			t.Errorf("no kill before %q was tried", step)
 		}
@@ -115,11 +110,6 @@ func child(dir string) {
 		os.Exit(1)
 	}
 	go func() { fmt.Println("error", s.Run(ctx)) }()
-	go func() {
-		for { // checkpoints without pause, beside the writes
-			s.full <- struct{}{}
-		}
-	}()
 	for w := range 4 {
 		go func() {
 			for i := 0; ; i++ {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -23,50 +23,53 @@ func nextEpoch(last, seen int64, now time.Time) (int64, error) {
 
 // beginNext begins the epoch that follows the last.
 func (s *Store) beginNext() error {
-	last := int64(0)
-	if n := len(s.spans); n > 0 {
-		last = s.spans[n-1].Epoch.Number
-	}
-	number, err := nextEpoch(last, 0, time.Now())
+	number, err := nextEpoch(s.View().Epoch().Number, 0, time.Now())
 	if err != nil {
 		return err
 	}
 	return s.begin(number)
 }
 
-// begin makes an epoch durable that starts after the store's head. Open and the committer alone call it.
+// begin makes an epoch durable that starts after the store's head.
 func (s *Store) begin(number int64) error {
 	id := make([]byte, 16)
 	_, _ = rand.Read(id) // never fails
-	head := s.head
-	next := Span{Epoch: Epoch{Number: number, ID: hex.EncodeToString(id)}, First: head + 1, Last: head}
-	write := []Span{next}
-	spans := slices.Clone(s.spans)
-	if n := len(spans); n > 0 {
-		spans[n-1].Last = head
-		write = []Span{spans[n-1], next}
+	defer s.takeTurn()()
+	txn := s.db.Txn(true)
+	defer txn.Abort()
+	next := *headOf(txn)
+	next.spans = append(next.ancestry(), Span{
+		Epoch: Epoch{Number: number, ID: hex.EncodeToString(id)}, First: next.revision + 1, Last: next.revision,
+	})
+	next.spans = next.spans[max(0, len(next.spans)-maxSpans):]
+	changes, err := spanChanges(next.spans)
+	if err == nil {
+		err = s.save(changes)
 	}
-	if err := s.rows.putSpans(write...); err != nil {
+	if err != nil {
 		return fmt.Errorf("start epoch %d: %w", number, err)
 	}
-	spans = append(spans, next)
-	spans = spans[max(0, len(spans)-maxSpans):]
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.spans, s.epoch = spans, next.Epoch
-	s.view = viewOf(s.memory, head, s.epoch)
+	putHead(txn, &next)
+	txn.Commit()
 	return nil
+}
+
+// spanChanges saves the span that ended, if any, and the one that begins. It deletes those that left the ancestry.
+func spanChanges(spans []Span) ([]change, error) {
+	changes := []change{deleteKeys(tableEpochs, keyRange{to: string(be8(spans[0].Epoch.Number))})}
+	for _, span := range spans[max(0, len(spans)-2):] {
+		payload, err := json.Marshal(span)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, putKey(tableEpochs, string(be8(span.Epoch.Number)), frame(payload)))
+	}
+	return changes, nil
 }
 
 // Ancestry lists which epochs wrote which revisions, oldest first, the last 4,096. The current epoch is the last, up to
 // the head.
-func (s *Store) Ancestry() []Span {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	out := slices.Clone(s.spans)
-	out[len(out)-1].Last = s.view.Head()
-	return out
-}
+func (s *Store) Ancestry() []Span { return headOf(s.db.Txn(false)).ancestry() }
 
 // epochRequest asks the committer for an epoch with a number above the given one.
 type epochRequest struct {
@@ -101,11 +104,12 @@ func (s *Store) EpochAtLeast(ctx context.Context, number int64) (Epoch, error) {
 
 // advance answers one epochRequest; an error of its own means that the disk failed.
 func (s *Store) advance(r epochRequest) error {
-	if s.epoch.Number > r.above {
-		r.reply <- epochReply{epoch: s.epoch}
+	current := s.View().Epoch()
+	if current.Number > r.above {
+		r.reply <- epochReply{epoch: current}
 		return nil
 	}
-	number, err := nextEpoch(s.epoch.Number, r.above, time.Now())
+	number, err := nextEpoch(current.Number, r.above, time.Now())
 	if err == nil {
 		err = s.roomLeft()
 	}
@@ -118,6 +122,6 @@ func (s *Store) advance(r epochRequest) error {
 		return err
 	}
 	s.logger.Info("started a later epoch than an agent has seen", "epoch", number, "seen", r.above)
-	r.reply <- epochReply{epoch: s.epoch}
+	r.reply <- epochReply{epoch: s.View().Epoch()}
 	return nil
 }

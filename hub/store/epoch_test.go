@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -109,18 +110,24 @@ func TestAnEpochFarAheadOfTheClockIsNotBelieved(t *testing.T) {
 }
 
 func TestOldEpochsLeaveTheAncestry(t *testing.T) {
-	s := mustOpen(t, Options{Dir: t.TempDir(), Init: true})
-	defer s.Close()
-	s.rows.db.NoSync = true
-	spans := make([]Span, maxSpans+10)
-	for i := range spans {
-		spans[i] = Span{Epoch: Epoch{Number: int64(i + 1)}}
+	dir := t.TempDir()
+	s := mustOpen(t, Options{Dir: dir, Init: true, faults: unsynced})
+	for range maxSpans + 10 {
+		if err := s.beginNext(); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if err := s.rows.putSpans(spans...); err != nil {
+	kept := s.Ancestry()
+	if len(kept) != maxSpans || kept[len(kept)-1].Epoch != s.View().Epoch() {
+		t.Errorf("%d epochs kept", len(kept))
+	}
+	_ = s.Close()
+	s, err := read(t.Context(), Options{Dir: dir})
+	if err != nil {
 		t.Fatal(err)
 	}
-	kept, err := s.rows.spans()
-	if err != nil || len(kept) != maxSpans || kept[len(kept)-1].Epoch.Number != s.View().Epoch().Number {
-		t.Errorf("%d epochs kept, %v", len(kept), err)
+	defer s.Close()
+	if saved := s.Ancestry(); !slices.Equal(saved, kept) {
+		t.Errorf("%d epochs on disk, which differ from those in memory", len(saved))
 	}
 }

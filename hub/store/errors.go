@@ -15,6 +15,6 @@ var (
 	ErrLocked = errors.New("another hub uses this directory")
 	// ErrEpochAhead: an epoch number more than a day ahead of the clock is not believed.
 	ErrEpochAhead = errors.New("epoch number is too far ahead of this hub's clock")
-	// ErrDamaged: Open found a file that is missing, empty, unreadable or does not fit the others.
+	// ErrDamaged: Open found a file that is missing, empty, unreadable or does not fit the log of an older version.
 	ErrDamaged = errors.New("cannot open the hub's store")
 )

@@ -1,141 +1,80 @@
 package store
 
 import (
-	"cmp"
-	"slices"
+	"context"
+	"sync"
 	"time"
+
+	"github.com/hashicorp/go-memdb"
+
+	"github.com/waterwheel-io/waterwheel/internal/digest"
 )
 
-// feed is one cluster's orders in revision order, one place each: its newest revision. So it compacts itself, and 500
-// edits of one job are one row. Written by the committer, under Store.mu.
+// feed stands for one state of a cluster's orders, which are in indexFeed. Streams watch its row, because memdb cannot
+// watch a range.
 type feed struct {
-	places []place        // by revision; a superseded place is a hole, order nil
-	at     map[string]any // the orders by uid
-	holes  int
-	told   time.Time // when the newest became visible
-	writes uint64    // of rows, drops included
+	published time.Time // when the newest order became visible
 
-	followed bool        // live has the sums of the rows as they were before changes
-	changes  []rowChange // since then, oldest first
-	live     liveRoot    // guarded by its own lock
+	summed sync.Once // sets the two below
+	root   [digest.Size]byte
+	newest Revision
 }
 
-type place struct {
-	rev   Revision
-	order any // *FeedRow, or one that is still stored
+func putFeed(txn *memdb.Txn, clusterUID string, published time.Time) {
+	must(txn.Insert(tableFeeds, &row{key: clusterUID, value: &feed{published: published}}))
 }
 
-func rowOf(order any) *FeedRow { return valueOf(order).(*FeedRow) }
-
-// set moves an order to a newer revision; row nil drops it.
-func (f *feed) set(uid string, row *FeedRow) {
-	f.writes++
-	if f.at == nil {
-		f.at = map[string]any{}
-	}
-	old, ok := f.at[uid]
-	f.follow(old, row)
-	if ok {
-		i := f.find(orderRevision(old))
-		for f.places[i].order != old {
-			i++ // rows of one write share its revision
-		}
-		f.places[i].order = nil
-		f.holes++
-		delete(f.at, uid)
-	}
-	if row != nil {
-		f.places = append(f.places, place{row.Version.Revision, row})
-		f.at[uid] = row
-	}
-	if f.holes > 32 && f.holes > len(f.places)/2 {
-		f.places = slices.DeleteFunc(f.places, func(p place) bool { return p.order == nil })
-		f.holes = 0
-	}
-}
-
-// newest is the revision of the newest row, 0: there is none.
-func (f *feed) newest() Revision {
-	for _, p := range slices.Backward(f.places) {
-		if p.order != nil {
-			return p.rev
+// renewFeeds replaces the feed of each cluster whose orders changed. It also gives a new cluster a feed, because a watch
+// of a missing row fires for other rows too.
+func renewFeeds(txn *memdb.Txn, edits []edit, now time.Time) {
+	renewed := map[string]bool{}
+	for _, e := range edits {
+		switch {
+		case e.table == tableOrders && !renewed[e.row.owner]:
+			renewed[e.row.owner] = true
+			putFeed(txn, e.row.owner, now)
+		case e.table == tableClusters && rowByKey(txn, tableFeeds, e.row.key) == nil:
+			putFeed(txn, e.row.key, time.Time{})
 		}
 	}
-	return 0
-}
-
-// find is the first place at rev or later.
-func (f *feed) find(rev Revision) int {
-	i, _ := slices.BinarySearchFunc(f.places, rev, func(p place, r Revision) int { return cmp.Compare(p.rev, r) })
-	return i
-}
-
-// since takes whole writes after a revision until maxBytes are full, at least one. done: nothing is left after them.
-func (f *feed) since(after Revision, maxBytes int, wanted func(FeedRow) bool) (rows []FeedRow, upTo Revision, done bool) {
-	upTo = after
-	size := 0
-	for i := f.find(after + 1); i < len(f.places); {
-		var write []FeedRow
-		bytes, rev := 0, f.places[i].rev
-		for ; i < len(f.places) && f.places[i].rev == rev; i++ {
-			if f.places[i].order == nil {
-				continue
-			}
-			if r := rowOf(f.places[i].order); wanted == nil || wanted(*r) {
-				write = append(write, *r)
-				bytes += len(r.Body) + rowOverhead
-			}
-		}
-		if len(rows) > 0 && len(write) > 0 && size+bytes > maxBytes {
-			return rows, upTo, false
-		}
-		rows, size, upTo = append(rows, write...), size+bytes, rev
-	}
-	return rows, upTo, true
 }
 
 // rowOverhead is about what a row takes on the wire beside its body.
 const rowOverhead = 160
 
 // Feed gives the orders of one cluster with a revision after the given one, in revision order: about maxBytes of them,
-// at least one. upTo is the revision up to which nothing is missing once these rows are recorded; it is the log's head
+// at least one. upTo is the revision up to which nothing is missing once these rows are recorded; it is the head
 // when nothing is left. A write's rows are never split (see MaxFrameBytes), so more, which would say that the last write
-// goes on in the next call, is false as long as that holds. Rows that are not wanted are left out; nil: all are. wanted
-// must not call the store.
+// goes on in the next call, is false as long as that holds. Rows that are not wanted are left out; nil: all are.
 func (s *Store) Feed(clusterUID string, after Revision, maxBytes int, wanted func(FeedRow) bool) (rows []FeedRow, upTo Revision, more bool) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	head := s.view.Head()
-	f, ok := s.feeds[clusterUID]
-	if !ok {
-		return nil, max(after, head), false
+	view := s.View()
+	size, whole := 0, 0 // rows[:whole] are of writes before the current one
+	current := after
+	for r := range rowsFrom(view.txn, tableOrders, indexFeed, clusterUID, feedKey(clusterUID, max(after, 0)+1)) {
+		if r.revision != current {
+			whole, upTo, current = len(rows), current, r.revision
+		}
+		order := orderOf(r)
+		if wanted != nil && !wanted(order) {
+			continue
+		}
+		if size += len(order.Body) + rowOverhead; size > maxBytes && whole > 0 {
+			return rows[:whole], upTo, false
+		}
+		rows = append(rows, order)
 	}
-	rows, upTo, done := f.since(after, maxBytes, wanted)
-	if done {
-		// Taken under the same lock as the rows: no write of this cluster lies between them and the head.
-		upTo = max(upTo, head)
-	}
-	return rows, upTo, false
+	return rows, max(after, view.head), false
 }
 
-// Order is the newest order of a cluster about a job, a tombstone too: that of the newest View, found without a search.
+// Order is the newest order of a cluster about a job, a tombstone too.
 func (s *Store) Order(clusterUID, uid string) (FeedRow, bool) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if f, ok := s.feeds[clusterUID]; ok {
-		if r, ok := f.at[uid]; ok {
-			return *rowOf(r), true
-		}
-	}
-	return FeedRow{}, false
+	return reads{txn: s.db.Txn(false)}.Order(clusterUID, uid)
 }
 
 // Published is when the newest order of a cluster became visible: durable, and told to subscribers. Zero: none since the start.
 func (s *Store) Published(clusterUID string) time.Time {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if f, ok := s.feeds[clusterUID]; ok {
-		return f.told
+	if f, ok := get[*feed](s.db.Txn(false), tableFeeds, clusterUID); ok {
+		return f.published
 	}
 	return time.Time{}
 }
@@ -143,29 +82,35 @@ func (s *Store) Published(clusterUID string) time.Time {
 // Subscribe gives a channel of size one that is signalled after each commit that changed a cluster's feed or the
 // cluster's own row. A signal says "look again"; several changes may be one. cancel must be called, once is enough.
 func (s *Store) Subscribe(clusterUID string) (changed <-chan struct{}, cancel func()) {
-	ch := make(chan struct{}, 1)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.subscribers[clusterUID] == nil {
-		s.subscribers[clusterUID] = map[chan struct{}]struct{}{}
-	}
-	s.subscribers[clusterUID][ch] = struct{}{}
-	return ch, func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.subscribers[clusterUID], ch)
-		if len(s.subscribers[clusterUID]) == 0 {
-			delete(s.subscribers, clusterUID)
+	signal := make(chan struct{}, 1)
+	ctx, stop := context.WithCancel(context.Background())
+	seen, watches := s.watchCluster(clusterUID)
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for watches.WatchCtx(ctx) == nil {
+			before := seen
+			if seen, watches = s.watchCluster(clusterUID); seen == before {
+				continue
+			}
+			select {
+			case signal <- struct{}{}:
+			default: // the subscriber has not taken the last signal yet
+			}
 		}
+	})
+	return signal, func() {
+		stop()
+		watcher.Wait()
 	}
 }
 
-// wake signals a cluster's subscribers; the caller holds mu.
-func (s *Store) wake(clusterUID string) {
-	for ch := range s.subscribers[clusterUID] {
-		select {
-		case ch <- struct{}{}:
-		default: // it has a signal it did not take yet
-		}
+// watchCluster returns the rows of a cluster and of its feed, and a set that fires when one of them may have changed.
+func (s *Store) watchCluster(clusterUID string) (rows [2]*row, watches memdb.WatchSet) {
+	snapshot, watches := s.db.Txn(false), memdb.NewWatchSet()
+	for i, table := range [...]string{tableClusters, tableFeeds} {
+		r, changed := watchRow(snapshot, table, clusterUID)
+		rows[i] = r
+		watches.Add(changed)
 	}
+	return rows, watches
 }

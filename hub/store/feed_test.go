@@ -13,13 +13,17 @@ import (
 // later and never earlier, the rows of one write come together.
 func TestFeedNeverHidesARowBehindACursor(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var f feed
-		newest := map[string]*FeedRow{}
+		s := inMemory(t)
+		s.writeNow(t, func(txn *Txn) { // the neighbours in the index
+			txn.PutOrder(FeedRow{ClusterUID: "b", UID: "other"})
+			txn.PutOrder(FeedRow{ClusterUID: "c1", UID: "other"})
+		})
+		newest := map[string]FeedRow{}
 		cursor, recorded, head := Revision(0), map[string]Revision{}, Revision(0)
 		liveOnly := rapid.Bool().Draw(t, "live only")
 		wanted := func(r FeedRow) bool { return !liveOnly || !r.Deleted }
 		read := func(maxBytes int) {
-			rows, upTo, done := f.since(cursor, maxBytes, wanted)
+			rows, upTo, _ := s.Feed("c", cursor, maxBytes, wanted)
 			checkFrame(t, rows, cursor, upTo, maxBytes)
 			for _, r := range rows {
 				if r.Version.Revision <= recorded[r.UID] {
@@ -28,9 +32,6 @@ func TestFeedNeverHidesARowBehindACursor(t *testing.T) {
 				recorded[r.UID] = r.Version.Revision
 			}
 			cursor = upTo
-			if done {
-				cursor = max(cursor, head)
-			}
 			for uid, r := range newest {
 				if r.Version.Revision <= cursor && recorded[uid] != r.Version.Revision && !(liveOnly && r.Deleted) {
 					t.Fatalf("cursor %d passed %s at %d; recorded %d", cursor, uid, r.Version.Revision, recorded[uid])
@@ -42,23 +43,24 @@ func TestFeedNeverHidesARowBehindACursor(t *testing.T) {
 				read(rapid.IntRange(1, 2000).Draw(t, "max bytes"))
 				continue
 			}
-			head++
-			for _, n := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 1, 4, rapid.ID).Draw(t, "uids") {
-				uid := fmt.Sprint(n)
-				if newest[uid] != nil && rapid.IntRange(0, 5).Draw(t, "drop") == 0 {
-					f.set(uid, nil)
-					delete(newest, uid)
-					continue
+			head = s.writeNow(t, func(txn *Txn) {
+				for _, n := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 1, 4, rapid.ID).Draw(t, "uids") {
+					uid := fmt.Sprint(n)
+					if _, ok := newest[uid]; ok && rapid.IntRange(0, 5).Draw(t, "drop") == 0 {
+						txn.DropOrder("c", uid)
+						delete(newest, uid)
+						continue
+					}
+					body := make([]byte, rapid.IntRange(0, 300).Draw(t, "size"))
+					txn.PutOrder(FeedRow{ClusterUID: "c", UID: uid, Deleted: rapid.Bool().Draw(t, "deleted"), Body: body})
+					newest[uid], _ = txn.Order("c", uid)
 				}
-				r := &FeedRow{UID: uid, Version: Version{1, head}, Deleted: rapid.Bool().Draw(t, "deleted"), Body: make([]byte, rapid.IntRange(0, 300).Draw(t, "size"))}
-				f.set(uid, r)
-				newest[uid] = r
-			}
+			})
 		}
 		for cursor < head {
 			read(1 << 20)
 		}
-		checkKept(t, &f, newest)
+		checkKept(t, s, newest)
 	})
 }
 
@@ -82,11 +84,11 @@ func checkFrame(t *rapid.T, rows []FeedRow, after, upTo Revision, maxBytes int) 
 	}
 }
 
-func checkKept(t *rapid.T, f *feed, newest map[string]*FeedRow) {
+func checkKept(t *rapid.T, s *Store, newest map[string]FeedRow) {
 	t.Helper()
-	all, _, _ := f.since(0, 1<<30, nil)
-	if len(all) != len(newest) || len(f.places) > 2*len(newest)+34 {
-		t.Fatalf("%d rows in %d places, want %d rows", len(all), len(f.places), len(newest))
+	all, _, _ := s.Feed("c", 0, 1<<30, nil)
+	if len(all) != len(newest) {
+		t.Fatalf("%d rows, want %d", len(all), len(newest))
 	}
 	if !slices.IsSortedFunc(all, func(a, b FeedRow) int { return cmp.Compare(a.Version.Revision, b.Version.Revision) }) {
 		t.Fatalf("not in revision order")
@@ -117,7 +119,7 @@ func TestFeedOfAWriteComesWholeAndTheCursorGoesToTheHead(t *testing.T) {
 	}
 	rows, upTo, _ = s.Feed("c1", upTo, 2500, nil)
 	if !slices.Equal(uids(rows), []string{"e"}) || upTo != other {
-		t.Errorf("last frame %v up to %d, want the log's head %d", uids(rows), upTo, other)
+		t.Errorf("last frame %v up to %d, want the head %d", uids(rows), upTo, other)
 	}
 	s.write(t, func(txn *Txn) { txn.PutOrder(FeedRow{ClusterUID: "c1", UID: "a", Deleted: true}) })
 	live, _, _ := s.Feed("c1", 0, 1<<20, func(r FeedRow) bool { return !r.Deleted })

@@ -2,72 +2,32 @@ package store
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"time"
 
-	"go.etcd.io/bbolt"
 	"golang.org/x/sys/unix"
-
-	"github.com/waterwheel-io/waterwheel/internal/journal"
 )
 
-// The two files, and what stands in them. Values in [brackets] are frames (record.go).
-//
-//	log.journal                           what was written, until rows.db has it
-//	└─ revision → [Record]                no gaps; the last one always stays
-//
-//	rows.db                               the newest rows as of meta/head, and what memory does not hold
-//	├─ meta
-//	│  ├─ schema  uint16
-//	│  ├─ store   16 random bytes, the journal's id too
-//	│  ├─ sum     8 bytes, over everything else in the file (sum.go)
-//	│  └─ head    revision (8 bytes): everything up to here is in this file
-//	├─ rows
-//	│  └─ tenants, clusters, tokens, jobs, assignments, orders       key → [revision, Row]
-//	├─ stubs      cluster, uid → [revision, Row]      of dropped orders, 180 days
-//	├─ epochs     number (8 bytes) → [Span]           the last 4,096
-//	├─ observed   job uid → [StatusRow]               written behind, or before the answer
-//	├─ history    job uid, generation (8 bytes) → [revision, Row of the job]    the last 50
-//	│  └─ <job uid>   generation (8 bytes) → the same    as schema 2 had it, until the job is gone
-//	└─ audit      revision (8 bytes) → [revision, Row]    a hash chain, the last million
-//
-// rows.db is exactly the state at its head at any time: a checkpoint moves whole records over, in order, in one
-// transaction with the head. So a kill between any two steps loses nothing and repeats nothing that matters.
-const (
-	logFile  = "log.journal"
-	rowsFile = "rows.db"
-)
+// rowsFile is the store's file in its directory.
+const rowsFile = "rows.db"
 
-const (
-	bucketMeta     = "meta"
-	bucketRows     = "rows"
-	bucketStubs    = tableStubs
-	bucketEpochs   = "epochs"
-	bucketObserved = "observed"
-	bucketHistory  = "history"
-	bucketAudit    = tableAudit
-
-	metaSchema = "schema"
-	metaStore  = "store"
-	metaHead   = "head"
-	metaSum    = "sum"
-)
-
-var rowsBuckets = []string{bucketRows, bucketStubs, bucketEpochs, bucketObserved, bucketHistory, bucketAudit}
+// storeFiles are the files of a store of any schema.
+var storeFiles = [...]string{rowsFile, oldJournalFile, oldLogFile}
 
 // lockTimeout is how long Open waits for another process to let go of a file.
 const lockTimeout = time.Second
 
 // damaged says which file cannot be used, why, and what helps.
 func damaged(path string, why error) error {
-	if errors.Is(why, ErrDamaged) || errors.Is(why, ErrLocked) {
+	if errors.Is(why, ErrDamaged) || errors.Is(why, ErrLocked) || errors.Is(why, context.Canceled) {
 		return why
+	}
+	if errors.Is(why, fs.ErrNotExist) {
+		why = errors.New("is missing")
 	}
 	if help := Remedy(why); help != "" {
 		return fmt.Errorf("%w: %s: %w; %s", ErrDamaged, path, why, help)
@@ -76,139 +36,106 @@ func damaged(path string, why error) error {
 		" (its agents keep their jobs running)", ErrDamaged, path, why, filepath.Dir(path))
 }
 
-// guarded turns a panic of bbolt over damaged pages, also one about memory that is not there, into an error.
-func guarded(path string, fn func() error) (err error) {
-	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	defer func() {
-		if p := recover(); p != nil {
-			err = damaged(path, fmt.Errorf("damaged pages: %v", p))
-		}
-	}()
-	return fn()
-}
-
-// openLocked opens a locked bbolt file, once all of it was checked.
-func openLocked(ctx context.Context, f *os.File) (*bbolt.DB, error) {
-	if err := checkLocked(ctx, f, nil); err != nil {
-		return nil, err
-	}
-	return openBolt(f, bbolt.Open)
-}
-
-// checkLocked looks at all of a locked file before bbolt sees it, or closes it. As inspect, it gives each value to each.
-func checkLocked(ctx context.Context, f *os.File, each func(path string, key, value []byte) error) error {
-	info, err := f.Stat()
-	if err == nil {
-		err = inspect(ctx, f, info.Size(), each)
-	}
+// lockStoreFile locks a bbolt file of a store and returns its schema.
+func lockStoreFile(ctx context.Context, path string) (*os.File, int, error) {
+	f, err := lock(ctx, path)
 	if err != nil {
-		_ = f.Close() // what is wrong with it is told
-		return damaged(f.Name(), err)
+		return nil, 0, damaged(path, err)
 	}
-	return nil
+	schema, err := inspectSchema(ctx, f)
+	if err != nil {
+		return nil, 0, errors.Join(damaged(path, err), f.Close())
+	}
+	return f, schema, nil
 }
 
-// lock opens a file that is there and not empty, and takes the lock that bbolt takes.
+// checkFile checks a file that no hub writes to, as Open does.
+func checkFile(ctx context.Context, path string, l *loader) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	schema, err := inspectSchema(ctx, f)
+	if err != nil {
+		return err
+	}
+	if schema < Schema {
+		return fmt.Errorf("it is one of the two files of a store of schema %d; put both into the store's directory instead", schema)
+	}
+	return inspectFile(ctx, f, l.value)
+}
+
+// lock opens a file and takes the lock that bbolt takes.
 func lock(ctx context.Context, path string) (*os.File, error) {
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, damaged(path, errors.New("is missing"))
-	}
-	if err != nil {
-		return nil, damaged(path, err)
-	}
-	if info, err := f.Stat(); err != nil || info.Size() == 0 {
-		// bbolt would make a new store of it, and a hub that knows nothing must not come up by mistake.
-		return nil, damaged(path, errors.Join(errors.New("is empty"), err, f.Close()))
-	}
 	for end := time.Now().Add(lockTimeout); ; time.Sleep(lockTimeout / 20) {
-		err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
-		if err == nil {
+		f, err := os.OpenFile(path, os.O_RDWR, 0)
+		if err != nil {
+			return nil, err
+		}
+		// A migration or a restore may have replaced the file before it released the lock.
+		if unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil && isAt(f, path) {
 			return f, nil
 		}
+		_ = f.Close()
 		if ctx.Err() != nil || time.Now().After(end) {
-			return nil, errors.Join(fmt.Errorf("%w: %s", ErrLocked, filepath.Dir(path)), f.Close())
+			return nil, fmt.Errorf("%w: %s", ErrLocked, filepath.Dir(path))
 		}
 	}
 }
 
-type opener = func(path string, mode os.FileMode, o *bbolt.Options) (*bbolt.DB, error)
-
-// openBolt opens a locked file with bbolt's Open, or leaves it unlocked.
-func openBolt(f *os.File, open opener) (db *bbolt.DB, err error) {
-	options := boltOptions()
-	options.OpenFile = func(string, int, os.FileMode) (*os.File, error) { return f, nil }
-	err = guarded(f.Name(), func() error {
-		db, err = open(f.Name(), 0o600, options)
-		return err
-	})
-	if err == nil {
-		return db, nil
-	}
-	// A panic of bbolt leaves the file open and mapped, and a map keeps the lock even of a closed file.
-	_ = unix.Flock(int(f.Fd()), unix.LOCK_UN)
-	_ = f.Close()
-	return nil, damaged(f.Name(), err)
+func isAt(f *os.File, path string) bool {
+	open, openErr := f.Stat()
+	named, namedErr := os.Stat(path)
+	return openErr == nil && namedErr == nil && os.SameFile(open, named)
 }
 
-func boltOptions() *bbolt.Options {
-	return &bbolt.Options{
-		Timeout:         lockTimeout,
-		NoFreelistSync:  true, // 10 times less to write for a large file
-		FreelistType:    bbolt.FreelistMapType,
-		NoStatistics:    true,
-		InitialMmapSize: 64 << 20, // growing the map waits for readers
-	}
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// create makes both files of a new store, or none that Open would take for one.
+// create makes the file of a new store, or none that Open would take for one.
 func create(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("create the store's directory: %w", err)
 	}
-	for _, name := range []string{logFile, oldLogFile, rowsFile} {
-		if _, err := os.Lstat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("--init refused: %s exists; start without --init to use it, or choose an empty directory",
-				filepath.Join(dir, name))
+	for _, name := range storeFiles {
+		if path := filepath.Join(dir, name); exists(path) {
+			return fmt.Errorf("--init refused: %s exists; start without --init to use it, or choose an empty directory", path)
 		}
 	}
-	var id journal.ID
-	_, _ = rand.Read(id[:]) // never fails
-	// Power lost half way through the making of a file leaves a broken one: each gets its name when it is whole.
-	if err := createRows(filepath.Join(dir, rowsFile), id); err != nil {
+	if err := replaceWithEmptyFile(filepath.Join(dir, rowsFile)); err != nil {
 		return fmt.Errorf("create %s: %w", rowsFile, err)
 	}
-	if err := journal.Create(filepath.Join(dir, logFile), id, 1); err != nil {
-		return fmt.Errorf("create %s: %w", logFile, err)
-	}
-	return syncDir(dir)
+	return nil
 }
 
-func createRows(path string, id journal.ID) error {
+func replaceWithEmptyFile(path string) error {
+	return replaceFile(path, func(making string) error { return writeBoltFile(making, nil) })
+}
+
+// replaceFile has write create and sync a file beside path, and then renames it. A kill leaves the old file or the new one.
+func replaceFile(path string, write func(making string) error) error {
 	making := path + ".making"
-	if err := os.Remove(making); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := removeFile(making); err != nil {
 		return err
 	}
-	db, err := bbolt.Open(making, 0o600, boltOptions())
+	err := write(making)
+	if err == nil {
+		err = os.Rename(making, path)
+	}
 	if err != nil {
+		return errors.Join(err, removeFile(making))
+	}
+	return syncDir(filepath.Dir(path))
+}
+
+func removeFile(path string) error {
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	err = update(db, func(w *writing) error {
-		for _, name := range rowsBuckets {
-			if _, err := w.create(name); err != nil {
-				return err
-			}
-		}
-		meta, err := w.create(bucketMeta)
-		if err != nil {
-			return err
-		}
-		return errors.Join(meta.put([]byte(metaSchema), []byte{0, Schema}), meta.put([]byte(metaStore), id[:]))
-	})
-	if err := errors.Join(err, db.Close()); err != nil {
-		return err
-	}
-	return os.Rename(making, path)
+	return nil
 }
 
 func syncDir(dir string) error {
@@ -217,35 +144,6 @@ func syncDir(dir string) error {
 		return err
 	}
 	return errors.Join(d.Sync(), d.Close())
-}
-
-// identity checks a file's meta bucket and gives the id that ties the two files together.
-func identity(db *bbolt.DB, buckets ...string) (id journal.ID, err error) {
-	err = db.View(func(tx *bbolt.Tx) error {
-		for _, name := range append(buckets, bucketMeta) {
-			if tx.Bucket([]byte(name)) == nil {
-				return fmt.Errorf("not a store's file: no bucket %s", name)
-			}
-		}
-		meta := tx.Bucket([]byte(bucketMeta))
-		v := schemaOf(meta.Get([]byte(metaSchema)))
-		if v == 0 {
-			return errors.New("not a store's file: no schema")
-		}
-		if n := copy(id[:], meta.Get([]byte(metaStore))); n != len(id) {
-			return errors.New("not a store's file: no id")
-		}
-		return nil
-	})
-	return id, err
-}
-
-// readable refuses a schema that only a newer version knows.
-func readable(schema int) error {
-	if schema > Schema {
-		return fmt.Errorf("schema %d, written by a newer version; this one reads up to %d", schema, Schema)
-	}
-	return nil
 }
 
 // freeBytes is how much an ordinary user may still write where dir is.

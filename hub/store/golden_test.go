@@ -2,11 +2,9 @@ package store
 
 import (
 	"compress/gzip"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -41,17 +39,13 @@ func golden(t *testing.T, dir string) {
 	t.Helper()
 	s := start(t, Options{Dir: dir})
 	defer s.stop(t)
-	err := s.rows.db.View(func(tx *bbolt.Tx) error {
-		if b := tx.Bucket([]byte(bucketMeta)); schemaOf(b.Get([]byte(metaSchema))) != Schema || len(b.Get([]byte(metaSum))) != 8 {
-			t.Errorf("%s was not brought to schema %d", rowsFile, Schema)
+	for _, name := range []string{rowsFile, oldLogFile} {
+		if path := filepath.Join(dir, name); exists(path) && !hasCurrentSchema(t.Context(), path) {
+			t.Errorf("%s was not brought to schema %d", name, Schema)
 		}
-		return nil
-	})
-	if err != nil {
-		t.Error(err)
 	}
-	if _, err := os.Lstat(filepath.Join(dir, oldLogFile)); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("the log of an older version: %v, want it gone", err)
+	if exists(filepath.Join(dir, oldJournalFile)) {
+		t.Error("the journal of an older version is still there")
 	}
 	v := s.View()
 	j, ok := v.JobByName("default", "clicks")
@@ -77,6 +71,9 @@ func golden(t *testing.T, dir string) {
 	if r, ok := s.Status(j.UID); !ok || r.Status.State != flink.Running || r.Status.Snapshot.ID != 7 || r.Nack == nil || r.Nack.Code != "PERMANENT" {
 		t.Errorf("status: %+v", r)
 	}
+	if refused, from := s.Again("c1"); !refused[j.UID] || from != 3 {
+		t.Errorf("to be sent again: %v from %d", refused, from)
+	}
 	if specs, err := s.SpecHistory(j.UID); err != nil || len(specs) != 2 || specs[0].Spec.Parallelism != 1 {
 		t.Errorf("history: %+v, %v", specs, err)
 	}
@@ -99,18 +96,15 @@ func goesOn(t *testing.T, dir string) {
 	j, _ := s.View().JobByName("default", "clicks")
 	for range 2 {
 		s.write(t, func(txn *Txn) { txn.PutJob(j) }) // of the generation that is there already, and of the next
-		if err := s.checkpoint(t.Context()); err != nil {
-			t.Fatal(err)
-		}
 		j.Generation++
+	}
+	if tail, err := s.AuditTail(10); err != nil || len(tail) != 6 {
+		t.Errorf("audit: %+v, %v", tail, err)
 	}
 	if specs, err := s.SpecHistory(j.UID); err != nil || len(specs) != 3 || specs[0].Generation != 1 || specs[2].Generation != 3 {
 		t.Errorf("history: %+v, %v", specs, err)
 	}
 	s.write(t, func(txn *Txn) { txn.DeleteJob(j.UID) })
-	if err := s.checkpoint(t.Context()); err != nil {
-		t.Fatal(err)
-	}
 	if specs, err := s.SpecHistory(j.UID); err != nil || len(specs) != 0 {
 		t.Errorf("history of a deleted job: %+v, %v", specs, err)
 	}
@@ -143,10 +137,7 @@ func makeGolden(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	s.write(t, func(txn *Txn) { job(txn, 2); txn.DropOrder("c1", "old") })
-	if err := s.checkpoint(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "default"}) }) // only in the log
+	s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "default"}) }) // up to schema 4, only in the log
 	order, _ := s.View().Order("c1", "j1")
 	row := StatusRow{
 		JobUID: "j1", Status: flink.Status{Term: 1, State: flink.Running, Snapshot: flink.Snapshot{Path: "file:/a/chk-7", ID: 7}},
@@ -160,9 +151,7 @@ func makeGolden(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	compact(t, filepath.Join(work, rowsFile))
-	for _, name := range []string{logFile, rowsFile} {
-		pack(t, filepath.Join(work, name), filepath.Join(dir, name+".gz"))
-	}
+	pack(t, filepath.Join(work, rowsFile), filepath.Join(dir, rowsFile+".gz"))
 }
 
 // compact keeps no room to grow in a bbolt file.
@@ -211,12 +200,10 @@ func pack(t *testing.T, from, to string) {
 // unpackStore gives a directory the golden database of a schema.
 func unpackStore(t *testing.T, schema int, dir string) {
 	t.Helper()
-	log := logFile
-	if schema < 4 {
-		log = oldLogFile
-	}
-	for _, name := range []string{log, rowsFile} {
-		unpack(t, filepath.Join("testdata", fmt.Sprintf("schema%d", schema), name+".gz"), filepath.Join(dir, name))
+	for _, name := range storeFiles {
+		if from := filepath.Join("testdata", fmt.Sprintf("schema%d", schema), name+".gz"); exists(from) {
+			unpack(t, from, filepath.Join(dir, name))
+		}
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestAuditIsAChainAcrossReopenAndCheckpoint(t *testing.T) {
+func TestAuditIsAChainAcrossReopen(t *testing.T) {
 	dir := t.TempDir()
 	n := 0
 	for range 4 {
@@ -22,11 +22,6 @@ func TestAuditIsAChainAcrossReopenAndCheckpoint(t *testing.T) {
 			})
 			if err != nil {
 				t.Fatal(err)
-			}
-			if n%3 == 0 {
-				if err := s.checkpoint(t.Context()); err != nil {
-					t.Fatal(err)
-				}
 			}
 		}
 		tail, err := s.AuditTail(100)
@@ -43,70 +38,79 @@ func TestAuditIsAChainAcrossReopenAndCheckpoint(t *testing.T) {
 }
 
 func TestAChangedAuditRecordBreaksTheChain(t *testing.T) {
-	rows := map[Revision]Row{}
 	s := start(t, Options{Dir: t.TempDir(), Init: true})
 	defer s.stop(t)
 	for range 3 {
 		s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "default"}) })
 	}
-	err := s.log.Load(t.Context(), 0, func(r Record) error { rows[r.Revision] = r.Rows[len(r.Rows)-1]; return nil })
+	records, err := s.backend.read(tableAudit, keyRange{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := chained(rows, []Revision{1, 2, 3}); err != nil {
-		t.Errorf("untouched: %v", err)
+	if tail, err := chained(records); err != nil || len(tail) != 3 {
+		t.Errorf("untouched: %d records, %v", len(tail), err)
 	}
-	if _, err := chained(rows, []Revision{1, 3}); err == nil {
+	if _, err := chained([][]byte{records[0], records[2]}); err == nil {
 		t.Error("a record was taken out unseen")
 	}
-	r := rows[2]
+	rev, r, err := decodeRow(records[1])
+	if err != nil {
+		t.Fatal(err)
+	}
 	r.Header = []byte(strings.Replace(string(r.Header), "admin/test", "admin/fake", 1))
-	rows[2] = r
-	if _, err := chained(rows, []Revision{1, 2, 3}); err == nil {
+	records[1] = encodeRow(rev, r)
+	if _, err := chained(records); err == nil {
 		t.Error("a record was changed unseen")
 	}
 }
 
-func TestTheLastFiftySpecsAreKept(t *testing.T) {
-	dir := t.TempDir()
-	s := start(t, Options{Dir: dir, Init: true})
-	for g := int32(1); g <= 70; g++ {
-		s.write(t, func(txn *Txn) { putJob(txn, "c1", "j1", "clicks", g) })
-		s.write(t, func(txn *Txn) { putJob(txn, "c1", "j1", "clicks", g) }) // labels only
-		if g == 30 || g == 65 {
-			if err := s.checkpoint(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-		}
+func TestTheLastMillionAuditRecordsAreKept(t *testing.T) {
+	s := start(t, Options{Dir: t.TempDir(), Init: true})
+	defer s.stop(t)
+	for range 4 {
+		s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "default"}) })
 	}
-	check := func() {
-		t.Helper()
-		specs, err := s.SpecHistory("j1")
-		if err != nil || len(specs) != 50 {
-			t.Fatalf("%d specs, %v", len(specs), err)
-		}
-		for i, v := range specs {
-			if want := int32(21 + i); v.Generation != want || v.Spec.Parallelism != want || v.At.IsZero() || v.By != "admin/test" {
-				t.Errorf("spec %d: %+v", i, v)
-			}
-		}
+	if tail, err := s.AuditTail(1); err != nil || len(tail) != 1 || tail[0].Revision != 4 {
+		t.Errorf("the last record: %+v, %v", tail, err)
 	}
-	check()
-	if err := s.checkpoint(t.Context()); err != nil {
+	if err := s.backend.commit(headChanges(maxAudit + 2)); err != nil {
 		t.Fatal(err)
 	}
-	check()
+	if tail, err := s.AuditTail(10); err != nil || len(tail) != 2 || tail[0].Revision != 3 {
+		t.Errorf("records: %+v, %v; want 3 and 4", tail, err)
+	}
+}
+
+func TestTheLastFiftySpecsAreKept(t *testing.T) {
+	s := start(t, Options{Dir: t.TempDir(), Init: true, faults: unsynced})
+	defer s.stop(t)
+	s.write(t, func(txn *Txn) { putJob(txn, "c1", "j10", "views", 1) })
+	for g := int32(1); g <= 70; g++ {
+		s.write(t, func(txn *Txn) { putJob(txn, "c1", "j1", "clicks", g) })
+		labelsOnly := Audit{Who: "admin/other", Verb: "label"}
+		if _, err := s.Write(t.Context(), labelsOnly, func(txn *Txn) error { putJob(txn, "c1", "j1", "clicks", g); return nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	specs, err := s.SpecHistory("j1")
+	if err != nil || len(specs) != 50 {
+		t.Fatalf("%d specs, %v", len(specs), err)
+	}
+	for i, v := range specs {
+		if want := int32(21 + i); v.Generation != want || v.Spec.Parallelism != want || v.At.IsZero() || v.By != "admin/test" {
+			t.Errorf("spec %d: %+v", i, v)
+		}
+	}
+	if saved, err := s.backend.read(tableHistory, keysUnder("j1")); err != nil || len(saved) != 50 {
+		t.Errorf("%d specs on disk, %v", len(saved), err)
+	}
 	s.write(t, func(txn *Txn) { dropJob(txn, "c1", "j1") })
 	if specs, err := s.SpecHistory("j1"); err != nil || len(specs) != 0 {
 		t.Errorf("a job that is gone has %d specs, %v", len(specs), err)
 	}
-	if err := s.checkpoint(t.Context()); err != nil {
-		t.Fatal(err)
+	if specs, err := s.SpecHistory("j10"); err != nil || len(specs) != 1 {
+		t.Errorf("another job has %d specs, %v", len(specs), err)
 	}
-	if specs, err := s.SpecHistory("j1"); err != nil || len(specs) != 0 {
-		t.Errorf("after a checkpoint a job that is gone has %d specs, %v", len(specs), err)
-	}
-	s.stop(t)
 }
 
 func TestADroppedOrderLeavesAStubForHalfAYear(t *testing.T) {
@@ -123,16 +127,16 @@ func TestADroppedOrderLeavesAStubForHalfAYear(t *testing.T) {
 			return ok
 		}
 		if !stub() {
-			t.Error("no stub before the checkpoint")
+			t.Error("no stub")
 		}
 		time.Sleep(24 * time.Hour) // in a bubble: the clock goes on by itself
 		if !stub() {
 			t.Error("no stub after a day")
 		}
-		if err := s.rows.expire(time.Now().Add(178 * 24 * time.Hour)); err != nil || !stub() {
+		if err := s.expireStubs(time.Now().Add(178 * 24 * time.Hour)); err != nil || !stub() {
 			t.Errorf("no stub after 179 days, %v", err)
 		}
-		if err := s.rows.expire(time.Now().Add(181 * 24 * time.Hour)); err != nil || stub() {
+		if err := s.expireStubs(time.Now().Add(181 * 24 * time.Hour)); err != nil || stub() {
 			t.Errorf("a stub after 182 days, %v", err)
 		}
 		s.stop(t)

@@ -48,6 +48,36 @@ func inspect(ctx context.Context, f io.ReaderAt, size int64, each func(path stri
 	return w.sums()
 }
 
+func inspectFile(ctx context.Context, f *os.File, each func(path string, key, value []byte) error) error {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	if info.Size() == 0 {
+		return errors.New("is empty") // bbolt would make a new store of it, and a hub that knows nothing must not start by mistake
+	}
+	return inspect(ctx, f, info.Size(), each)
+}
+
+// inspectSchema returns the schema of a file, and reads no further.
+func inspectSchema(ctx context.Context, f *os.File) (schema int, err error) {
+	found := errors.New("found")
+	err = inspectFile(ctx, f, func(path string, key, value []byte) error {
+		if path != tableMeta || string(key) != metaSchema {
+			return nil
+		}
+		schema = schemaOf(value)
+		return found
+	})
+	if err != nil && !errors.Is(err, found) {
+		return 0, err
+	}
+	if schema == 0 {
+		return 0, errors.New("not a store's file: no schema")
+	}
+	return schema, nil
+}
+
 // meta is what matters of bbolt's meta page.
 type meta struct {
 	pageSize    uint32
@@ -124,19 +154,12 @@ type part struct {
 	at    where
 }
 
-// apart reports whether the buckets in a bucket are looked at on their own: the large ones are there.
-func apart(path string) bool { return path == "" || path == bucketRows }
-
-// file checks all pages, those of several buckets at the same time.
+// file checks all pages: those of tableMeta first, then those of several buckets at the same time.
 func (w *walker) file() error {
 	if err := w.page(w.meta.root, where{}); err != nil {
 		return err
 	}
-	for _, name := range []string{bucketMeta, bucketRows} {
-		i := slices.IndexFunc(w.later, func(p part) bool { return p.at.path == name })
-		if i < 0 {
-			continue // the file is another one
-		}
+	if i := slices.IndexFunc(w.later, func(p part) bool { return p.at.path == tableMeta }); i >= 0 {
 		p := w.later[i]
 		w.later = slices.Delete(w.later, i, i+1)
 		if err := w.bucket(p.value, p.at); err != nil {
@@ -197,7 +220,7 @@ type level struct {
 
 // sums compares what was seen with what the file says of itself.
 func (w *walker) sums() error {
-	if schemaOf(w.schema) < summed {
+	if schemaOf(w.schema) < summed && w.told == nil {
 		return nil // it has none
 	}
 	if len(w.told) != 8 || binary.BigEndian.Uint64(w.told) != w.sum {
@@ -328,9 +351,9 @@ func (w *walker) elements(b []byte, p where) error {
 	return nil
 }
 
-// inner checks a bucket in another one, or leaves it for later.
+// inner checks a nested bucket at once, and leaves one of the root for later.
 func (w *walker) inner(outer string, value []byte, at where) error {
-	if apart(outer) {
+	if outer == "" {
 		w.later = append(w.later, part{bytes.Clone(value), at})
 		return nil
 	}
@@ -360,7 +383,7 @@ func (w *walker) value(path string, key, value []byte) error {
 		w.told = bytes.Clone(value)
 		return nil
 	}
-	if path == bucketMeta && string(key) == metaSchema {
+	if path == tableMeta && string(key) == metaSchema {
 		w.schema = bytes.Clone(value)
 		if err := readable(schemaOf(value)); err != nil {
 			return err

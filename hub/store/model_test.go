@@ -21,7 +21,7 @@ type model struct {
 	audits   int
 }
 
-// Random writes, some refused, statuses, checkpoints and reopens are the same as writes to a map.
+// Random writes, some refused, statuses and reopens are the same as writes to a map.
 func TestStoreIsAMapThatSurvives(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		dir, err := os.MkdirTemp("", "store-model-") //nolint:usetesting // one a draw, gone with it
@@ -30,7 +30,7 @@ func TestStoreIsAMapThatSurvives(t *testing.T) {
 		}
 		defer os.RemoveAll(dir)
 		m := model{jobs: map[string]Job{}, statuses: map[string]string{}}
-		s := start(t, Options{Dir: dir, Init: true})
+		s := start(t, Options{Dir: dir, Init: true, faults: unsynced})
 		stopped := false
 		defer func() {
 			if !stopped {
@@ -38,19 +38,15 @@ func TestStoreIsAMapThatSurvives(t *testing.T) {
 			}
 		}()
 		for range rapid.IntRange(1, 25).Draw(t, "steps") {
-			switch rapid.SampledFrom([]string{"write", "write", "write", "status", "checkpoint", "reopen"}).Draw(t, "step") {
+			switch rapid.SampledFrom([]string{"write", "write", "write", "status", "reopen"}).Draw(t, "step") {
 			case "write":
 				m.write(t, s)
 			case "status":
 				m.status(t, s)
-			case "checkpoint":
-				if err := s.checkpoint(t.Context()); err != nil {
-					t.Fatalf("checkpoint: %v", err)
-				}
 			case "reopen":
 				s.stop(t)
 				stopped = true
-				s = start(t, Options{Dir: dir})
+				s = start(t, Options{Dir: dir, faults: unsynced})
 				stopped = false
 			}
 			m.check(t, s)

@@ -18,13 +18,14 @@ type observed struct {
 	shards  [256]shard
 	seed    maphash.Seed
 	flushes chan flushRequest
+	nacks   nackIndex
 }
 
 // shard is some of the jobs.
 type shard struct {
 	mu    sync.Mutex // guards all below, also what is in jobs
 	jobs  map[string]*said
-	dirty map[string]struct{} // on disk otherwise, or still there
+	dirty map[string]struct{} // their newest status is not on disk
 }
 
 // said is what was said of one job. The rows are replaced, never changed.
@@ -35,6 +36,7 @@ type said struct {
 
 func newObserved() *observed {
 	o := &observed{seed: maphash.MakeSeed(), flushes: make(chan flushRequest)}
+	o.nacks.jobs = map[string]map[string]struct{}{}
 	for i := range o.shards {
 		o.shards[i].jobs, o.shards[i].dirty = map[string]*said{}, map[string]struct{}{}
 	}
@@ -130,6 +132,9 @@ func (s *Store) say(jobUID string, fn func(*said) *StatusRow) {
 		return
 	}
 	sh.jobs[jobUID] = w
+	if kept := w.by(r.ClusterUID); r.Nack != nil || kept != nil && kept.Nack != nil {
+		s.observed.nacks.set(r.ClusterUID, jobUID, r.Nack != nil)
+	}
 	if old := w.newest; old == nil || old.ClusterUID != r.ClusterUID {
 		if a, ok := s.View().Assignment(jobUID); ok && a.ClusterUID != r.ClusterUID {
 			w.aside(r)
@@ -216,15 +221,14 @@ func (o *observed) forgetAt(clusterUID, jobUID string) {
 	if w := sh.jobs[jobUID]; w != nil {
 		delete(w.beside, clusterUID)
 	}
+	o.nacks.set(clusterUID, jobUID, false)
 }
 
-// forget drops what was said of jobs that no longer exist. That nothing is known of them is known until it is gone from disk too.
-func (o *observed) forget(uids []string) {
-	for _, uid := range uids {
-		sh := o.shard(uid)
-		sh.mu.Lock()
-		sh.jobs[uid] = &said{}
-		sh.dirty[uid] = struct{}{}
-		sh.mu.Unlock()
-	}
+// forget drops what was said of a job that no longer exists. The write that deleted the job deleted its status on disk.
+func (o *observed) forget(jobUID string) {
+	sh := o.shard(jobUID)
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	delete(sh.jobs, jobUID)
+	delete(sh.dirty, jobUID)
 }

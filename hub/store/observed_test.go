@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -222,26 +223,68 @@ func TestAStatusWithoutAnEncodingIsNoFailureOfTheDisk(t *testing.T) {
 	})
 }
 
-// A hub may be killed between the write that deletes a job and the one that drops its status.
-func TestAStatusWhoseJobWasGoneAtTheStartIsDroppedFromDisk(t *testing.T) {
+func TestAStatusThatWaitsForItsCommitDoesNotOutliveItsJob(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := withJob(t, Options{Dir: t.TempDir(), Init: true})
+		commits, disk := 0, make(chan struct{})
+		s := withJob(t, Options{Dir: t.TempDir(), Init: true, faults: faults{step: func(step string) {
+			if step == "commit" {
+				if commits++; commits == 2 {
+					<-disk
+				}
+			}
+		}}})
 		defer s.stop(t)
-		left := map[string][]byte{"gone": []byte(`{"JobUID":"gone","ClusterUID":"c1"}`), "j1": []byte(`{"JobUID":"j1","ClusterUID":"c1","Status":{"Message":"old"}}`)}
-		if err := s.rows.putObserved(left); err != nil {
+		var wg sync.WaitGroup
+		wg.Go(func() { s.write(t, func(txn *Txn) { dropJob(txn, "c1", "j1") }) })
+		synctest.Wait()
+		wg.Go(func() {
+			if err := s.PutStatuses(t.Context(), "c1", []StatusRow{running1("late")}, true); err != nil {
+				t.Error(err)
+			}
+		})
+		synctest.Wait()
+		close(disk)
+		wg.Wait()
+		if r, ok := s.Status("j1"); ok || s.saidBefore("j1") != nil {
+			t.Errorf("a job that is gone has a status: %+v, on disk %+v", r, s.saidBefore("j1"))
+		}
+	})
+}
+
+func TestChangesAndDurableStatusesGoBetweenTheCommitsOfOtherStatuses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var steps []string
+		disk := make(chan struct{})
+		s := withJob(t, Options{Dir: t.TempDir(), Init: true, faults: faults{step: func(step string) {
+			if steps = append(steps, step); step == "write statuses" {
+				<-disk
+			}
+		}}})
+		defer s.stop(t)
+		var many []StatusRow
+		s.write(t, func(txn *Txn) {
+			for i := range 3 * maxStatuses {
+				putJob(txn, "c2", fmt.Sprint("k", i), fmt.Sprint("views-", i), 1)
+				many = append(many, StatusRow{JobUID: fmt.Sprint("k", i)})
+			}
+		})
+		if err := s.PutStatuses(t.Context(), "c2", many, false); err != nil {
 			t.Fatal(err)
 		}
-		if _, ok := s.Status("gone"); ok {
-			t.Error("a job that is gone has a status")
+		steps = nil
+		time.Sleep(writeBehind + time.Millisecond) // the first commit of three waits for the disk
+		answered := make(chan error, 1)
+		go s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "x"}) })
+		go func() { answered <- s.PutStatuses(t.Context(), "c1", []StatusRow{running1("final")}, true) }()
+		for range 2 {
+			synctest.Wait()
+			disk <- struct{}{}
 		}
-		time.Sleep(3 * writeBehind)
 		synctest.Wait()
-		if s.saidBefore("gone") != nil {
-			t.Error("it is still on disk")
+		if got := strings.Join(steps, ", "); got != "write statuses, commit, publish, write statuses, write statuses" || len(answered) != 1 {
+			t.Errorf("steps: %s; %d durable statuses answered", got, len(answered))
 		}
-		if r, ok := s.Status("j1"); !ok || r.Status.Message != "old" {
-			t.Errorf("the status of a job that is there: %+v", r)
-		}
+		close(disk)
 	})
 }
 

@@ -1,82 +1,131 @@
 package store
 
 import (
+	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-
-	"go.etcd.io/bbolt"
-
-	"github.com/waterwheel-io/waterwheel/internal/journal"
+	"time"
 )
 
-// Up to schema 3 the log was a bbolt file too:
-//
-//	log.db
-//	├─ meta       schema, store, sum: as in rows.db
-//	└─ log        revision (8 bytes) → [Record]; no gaps; the last one always stays
+// The logs of older schemas. They have one record for each revision, without gaps, and always keep the last one.
 const (
-	oldLogFile = "log.db"
-	bucketLog  = "log"
+	oldLogFile     = "log.db"      // up to schema 3: a bbolt file, with tableMeta as in rows.db
+	oldLogBucket   = "log"         // revision → record
+	oldJournalFile = "log.journal" // schema 4 (oldjournal.go)
+	journalSchema  = 4
 )
 
-// convertLog makes a journal of an old log, if there is one and no journal. The old one goes when the journal is there.
-func convertLog(ctx context.Context, dir string) error {
-	old, path := filepath.Join(dir, oldLogFile), filepath.Join(dir, logFile)
-	if _, err := os.Lstat(old); errors.Is(err, fs.ErrNotExist) {
-		return nil
+// Record is one write in the log of an older schema: its rows, the audit record among them, all or none.
+type Record struct {
+	Revision Revision
+	Epoch    int64 // number of the epoch that wrote it
+	At       time.Time
+	Rows     []Row
+}
+
+// decodeRecord gives a record that shares b's memory.
+func decodeRecord(b []byte) (Record, error) {
+	payload, err := unframe(b)
+	if err != nil {
+		return Record{}, err
 	}
-	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
-		if err := copyLog(ctx, old, path); err != nil {
-			return err
+	d := decoder{b: payload}
+	r := Record{Revision: Revision(d.uint64()), Epoch: int64(d.uint64()), At: time.Unix(0, int64(d.uint64())).UTC()}
+	for n := d.uvarint(); n > 0 && d.err == nil; n-- {
+		r.Rows = append(r.Rows, d.row())
+	}
+	return r, d.end()
+}
+
+// oldLog is the content of a log.
+type oldLog struct {
+	id     []byte
+	first  Revision
+	frames [][]byte
+}
+
+// readOldLog reads the log beside a rows.db of a schema. A hub of schema 4 wrote its journal before it raised the schema.
+func readOldLog(ctx context.Context, dir string, schema int) (path string, log oldLog, err error) {
+	if path = filepath.Join(dir, oldJournalFile); schema >= journalSchema || exists(path) {
+		b, err := os.ReadFile(path)
+		if err == nil {
+			log, err = parseJournal(b)
+		}
+		return path, log, err
+	}
+	path = filepath.Join(dir, oldLogFile)
+	f, err := lock(ctx, path)
+	if err != nil {
+		return path, log, err
+	}
+	defer f.Close()
+	err = inspectFile(ctx, f, func(bucket string, k, v []byte) error {
+		switch {
+		case bucket == tableMeta && string(k) == oldMetaID:
+			log.id = bytes.Clone(v)
+		case bucket == oldLogBucket:
+			if len(log.frames) == 0 {
+				log.first = fromBE8[Revision](k)
+			}
+			log.frames = append(log.frames, bytes.Clone(v))
+		}
+		return nil
+	})
+	return path, log, err
+}
+
+// after returns the records that follow the head of rows.db. It refuses a log that does not reach or continue that head.
+func (l oldLog) after(head Revision) (records []Record, err error) {
+	if l.first > head+1 {
+		return nil, fmt.Errorf("revisions %d to %d are missing", head+1, l.first-1)
+	}
+	last := Revision(0)
+	for i, b := range l.frames {
+		last = l.first + Revision(i)
+		r, err := decodeRecord(b)
+		if err == nil && r.Revision != last {
+			err = fmt.Errorf("revision %d stands in its place", r.Revision)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("revision %d: %w", last, err)
+		}
+		if last > head {
+			records = append(records, r)
 		}
 	}
-	if err := os.Remove(old); err != nil {
+	if last < head {
+		return nil, fmt.Errorf("ends at revision %d, but %s has %d: it is older", last, rowsFile, head)
+	}
+	return records, nil
+}
+
+// retireOldLogs removes the logs that remain beside a rows.db of the current schema. It leaves an empty file of this schema
+// as log.db: every older hub reads that name, and then reports a newer version instead of a lost log.
+func retireOldLogs(ctx context.Context, dir string, step func(string)) error {
+	journal, marker := filepath.Join(dir, oldJournalFile), filepath.Join(dir, oldLogFile)
+	if !exists(journal) && (!exists(marker) || hasCurrentSchema(ctx, marker)) {
+		return nil
+	}
+	step("migration: replace log.db")
+	err := replaceWithEmptyFile(marker)
+	if err == nil {
+		step("migration: remove the journal")
+		err = removeFile(journal)
+	}
+	if err != nil {
 		return fmt.Errorf("remove the log of an older version: %w", err)
 	}
 	return syncDir(dir)
 }
 
-func copyLog(ctx context.Context, old, path string) error {
-	f, err := lock(ctx, old)
+func hasCurrentSchema(ctx context.Context, path string) bool {
+	f, err := os.Open(path)
 	if err != nil {
-		return err
+		return false
 	}
-	db, err := openLocked(ctx, f)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	id, err := identity(db, bucketLog)
-	if err != nil {
-		return damaged(old, err)
-	}
-	first, frames := uint64(1), [][]byte(nil)
-	err = db.View(func(tx *bbolt.Tx) error {
-		return tx.Bucket([]byte(bucketLog)).ForEach(func(k, v []byte) error {
-			rev := fromBE8[Revision](k)
-			if len(frames) == 0 {
-				first = uint64(rev)
-			}
-			if want := Revision(first) + Revision(len(frames)); rev != want {
-				return fmt.Errorf("revisions %d to %d are missing", want, rev-1)
-			}
-			r, err := decodeRecord(v)
-			if err != nil {
-				return fmt.Errorf("revision %d: %w", rev, err)
-			}
-			frames = append(frames, r.encode())
-			return nil
-		})
-	})
-	if err != nil {
-		return damaged(old, err)
-	}
-	if err := journal.Create(path, id, first, frames...); err != nil {
-		return fmt.Errorf("make %s of %s: %w", path, old, err)
-	}
-	return nil
+	defer f.Close()
+	schema, _ := inspectSchema(ctx, f)
+	return schema == Schema
 }

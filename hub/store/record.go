@@ -2,48 +2,27 @@ package store
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"slices"
-	"time"
 )
 
-// Schema is the version of everything this package writes: frames, buckets, headers. A golden database of each released
-// one stays in testdata. Forward only: a newer one is refused, an older one is brought to this one by Open.
-//
-//	1  the first
-//	2  each file has a sum (sum.go)
-//	3  the history of specs has no bucket for each job, which took a page of the file
-//	4  the log is a journal, not a bbolt file
-const Schema = 4
-
-// summed is the first schema with a sum.
-const summed = 2
-
-// Row is one row of a write, as the log and rows.db have it.
+// Row is one row of a write, as the backend has it.
 type Row struct {
 	Table, Key string
 	Deleted    bool
 	Header     []byte // JSON of the row without its body
 	Body       []byte
+
+	indexed indexed
 }
 
-// Record is one write in the log: its rows, the audit record among them, all or none.
-type Record struct {
-	Revision Revision
-	Epoch    int64 // number of the epoch that wrote it
-	At       time.Time
-	Rows     []Row
-}
-
-// size is about what a record takes.
-func (r Record) size() (n int) {
-	for _, row := range r.Rows {
-		n += len(row.Header) + len(row.Body)
-	}
-	return n
-}
+// Bits of the first byte of an encoded Row.
+const (
+	rowDeleted = 1 << iota
+	rowIndexed // the indexed fields follow the body
+)
 
 // A frame holds every value on disk, since bbolt has no checksums of its own:
 //
@@ -70,8 +49,8 @@ func unframe(b []byte) ([]byte, error) {
 	if crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(b[end:]) {
 		return nil, errors.New("checksum does not fit")
 	}
-	if s := binary.BigEndian.Uint16(b[2:]); s > Schema {
-		return nil, fmt.Errorf("schema %d, written by a newer version; this one reads up to %d", s, Schema)
+	if err := readable(schemaOf(b[2:4])); err != nil {
+		return nil, err
 	}
 	if n := binary.BigEndian.Uint32(b[4:]); int64(n) != int64(end-frameHead) {
 		return nil, errors.New("length does not fit")
@@ -79,69 +58,59 @@ func unframe(b []byte) ([]byte, error) {
 	return b[frameHead:end], nil
 }
 
-// encode gives the record's frame.
-func (r Record) encode() []byte {
-	b := binary.BigEndian.AppendUint64(nil, uint64(r.Revision))
-	b = binary.BigEndian.AppendUint64(b, uint64(r.Epoch))
-	b = binary.BigEndian.AppendUint64(b, uint64(r.At.UnixNano()))
-	b = binary.AppendUvarint(b, uint64(len(r.Rows)))
-	for _, row := range r.Rows {
-		b = row.append(b)
+// schemaOf reads the number of a schema; 0: it is none.
+func schemaOf(b []byte) int {
+	if len(b) != 2 {
+		return 0
 	}
-	return frame(b)
+	return int(binary.BigEndian.Uint16(b))
 }
 
-// decodeRecord gives a record that shares b's memory.
-func decodeRecord(b []byte) (Record, error) {
-	payload, err := unframe(b)
-	if err != nil {
-		return Record{}, err
+// readable refuses a schema that only a newer version knows.
+func readable(schema int) error {
+	if schema > Schema {
+		return fmt.Errorf("schema %d, written by a newer version; this one reads up to %d", schema, Schema)
 	}
-	d := decoder{b: payload}
-	r := Record{Revision: Revision(d.uint64()), Epoch: int64(d.uint64()), At: time.Unix(0, int64(d.uint64())).UTC()}
-	n := d.uvarint()
-	for range n {
-		if d.err != nil {
-			break
-		}
-		r.Rows = append(r.Rows, d.row())
-	}
-	return r, d.end()
+	return nil
 }
 
-// encodeRow gives the frame of one row in rows.db.
+// encodeRow returns the frame of a row.
 func encodeRow(rev Revision, r Row) []byte {
-	return frame(r.append(binary.BigEndian.AppendUint64(nil, uint64(rev))))
+	b := make([]byte, 0, len(r.Header)+len(r.Body)+256)
+	return frame(r.append(binary.BigEndian.AppendUint64(b, uint64(rev))))
 }
 
-// decodeRow copies everything out of b.
+// decodeRow checks a frame and returns its row, which shares b's memory.
 func decodeRow(b []byte) (Revision, Row, error) {
 	payload, err := unframe(b)
 	if err != nil {
 		return 0, Row{}, err
 	}
-	return readRow(slices.Clone(payload))
-}
-
-// readRow reads a row out of its frame; it shares b's memory.
-func readRow(b []byte) (Revision, Row, error) {
-	d := decoder{b: b}
+	d := decoder{b: payload}
 	rev := Revision(d.uint64())
 	r := d.row()
 	return rev, r, d.end()
 }
 
-func (r Row) append(b []byte) []byte {
-	var flags byte
-	if r.Deleted {
-		flags = 1
+// decodeValue checks the frame of a row and decodes its JSON.
+func decodeValue[T any](b []byte) (rev Revision, r Row, v T, err error) {
+	if rev, r, err = decodeRow(b); err == nil {
+		err = json.Unmarshal(r.Header, &v)
 	}
-	b = append(b, flags)
-	for _, part := range [...][]byte{[]byte(r.Table), []byte(r.Key), r.Header, r.Body} {
+	return rev, r, v, err
+}
+
+func (r Row) append(b []byte) []byte {
+	var kind byte = rowIndexed
+	if r.Deleted {
+		kind |= rowDeleted
+	}
+	b = append(b, kind)
+	for _, part := range [...][]byte{[]byte(r.Table), []byte(r.Key), r.Header, r.Body, []byte(r.indexed.owner), []byte(r.indexed.name)} {
 		b = binary.AppendUvarint(b, uint64(len(part)))
 		b = append(b, part...)
 	}
-	return b
+	return binary.AppendUvarint(b, uint64(r.indexed.flags))
 }
 
 // decoder reads what append wrote. After the first error it gives zeros.
@@ -179,11 +148,14 @@ func (d *decoder) uvarint() uint64 {
 	return v
 }
 
+func (d *decoder) bytes() []byte { return d.take(d.uvarint()) }
+
 func (d *decoder) row() Row {
-	flags := d.take(1)
-	r := Row{Deleted: len(flags) == 1 && flags[0] == 1}
-	r.Table, r.Key = string(d.take(d.uvarint())), string(d.take(d.uvarint()))
-	r.Header, r.Body = d.take(d.uvarint()), d.take(d.uvarint())
+	kind := d.uvarint()
+	r := Row{Deleted: kind&rowDeleted != 0, Table: string(d.bytes()), Key: string(d.bytes()), Header: d.bytes(), Body: d.bytes()}
+	if kind&rowIndexed != 0 {
+		r.indexed = indexed{owner: string(d.bytes()), name: string(d.bytes()), flags: flags(d.uvarint())}
+	}
 	return r
 }
 

@@ -11,15 +11,13 @@ import (
 	"testing"
 
 	"go.etcd.io/bbolt"
-
-	"github.com/waterwheel-io/waterwheel/internal/journal"
 )
 
-// settled is a directory with a store of so many jobs that has rows of every kind in both of its files.
+// settled is a directory with a store of so many jobs that has rows of every kind.
 func settled(t *testing.T, jobs int) string {
 	t.Helper()
 	dir := t.TempDir()
-	s := start(t, Options{Dir: dir, Init: true})
+	s := start(t, Options{Dir: dir, Init: true, faults: unsynced})
 	for i := range jobs {
 		s.write(t, func(txn *Txn) {
 			putJob(txn, "c1", fmt.Sprintf("j%d", i), fmt.Sprintf("job-%d", i), 1)
@@ -32,9 +30,6 @@ func settled(t *testing.T, jobs int) string {
 		})
 	}
 	if err := s.PutStatuses(t.Context(), "c1", []StatusRow{{JobUID: "j1", Status: statusOf(1)}}, true); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.checkpoint(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for i := range min(10, 2*jobs) {
@@ -57,9 +52,16 @@ func alter(t *testing.T, path string, fn func([]byte) []byte) {
 }
 
 // tamper changes a file's content, and its sum with it.
-func tamper(t *testing.T, path string, fn func(*bbolt.Tx) error) {
+func tamper(t *testing.T, path string, fn func(backend) []change) {
 	t.Helper()
-	change(t, path, func(tx *bbolt.Tx) error { return errors.Join(fn(tx), sealAll(tx)) })
+	db, err := bbolt.Open(path, 0o600, boltOptions())
+	if err == nil {
+		b := &boltFile{db: db}
+		err = errors.Join(b.commit(fn(b)), b.close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // newerMeta damages the newer meta page: bbolt would go on from the older.
@@ -74,8 +76,8 @@ func newerMeta(t *testing.T) func([]byte) []byte {
 	}
 }
 
-// change changes a file's content, but not its sum.
-func change(t *testing.T, path string, fn func(*bbolt.Tx) error) {
+// update changes a file's content, but not its sum.
+func update(t *testing.T, path string, fn func(*bbolt.Tx) error) {
 	t.Helper()
 	db, err := bbolt.Open(path, 0o600, boltOptions())
 	if err == nil {
@@ -86,125 +88,88 @@ func change(t *testing.T, path string, fn func(*bbolt.Tx) error) {
 	}
 }
 
-// relog makes a store's log anew, of the records that it has from one revision to another, and so on.
-func relog(t *testing.T, dir string, ranges ...Revision) {
-	t.Helper()
-	log, err := openLog(filepath.Join(dir, logFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close()
-	var frames [][]byte
-	err = log.Load(t.Context(), 0, func(r Record) error {
-		for i := 0; i < len(ranges); i += 2 {
-			if r.Revision >= ranges[i] && r.Revision <= ranges[i+1] {
-				frames = append(frames, r.encode())
-			}
+func cut(n int) func([]byte) []byte { return func(b []byte) []byte { return b[:min(n, len(b))] } }
+
+// flip changes a bit wherever a text stands.
+func flip(t *testing.T, what string) func([]byte) []byte {
+	return func(b []byte) []byte {
+		if !bytes.Contains(b, []byte(what)) {
+			t.Fatalf("%q is not in the file", what)
 		}
-		return nil
-	})
-	if err == nil {
-		err = journal.Create(filepath.Join(dir, logFile), log.ID(), uint64(ranges[0]), frames...)
+		return bytes.ReplaceAll(b, []byte(what), append([]byte{what[0] ^ 1}, what[1:]...))
 	}
-	if err != nil || len(frames) == 0 {
-		t.Fatalf("%d records, %v", len(frames), err)
+}
+
+func otherFormat(b []byte) []byte { return bytes.Repeat([]byte("x"), len(b)) }
+
+// refuses checks that Open refuses a file of a directory, and says why and what helps.
+func refuses(t *testing.T, dir, file, says string) {
+	t.Helper()
+	_, err := Open(t.Context(), Options{Dir: dir})
+	if !errors.Is(err, ErrDamaged) {
+		t.Fatalf("open: %v, want ErrDamaged", err)
+	}
+	for _, want := range []string{filepath.Join(dir, file) + ": ", says, "restore", "backup", "waterwheel-hub init"} {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("%q does not say %q", err, want)
+		}
 	}
 }
 
 func TestOpenRefusesWhatItCannotTrustAndSaysWhatHelps(t *testing.T) {
 	base := settled(t, 40)
-	log, rows := func(dir string) string { return filepath.Join(dir, logFile) }, func(dir string) string { return filepath.Join(dir, rowsFile) }
-	cut := func(n int) func([]byte) []byte { return func(b []byte) []byte { return b[:min(n, len(b))] } }
-	flip := func(what string) func([]byte) []byte {
-		return func(b []byte) []byte {
-			i := bytes.LastIndex(b, []byte(what))
-			if i < 0 {
-				t.Fatalf("%q is not in the file", what)
-			}
-			for ; i >= 0; i = bytes.LastIndex(b[:i], []byte(what)) {
-				b[i] ^= 1
-			}
-			return b
-		}
-	}
+	rows := func(dir string) string { return filepath.Join(dir, rowsFile) }
 	for name, c := range map[string]struct {
 		do   func(dir string)
-		file string
 		says string
 	}{
-		"no directory":      {func(dir string) { _ = os.RemoveAll(dir) }, rowsFile, "is missing"},
-		"log missing":       {func(dir string) { _ = os.Remove(log(dir)) }, logFile, "is missing"},
-		"rows missing":      {func(dir string) { _ = os.Remove(rows(dir)) }, rowsFile, "is missing"},
-		"log empty":         {func(dir string) { alter(t, log(dir), cut(0)) }, logFile, "is empty"},
-		"rows empty":        {func(dir string) { alter(t, rows(dir), cut(0)) }, rowsFile, "is empty"},
-		"log cut to 1 page": {func(dir string) { alter(t, log(dir), cut(4096)) }, logFile, "cut off"},
-		"rows cut to 8 KiB": {func(dir string) { alter(t, rows(dir), cut(8192)) }, rowsFile, "cut off"},
-		"another format": {func(dir string) {
-			alter(t, log(dir), func(b []byte) []byte { return bytes.Repeat([]byte("x"), len(b)) })
-		}, logFile, "not a journal"},
-		"bit in a log record": {
-			func(dir string) { alter(t, log(dir), flip("j7 generation 2")) }, logFile, "checksum",
-		},
-		"bit in a row":                {func(dir string) { alter(t, rows(dir), flip("j33 generation 1")) }, rowsFile, "checksum"},
-		"log begins too late":         {func(dir string) { relog(t, dir, 42, 50) }, logFile, "revisions 41 to 41 are missing"},
-		"log older than the rows":     {func(dir string) { relog(t, dir, 1, 39) }, logFile, "it is older"},
-		"a record in another's place": {func(dir string) { relog(t, dir, 40, 40, 42, 42) }, logFile, "revision 42 stands in its place"},
-		"log of another hub": {func(dir string) {
-			other := settled(t, 40)
-			b, err := os.ReadFile(log(other))
-			if err != nil {
-				t.Fatal(err)
-			}
-			alter(t, log(dir), func([]byte) []byte { return b })
-		}, logFile, "another hub"},
+		"no directory":      {func(dir string) { _ = os.RemoveAll(dir) }, "is missing"},
+		"rows missing":      {func(dir string) { _ = os.Remove(rows(dir)) }, "is missing"},
+		"rows empty":        {func(dir string) { alter(t, rows(dir), cut(0)) }, "is empty"},
+		"rows cut to 8 KiB": {func(dir string) { alter(t, rows(dir), cut(8192)) }, "cut off"},
+		"another format":    {func(dir string) { alter(t, rows(dir), otherFormat) }, "not a store's file"},
+		"bit in a row":      {func(dir string) { alter(t, rows(dir), flip(t, "j33 generation 1")) }, "checksum"},
 		"newer schema": {func(dir string) {
-			tamper(t, rows(dir), func(tx *bbolt.Tx) error {
-				return tx.Bucket([]byte(bucketMeta)).Put([]byte(metaSchema), []byte{0, Schema + 1})
-			})
-		}, rowsFile, "newer version"},
-		"newer meta page of the rows": {func(dir string) { alter(t, rows(dir), newerMeta(t)) }, rowsFile, "meta page"},
+			tamper(t, rows(dir), func(backend) []change { return []change{putKey(tableMeta, metaSchema, []byte{0, Schema + 1})} })
+		}, "newer version"},
+		"a bit makes it the schema without a sum": {func(dir string) {
+			update(t, rows(dir), func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableMeta)).Put([]byte(metaSchema), []byte{0, 1}) })
+		}, ""},
+		"newer meta page of the rows": {func(dir string) { alter(t, rows(dir), newerMeta(t)) }, "meta page"},
 		"head of the rows": {func(dir string) {
-			change(t, rows(dir), func(tx *bbolt.Tx) error {
-				return tx.Bucket([]byte(bucketMeta)).Put([]byte(metaHead), be8(Revision(41)))
+			update(t, rows(dir), func(tx *bbolt.Tx) error {
+				return tx.Bucket([]byte(tableMeta)).Put([]byte(metaHead), be8(Revision(51)))
 			})
-		}, rowsFile, "checksum"},
+		}, "checksum"},
 		"a row less": {func(dir string) {
-			change(t, rows(dir), func(tx *bbolt.Tx) error {
-				return tx.Bucket([]byte(bucketRows)).Bucket([]byte(tableJobs)).Delete([]byte("j20"))
+			update(t, rows(dir), func(tx *bbolt.Tx) error {
+				return tx.Bucket([]byte(tableJobs)).Delete([]byte("j20"))
 			})
-		}, rowsFile, "checksum"},
+		}, "checksum"},
 		"a table with another name": {func(dir string) {
 			alter(t, rows(dir), func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("assignments"), []byte("assignmentt")) })
-		}, rowsFile, "checksum"},
+		}, "checksum"},
 		"no sum": {func(dir string) {
-			change(t, rows(dir), func(tx *bbolt.Tx) error { return tx.Bucket([]byte(bucketMeta)).Delete([]byte(metaSum)) })
-		}, rowsFile, "checksum"},
+			update(t, rows(dir), func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableMeta)).Delete([]byte(metaSum)) })
+		}, "checksum"},
 		"a row in another's place": {func(dir string) {
-			tamper(t, rows(dir), func(tx *bbolt.Tx) error {
-				b := tx.Bucket([]byte(bucketRows)).Bucket([]byte(tableJobs))
-				return b.Put([]byte("j1"), bytes.Clone(b.Get([]byte("j2"))))
+			tamper(t, rows(dir), func(b backend) []change {
+				other, _ := b.read(tableJobs, oneKey("j2"))
+				return []change{putKey(tableJobs, "j1", other[0])}
 			})
-		}, rowsFile, "stands in the place of"},
+		}, "stands in the place of"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			copyFiles(t, base, dir)
 			c.do(dir)
-			_, err := Open(t.Context(), Options{Dir: dir})
-			if !errors.Is(err, ErrDamaged) {
-				t.Fatalf("open: %v, want ErrDamaged", err)
-			}
-			for _, want := range []string{filepath.Join(dir, c.file), c.says, "restore", "backup", "waterwheel-hub init"} {
-				if !strings.Contains(err.Error(), want) {
-					t.Errorf("%q does not say %q", err, want)
-				}
-			}
+			refuses(t, dir, rowsFile, c.says)
 		})
 	}
 }
 
 func TestInitRefusesAnExistingStore(t *testing.T) {
-	for _, name := range []string{logFile, rowsFile} {
+	for _, name := range storeFiles {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
 			t.Fatal(err)
@@ -218,7 +183,7 @@ func TestInitRefusesAnExistingStore(t *testing.T) {
 func TestInitMakesFilesForTheOwnerAlone(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "hub")
 	_ = mustOpen(t, Options{Dir: dir, Init: true}).Close()
-	for _, name := range []string{"", logFile, rowsFile} {
+	for _, name := range []string{"", rowsFile} {
 		info, err := os.Stat(filepath.Join(dir, name))
 		if err != nil || info.Mode().Perm()&0o077 != 0 {
 			t.Errorf("%s: %v, %v", name, info, err)
@@ -227,7 +192,7 @@ func TestInitMakesFilesForTheOwnerAlone(t *testing.T) {
 }
 
 // Of all that a single wrong bit can do, in any byte that rows.db uses, Open refuses it or has the very rows that were
-// written. (The journal has a test of its own.) Most flips never get as far as bbolt: inspect refuses them. The others are opened for real.
+// written. Most flips never get as far as bbolt: inspect refuses them. The others are opened for real.
 func TestEveryFlippedBitIsRefusedOrHarmless(t *testing.T) {
 	base := settled(t, 2)
 	want := contents(t, base)
@@ -245,7 +210,7 @@ func TestEveryFlippedBitIsRefusedOrHarmless(t *testing.T) {
 				if inspect(t.Context(), bytes.NewReader(b), size, nil) == nil {
 					passed++
 					if !testing.Short() || passed%7 == 0 { // a different bit of each byte
-						refusedOrHarmless(t, base, rowsFile, b, want, fmt.Sprintf("page %d, byte %d, bit %d", i/page, i%page, bit))
+						refusedOrHarmless(t, b, want, fmt.Sprintf("page %d, byte %d, bit %d", i/page, i%page, bit))
 					}
 				}
 				b[i] ^= 1 << bit
@@ -258,20 +223,18 @@ func TestEveryFlippedBitIsRefusedOrHarmless(t *testing.T) {
 	}
 }
 
-// The same of a store with more pages, branches among them, and of bytes in no use: a spread over the files.
+// The same of a store with more pages, branches among them, and of bytes in no use: a spread over the file.
 func TestRandomDamageNeverGivesOtherRows(t *testing.T) {
 	base := settled(t, 40)
 	want := contents(t, base)
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, name := range []string{logFile, rowsFile} {
-		b, _ := usedBytes(t, filepath.Join(base, name))
-		const rounds = 50
-		for n := range rounds {
-			i, bit := (n*len(b)+random.IntN(len(b)))/rounds, random.IntN(8)
-			b[i] ^= 1 << bit
-			refusedOrHarmless(t, base, name, b, want, fmt.Sprintf("byte %d, bit %d", i, bit))
-			b[i] ^= 1 << bit
-		}
+	b, _ := usedBytes(t, filepath.Join(base, rowsFile))
+	const rounds = 100
+	for n := range rounds {
+		i, bit := (n*len(b)+random.IntN(len(b)))/rounds, random.IntN(8)
+		b[i] ^= 1 << bit
+		refusedOrHarmless(t, b, want, fmt.Sprintf("byte %d, bit %d", i, bit))
+		b[i] ^= 1 << bit
 	}
 }
 
@@ -302,7 +265,7 @@ func TestAPointerToAPageOfThePastIsRefused(t *testing.T) {
 				}
 				tried++
 				le.PutUint64(b[i:], past)
-				if inspect(t.Context(), bytes.NewReader(b), size, nil) != nil || refusedOrHarmless(t, base, rowsFile, b, want, fmt.Sprintf("page %d for %d", past, now)) {
+				if inspect(t.Context(), bytes.NewReader(b), size, nil) != nil || refusedOrHarmless(t, b, want, fmt.Sprintf("page %d for %d", past, now)) {
 					refused++
 				}
 				le.PutUint64(b[i:], now)
@@ -398,32 +361,24 @@ func told(t *testing.T, s *Store) string {
 	return fmt.Sprint(append(out, v, ok)...)
 }
 
-// refusedOrHarmless opens a copy of a store with other bytes in one file. Without an epoch: it has to wait for the disk.
-func refusedOrHarmless(t *testing.T, base, name string, b []byte, want, what string) (refused bool) {
+// refusedOrHarmless opens a store whose file has these bytes. Without an epoch: it has to wait for the disk.
+func refusedOrHarmless(t *testing.T, b []byte, want, what string) (refused bool) {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "store")
-	if err := os.Mkdir(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	dir := t.TempDir()
 	defer os.RemoveAll(dir)
-	copyFiles(t, base, dir)
-	f, err := os.OpenFile(filepath.Join(dir, name), os.O_RDWR, 0)
-	if err == nil {
-		_, err = f.WriteAt(b, 0)
-	}
-	if err := errors.Join(err, f.Close()); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, rowsFile), b, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s, err := read(t.Context(), Options{Dir: dir})
 	if err != nil {
 		if !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s, %s: %v, want ErrDamaged", name, what, err)
+			t.Errorf("%s: %v, want ErrDamaged", what, err)
 		}
 		return true
 	}
 	defer s.Close()
 	if got := told(t, s); got != want {
-		t.Errorf("%s, %s: other rows:\n%s\nwant\n%s", name, what, got, want)
+		t.Errorf("%s: other rows:\n%s\nwant\n%s", what, got, want)
 	}
 	return false
 }

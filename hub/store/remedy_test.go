@@ -13,12 +13,12 @@ func TestAFaultOfTheSystemDoesNotAskForABackup(t *testing.T) {
 		syscall.EROFS: "mount the disk read-write", syscall.EACCES: "give the user of the hub", syscall.ENOSPC: "free space",
 		syscall.EMFILE: "open files", syscall.EIO: "repair the disk",
 	} {
-		err := damaged("/hub/store/log.db", &fs.PathError{Op: "open", Path: "/hub/store/log.db", Err: errno})
+		err := damaged("/hub/store/rows.db", &fs.PathError{Op: "open", Path: "/hub/store/rows.db", Err: errno})
 		if text := err.Error(); !errors.Is(err, ErrDamaged) || !strings.Contains(text, want) || strings.Contains(text, "waterwheel-hub init") {
 			t.Errorf("%v: %s", errno, text)
 		}
 	}
-	if text := damaged("log.db", errors.New("is empty")).Error(); !strings.Contains(text, "from a backup") {
+	if text := damaged("rows.db", errors.New("is empty")).Error(); !strings.Contains(text, "from a backup") {
 		t.Errorf("a damaged file: %s", text)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
 
@@ -14,36 +13,31 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/digest"
 )
 
-// Whatever was written since the last time, the root is that of the live rows, for small feeds and for those that keep their sums.
+// Whatever was written since the last time, the root is that of the live rows.
 func TestTheRootIsThatOfTheLiveRows(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var f feed
-		s := &Store{feeds: map[string]*feed{"c": &f}}
-		rows, head := rapid.SampledFrom([]int{0, 5, largeFeed - 2, largeFeed + 50}).Draw(t, "rows"), Revision(0)
-		put := func(n int) {
-			head++
-			uid := fmt.Sprint(n)
-			f.set(uid, &FeedRow{UID: uid, Version: Version{1, head}, Deleted: rapid.IntRange(0, 9).Draw(t, "deleted") == 0, Hash: []byte{byte(head)}})
-		}
-		for n := range rows {
-			put(n)
-		}
+		s := inMemory(t)
+		orders := map[string]FeedRow{}
 		for range rapid.IntRange(1, 8).Draw(t, "looks") {
-			for range rapid.SampledFrom([]int{0, 1, 10, largeFeed}).Draw(t, "changes") {
-				n := rapid.IntRange(0, rows+20).Draw(t, "row")
-				if rapid.IntRange(0, 3).Draw(t, "drop") == 0 {
-					f.set(fmt.Sprint(n), nil)
-				} else {
-					put(n)
-				}
+			for range rapid.SampledFrom([]int{0, 1, 10}).Draw(t, "changes") {
+				s.writeNow(t, func(txn *Txn) {
+					uid := fmt.Sprint(rapid.IntRange(0, 20).Draw(t, "row"))
+					if rapid.IntRange(0, 3).Draw(t, "drop") == 0 {
+						txn.DropOrder("c", uid)
+						delete(orders, uid)
+						return
+					}
+					txn.PutOrder(FeedRow{ClusterUID: "c", UID: uid, Deleted: rapid.IntRange(0, 9).Draw(t, "deleted") == 0, Body: be8(txn.Revision())})
+					txn.PutOrder(FeedRow{ClusterUID: "c1", UID: uid})
+					orders[uid], _ = txn.Order("c", uid)
+				})
 			}
 			var want digest.Tree
 			var newest Revision
-			for _, o := range f.at {
-				r := rowOf(o)
+			for _, r := range orders {
 				newest = max(newest, r.Version.Revision)
-				if leaf, live := leaf(o); live {
-					want.Add(leaf)
+				if !r.Deleted {
+					want.Add(digest.Row{UID: r.UID, EpochNumber: r.Version.EpochNumber, Revision: int64(r.Version.Revision), Hash: r.Hash})
 				}
 			}
 			root := want.Root()
@@ -88,35 +82,4 @@ func TestTombstonesAndRefusedOrdersAreToBeSentAgainAlsoAfterARestart(t *testing.
 	if refused, from := s.Again("c9"); len(refused) > 0 || from != 8 {
 		t.Errorf("a cluster without orders: %v from %d", refused, from)
 	}
-}
-
-// BenchmarkResume is the digest for an agent that comes back after ten of its orders changed, with ten times as many orders too.
-// ratio is the one against the other: 1 where cost follows change.
-func BenchmarkResume(b *testing.B) {
-	s := &Store{feeds: map[string]*feed{"few": {}, "many": {}}}
-	head := Revision(0)
-	put := func(cluster string, n int) {
-		head++
-		uid := fmt.Sprint(n)
-		s.feeds[cluster].set(uid, &FeedRow{UID: uid, Version: Version{1, head}, Hash: make([]byte, 32)})
-	}
-	rows := map[string]int{"few": 1_000, "many": 10_000}
-	for cluster, n := range rows {
-		for i := range n {
-			put(cluster, i)
-		}
-		s.Root(cluster)
-	}
-	var took [2]time.Duration
-	for b.Loop() {
-		for i, cluster := range []string{"few", "many"} {
-			for n := range 10 {
-				put(cluster, n*rows[cluster]/10)
-			}
-			began := time.Now()
-			s.Root(cluster)
-			took[i] += time.Since(began)
-		}
-	}
-	b.ReportMetric(float64(took[1])/float64(took[0]), "ratio")
 }

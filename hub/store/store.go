@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"sync"
-	"sync/atomic"
 
+	"github.com/hashicorp/go-memdb"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -17,7 +18,7 @@ import (
 // Options of Open.
 type Options struct {
 	Dir          string
-	Init         bool // make a new hub's files; refused when there are any. Without it missing or empty files are refused
+	Init         bool // make a new hub's file; refused when there is one. Without it a missing or empty file is refused
 	Logger       *slog.Logger
 	MAC          func(FeedRow) []byte  // over all of a row; nil: rows carry none
 	Registerer   prometheus.Registerer // nil: no metrics
@@ -30,7 +31,7 @@ type Options struct {
 type faults struct {
 	step func(string)                 // called before each step that a kill could come before
 	free func(string) (uint64, error) // instead of the disk's own
-	log  func(Log) Log                // around the log
+	wrap func(backend) backend        // around the backend
 }
 
 // Store is the hub's store. Make one with Open; its writes wait for Run.
@@ -43,40 +44,28 @@ type Store struct {
 	step    func(string)
 	metrics *metrics
 
-	log    Log
-	rows   *rowsDB
-	moving sync.Mutex // one checkpoint at a time; guards rows.head
-
-	// Owned by the committer.
-	memory *memory
-	head   Revision
-	chain  []byte // hash of the last audit record
-	epoch  Epoch
-
-	mu          sync.RWMutex // guards the four below: what readers see of the newest commit
-	view        View
-	spans       []Span
-	feeds       map[string]*feed
-	subscribers map[string]map[chan struct{}]struct{}
-
+	db       *memdb.MemDB
+	backend  backend
 	observed *observed
+
+	turn    chan struct{} // size 1: see takeTurn
+	failed  error         // of a commit; guarded by turn
+	backups sync.Mutex    // one at a time
+
 	requests chan request
 	epochs   chan epochRequest
-	full     chan struct{} // size 1: the log is long
-	backlog  atomic.Int64  // bytes of log that rows.db does not have yet
-	moved    chan struct{} // size 1: it has some more
 	done     chan struct{} // closed when the committer took its last request
 }
 
-// Open loads the rows, replays the log and durably begins a new epoch. It refuses, with ErrDamaged, a file that is
-// missing, empty, damaged or does not fit the other; with ErrLocked a directory in which another hub runs.
+// Open loads the rows and durably begins a new epoch. It migrates the store of an older version first. It refuses, with
+// ErrDamaged, a file that is missing, empty or damaged; with ErrLocked a directory in which another hub runs.
 func Open(ctx context.Context, o Options) (*Store, error) {
 	s, err := read(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.beginNext(); err != nil {
-		return nil, errors.Join(err, s.closeFiles())
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
@@ -86,9 +75,8 @@ func read(ctx context.Context, o Options) (*Store, error) {
 	s := &Store{
 		dir: o.Dir, logger: o.Logger, mac: o.MAC, minFree: cmp.Or(o.MinFreeBytes, defaultMinFree),
 		free: freeBytes, step: func(string) {},
-		feeds: map[string]*feed{}, subscribers: map[string]map[chan struct{}]struct{}{}, observed: newObserved(),
-		requests: make(chan request, maxQueue), epochs: make(chan epochRequest),
-		full: make(chan struct{}, 1), moved: make(chan struct{}, 1), done: make(chan struct{}),
+		observed: newObserved(), turn: make(chan struct{}, 1),
+		requests: make(chan request, maxQueue), epochs: make(chan epochRequest), done: make(chan struct{}),
 	}
 	if s.logger == nil {
 		s.logger = slog.New(slog.DiscardHandler)
@@ -108,50 +96,41 @@ func read(ctx context.Context, o Options) (*Store, error) {
 			return nil, err
 		}
 	}
+	s.backend = &boltFile{path: filepath.Join(o.Dir, rowsFile), step: s.step}
+	if o.faults.wrap != nil {
+		s.backend = o.faults.wrap(s.backend)
+	}
 	if err := s.load(ctx); err != nil {
 		return nil, err
-	}
-	if o.faults.log != nil {
-		s.log = o.faults.log(s.log)
 	}
 	return s, nil
 }
 
 const defaultMinFree = 64 << 20
 
-// Run commits, writes statuses behind, and checkpoints, until ctx ends; then it flushes what is left. It returns an
+// Run commits, writes statuses behind, and deletes old stubs, until ctx ends; then it flushes what is left. It returns an
 // error when the disk failed: what is durable is unknown then, and the process must end without serving any further.
 // Run once.
 func (s *Store) Run(ctx context.Context) error {
 	err := run.Tasks(ctx,
 		run.Task{Name: "committer", Run: s.commits},
 		run.Task{Name: "statuses", Run: s.writes},
-		run.Task{Name: "checkpointer", Run: s.checkpoints},
+		run.Task{Name: "stubs", Run: s.expireStubsDaily},
 	)
+	if err == nil {
+		err = s.flush(nil, maxLastStatuses)
+	}
 	if err != nil {
 		return fmt.Errorf("hub store: %w", err)
-	}
-	if err := s.flush(nil); err != nil {
-		return fmt.Errorf("hub store: %w", err)
-	}
-	if s.backlog.Load() > logLimit { // the next start would have to read it
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastCheckpoint)
-		defer cancel()
-		if err := s.checkpoint(last); err != nil {
-			return fmt.Errorf("hub store: checkpoint: %w", err)
-		}
 	}
 	return nil
 }
 
-// Close releases the files. Call it after Run returned.
-func (s *Store) Close() error { return s.closeFiles() }
-
-func (s *Store) closeFiles() error { return errors.Join(s.log.Close(), s.rows.db.Close()) }
+// Close releases the file. Call it after Run returned.
+func (s *Store) Close() error { return s.backend.close() }
 
 // View is the state at the newest commit.
 func (s *Store) View() View {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.view
+	snapshot := s.db.Txn(false)
+	return View{readsOf(snapshot, headOf(snapshot))}
 }

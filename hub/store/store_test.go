@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -94,43 +94,36 @@ func uids(rows []FeedRow) (out []string) {
 }
 
 func TestEveryKindOfRowIsThereAgainAfterReopen(t *testing.T) {
-	for _, checkpointed := range []bool{false, true} {
-		dir := t.TempDir()
-		s := start(t, Options{Dir: dir, Init: true, MAC: func(r FeedRow) []byte { return append([]byte("mac of "), r.Hash...) }})
-		at := time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC)
-		s.write(t, func(txn *Txn) {
-			txn.PutTenant(Tenant{Name: "default"})
-			txn.PutCluster(Cluster{UID: "c1", Name: "eu-1", State: ClusterJoined, CreatedAt: at, CertNotAfter: at})
-			txn.PutCluster(Cluster{UID: "c0", Name: "us-1", State: ClusterRemoved})
-			txn.PutToken(Token{Hash: "h1", ClusterUID: "c1", CreatedAt: at, Chain: [][]byte{{1, 2}, {3}}})
-			txn.PutToken(Token{Hash: "h2", ClusterUID: "c1"})
-		})
-		rev := s.write(t, func(txn *Txn) {
-			putJob(txn, "c1", "j1", "clicks", 1)
-			putJob(txn, "c1", "j2", "orders", 1)
-			txn.DeleteToken("h2")
-		})
-		want := everything(s.View())
-		if order, _ := s.View().Order("c1", "j1"); order.Version != (Version{s.View().Epoch().Number, rev}) ||
-			len(order.Hash) != 32 || !strings.HasPrefix(string(order.MAC), "mac of ") {
-			t.Errorf("an order's version, hash, mac are not those of its write: %+v", order)
-		}
-		if checkpointed {
-			if err := s.checkpoint(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-		}
-		s.stop(t)
-		s = start(t, Options{Dir: dir})
-		if diff := cmp.Diff(want, everything(s.View())); diff != "" {
-			t.Errorf("checkpointed=%v: after reopen (-before +after):\n%s", checkpointed, diff)
-		}
-		rows, upTo, more := s.Feed("c1", 0, 1<<20, nil)
-		if !slices.Equal(uids(rows), []string{"j1", "j2"}) || upTo != rev || more {
-			t.Errorf("feed after reopen: %v up to %d more=%v", uids(rows), upTo, more)
-		}
-		s.stop(t)
+	dir := t.TempDir()
+	s := start(t, Options{Dir: dir, Init: true, MAC: func(r FeedRow) []byte { return append([]byte("mac of "), r.Hash...) }})
+	at := time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC)
+	s.write(t, func(txn *Txn) {
+		txn.PutTenant(Tenant{Name: "default"})
+		txn.PutCluster(Cluster{UID: "c1", Name: "eu-1", State: ClusterJoined, CreatedAt: at, CertNotAfter: at})
+		txn.PutCluster(Cluster{UID: "c0", Name: "us-1", State: ClusterRemoved})
+		txn.PutToken(Token{Hash: "h1", ClusterUID: "c1", CreatedAt: at, Chain: [][]byte{{1, 2}, {3}}})
+		txn.PutToken(Token{Hash: "h2", ClusterUID: "c1"})
+	})
+	rev := s.write(t, func(txn *Txn) {
+		putJob(txn, "c1", "j1", "clicks", 1)
+		putJob(txn, "c1", "j2", "orders", 1)
+		txn.DeleteToken("h2")
+	})
+	want := everything(s.View())
+	if order, _ := s.View().Order("c1", "j1"); order.Version != (Version{s.View().Epoch().Number, rev}) ||
+		len(order.Hash) != 32 || !strings.HasPrefix(string(order.MAC), "mac of ") {
+		t.Errorf("an order's version, hash, mac are not those of its write: %+v", order)
 	}
+	s.stop(t)
+	s = start(t, Options{Dir: dir})
+	if diff := cmp.Diff(want, everything(s.View())); diff != "" {
+		t.Errorf("after reopen (-before +after):\n%s", diff)
+	}
+	rows, upTo, more := s.Feed("c1", 0, 1<<20, nil)
+	if !slices.Equal(uids(rows), []string{"j1", "j2"}) || upTo != rev || more {
+		t.Errorf("feed after reopen: %v up to %d more=%v", uids(rows), upTo, more)
+	}
+	s.stop(t)
 }
 
 // everything a view can tell.
@@ -194,13 +187,42 @@ func TestNamesAreFoundMovedAndGivenUp(t *testing.T) {
 	}
 }
 
-func TestSubscribersAreToldOfTheirClusterOnly(t *testing.T) {
+func TestAWriteThatGivesOneNameTwiceIsRefused(t *testing.T) {
+	s := withJob(t, Options{Dir: t.TempDir(), Init: true})
+	defer s.stop(t)
+	s.write(t, func(txn *Txn) { txn.PutCluster(Cluster{UID: "c1", Name: "eu-1"}) })
+	for want, fn := range map[string]func(*Txn){
+		`two jobs would have the name "clicks"`:   func(txn *Txn) { putJob(txn, "c1", "j2", "clicks", 1) },
+		`two clusters would have the name "eu-1"`: func(txn *Txn) { txn.PutCluster(Cluster{UID: "c2", Name: "eu-1"}) },
+		"a row of tenants needs a key":            func(txn *Txn) { txn.PutTenant(Tenant{}) },
+	} {
+		_, err := s.Write(t.Context(), who, func(txn *Txn) error { fn(txn); return nil })
+		if err == nil || !strings.Contains(err.Error(), want) || s.View().Head() != 2 {
+			t.Errorf("%v at revision %d, want %q at 2", err, s.View().Head(), want)
+		}
+	}
+	s.write(t, func(txn *Txn) { // a name may be taken before it is given up
+		putJob(txn, "c1", "j2", "clicks", 1)
+		dropJob(txn, "c1", "j1")
+	})
+	if j, ok := s.View().JobByName("default", "clicks"); !ok || j.UID != "j2" {
+		t.Errorf("job clicks is %+v, want the new one", j)
+	}
+	if j, ok := s.View().Job(""); ok {
+		t.Errorf("the empty uid finds %+v", j)
+	}
+}
+
+func TestSubscribersAreToldOfTheirClusterOnly(t *testing.T) { synctest.Test(t, subscribers) }
+
+func subscribers(t *testing.T) {
 	s := start(t, Options{Dir: t.TempDir(), Init: true})
 	defer s.stop(t)
 	one, cancel := s.Subscribe("c1")
 	two, cancelTwo := s.Subscribe("c2")
 	defer cancelTwo()
 	told := func(ch <-chan struct{}) bool {
+		synctest.Wait()
 		select {
 		case <-ch:
 			return true
@@ -216,6 +238,10 @@ func TestSubscribersAreToldOfTheirClusterOnly(t *testing.T) {
 	s.write(t, func(txn *Txn) { txn.PutCluster(Cluster{UID: "c2", Name: "b", State: ClusterJoined, Banned: true}) })
 	if told(one) || !told(two) {
 		t.Error("a ban of c2 is not a signal for c2 alone")
+	}
+	s.write(t, func(txn *Txn) { txn.DropOrder("c1", "j1") })
+	if !told(one) || told(two) {
+		t.Error("a dropped order of c1 is not a signal for c1 alone")
 	}
 	cancel()
 	s.write(t, func(txn *Txn) { putJob(txn, "c1", "j1", "clicks", 3) })
@@ -234,31 +260,18 @@ func TestOnlyOneHubRunsOnADirectory(t *testing.T) {
 	_ = mustOpen(t, Options{Dir: dir}).Close()
 }
 
-// copyFiles copies a store's files without the room to grow at their ends, which is most of them.
+// copyFiles copies a store's file without the room to grow at its end, which is most of it.
 func copyFiles(t tester, from, to string) {
 	t.Helper()
-	for _, name := range []string{logFile, rowsFile} {
-		b, size := usedBytes(t, filepath.Join(from, name))
-		err := os.WriteFile(filepath.Join(to, name), b, 0o600)
-		if err == nil {
-			err = os.Truncate(filepath.Join(to, name), size)
-		}
-		if err != nil {
-			t.Fatalf("copy: %v", err)
-		}
+	b, _ := usedBytes(t, filepath.Join(from, rowsFile))
+	if err := os.WriteFile(filepath.Join(to, rowsFile), b, 0o600); err != nil {
+		t.Fatalf("copy: %v", err)
 	}
 }
 
-// usedBytes are a file's bytes in use: a bbolt file's pages, or the journal without the zeros at its end. size is the whole file's.
+// usedBytes are a bbolt file's pages. size is the whole file's.
 func usedBytes(t tester, path string) (b []byte, size int64) {
 	t.Helper()
-	if filepath.Base(path) == logFile {
-		b, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatalf("copy: %v", err)
-		}
-		return bytes.TrimRight(b, "\x00"), int64(len(b))
-	}
 	f, err := os.Open(path)
 	if err != nil {
 		t.Fatalf("copy: %v", err)
@@ -274,4 +287,41 @@ func usedBytes(t tester, path string) (b []byte, size int64) {
 		t.Fatalf("copy: %v", err)
 	}
 	return b, info.Size()
+}
+
+// noSync is a backend in a file that is never synced, for tests of many writes.
+type noSync struct{ *boltFile }
+
+func (b noSync) commit(changes []change) error {
+	b.db.NoSync = true
+	return b.boltFile.commit(changes)
+}
+
+var unsynced = faults{wrap: func(b backend) backend { return noSync{b.(*boltFile)} }}
+
+// noDisk is a backend that keeps nothing.
+type noDisk struct{ backend }
+
+func (noDisk) load(context.Context, func(string, []byte, []byte) error) error { return nil }
+func (noDisk) commit([]change) error                                          { return nil }
+
+// inMemory is a store without a file and without Run, for tests of what memdb holds. Write to it with writeNow.
+func inMemory(t tester) *Store {
+	t.Helper()
+	return mustOpen(t, Options{faults: faults{
+		wrap: func(backend) backend { return noDisk{} },
+		free: func(string) (uint64, error) { return 1 << 40, nil },
+	}})
+}
+
+// writeNow commits in the caller's goroutine.
+func (s *Store) writeNow(t tester, fn func(*Txn)) Revision {
+	t.Helper()
+	r := request{ctx: t.Context(), audit: who, fn: func(txn *Txn) error { fn(txn); return nil }, reply: make(chan reply, 1)}
+	err := s.commit(r)
+	got := <-r.reply
+	if err := errors.Join(err, got.err); err != nil {
+		t.Fatalf("write: %v", err)
+	}
+	return got.rev
 }

@@ -1,12 +1,15 @@
 package store
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/hashicorp/go-memdb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -18,31 +21,36 @@ const MaxFrameBytes = 448 << 10
 // fn's goroutine. A Txn that put nothing takes no revision and leaves no audit record.
 type Txn struct {
 	reads
-	edit     *edit // nobody else sees it before the commit
 	revision Revision
 	now      time.Time
 	mac      func(FeedRow) []byte
 
-	written []Row
-	feed    []feedChange
-	touched []string // clusters whose own row changed
-	gone    []string // jobs deleted
-	size    map[string]int
-	detail  string // for the audit record
-	err     error
+	edits    []edit   // done in memory
+	changes  []change // for the backend
+	named    []edit   // rows that took a name
+	rowBytes int
+	size     map[string]int
+	detail   string // for the audit record
+	err      error
 }
 
-// feedChange replaces the place of one order in its cluster's feed; row nil takes it out.
-type feedChange struct {
-	cluster, uid string
-	row          *FeedRow
+// edit is a row put into a table of memdb, or deleted from it.
+type edit struct {
+	table   string
+	row     *row
+	deleted bool
 }
 
-func newTxn(e *edit, head Revision, epoch Epoch, now time.Time, mac func(FeedRow) []byte) *Txn {
-	return &Txn{
-		reads: reads{rows: &e.memory, head: head, epoch: epoch},
-		edit:  e, revision: head + 1, now: now, mac: mac, size: map[string]int{},
+func (e edit) apply(txn *memdb.Txn) {
+	if e.deleted {
+		must(txn.Delete(e.table, e.row))
+	} else {
+		must(txn.Insert(e.table, e.row))
 	}
+}
+
+func newTxn(txn *memdb.Txn, h *head, now time.Time, mac func(FeedRow) []byte) *Txn {
+	return &Txn{reads: readsOf(txn, h), revision: h.revision + 1, now: now, mac: mac, size: map[string]int{}}
 }
 
 // Now is the time of this write.
@@ -55,19 +63,16 @@ func (t *Txn) Revision() Revision { return t.revision }
 func (t *Txn) Note(detail string) { t.detail = detail }
 
 // PutAdmin adds or replaces an admin.
-func (t *Txn) PutAdmin(v Admin) { t.put(tableAdmins, v.Name, v, v, nil) }
+func (t *Txn) PutAdmin(v Admin) { t.put(tableAdmins, v.Name, v, nil) }
 
 // PutTenant adds or replaces a tenant.
-func (t *Txn) PutTenant(v Tenant) { t.put(tableTenants, v.Name, v, v, nil) }
+func (t *Txn) PutTenant(v Tenant) { t.put(tableTenants, v.Name, v, nil) }
 
 // PutCluster adds or replaces a cluster. Subscribers of the cluster are woken: it may have been banned.
-func (t *Txn) PutCluster(v Cluster) {
-	t.put(tableClusters, v.UID, v, v, nil)
-	t.touched = append(t.touched, v.UID)
-}
+func (t *Txn) PutCluster(v Cluster) { t.put(tableClusters, v.UID, v, nil) }
 
 // PutToken adds or replaces a join token.
-func (t *Txn) PutToken(v Token) { t.put(tableTokens, v.Hash, v, v, nil) }
+func (t *Txn) PutToken(v Token) { t.put(tableTokens, v.Hash, v, nil) }
 
 // DeleteToken drops a join token; an unknown one is no change.
 func (t *Txn) DeleteToken(hash string) { t.delete(tableTokens, hash) }
@@ -76,17 +81,14 @@ func (t *Txn) DeleteToken(hash string) { t.delete(tableTokens, hash) }
 func (t *Txn) PutJob(v Job) {
 	v.Revision = t.revision
 	v.Spec, v.Labels, v.Annotations = v.Spec.Clone(), maps.Clone(v.Labels), maps.Clone(v.Annotations)
-	t.put(tableJobs, v.UID, v, v, nil)
+	t.put(tableJobs, v.UID, v, nil)
 }
 
 // DeleteJob drops a job, what was observed of it and its history. Its assignment and orders are rows of their own.
-func (t *Txn) DeleteJob(uid string) {
-	t.delete(tableJobs, uid)
-	t.gone = append(t.gone, uid)
-}
+func (t *Txn) DeleteJob(uid string) { t.delete(tableJobs, uid) }
 
 // PutAssignment says which cluster holds a job.
-func (t *Txn) PutAssignment(v flink.Assignment) { t.put(tableAssignments, v.JobUID, v, v, nil) }
+func (t *Txn) PutAssignment(v flink.Assignment) { t.put(tableAssignments, v.JobUID, v, nil) }
 
 // DeleteAssignment drops a job's assignment; an unknown one is no change.
 func (t *Txn) DeleteAssignment(jobUID string) { t.delete(tableAssignments, jobUID) }
@@ -105,20 +107,18 @@ func (t *Txn) PutOrder(v FeedRow) {
 		t.fail(fmt.Errorf("%w: more than %d bytes", ErrTooLarge, MaxFrameBytes))
 		return
 	}
-	t.put(tableOrders, key(v.ClusterUID, v.UID), &v, v, v.Body)
-	t.feed = append(t.feed, feedChange{v.ClusterUID, v.UID, &v})
+	t.put(tableOrders, key(v.ClusterUID, v.UID), v, v.Body)
 }
 
 // DropOrder takes an order out of a cluster's feed once the agent reported the job gone, or when no agent can ever have
 // it. Its uid and version stay on disk for 180 days, so that a copy that turns up again can be told from an unknown one.
 func (t *Txn) DropOrder(clusterUID, uid string) {
-	row, ok := t.Order(clusterUID, uid)
+	order, ok := t.Order(clusterUID, uid)
 	if !ok {
 		return
 	}
 	t.delete(tableOrders, key(clusterUID, uid))
-	t.write(Row{Table: tableStubs, Key: key(clusterUID, uid)}, stub{Version: row.Version, At: t.now})
-	t.feed = append(t.feed, feedChange{clusterUID, uid, nil})
+	t.write(Row{Table: tableStubs, Key: key(clusterUID, uid)}, stub{Version: order.Version, At: t.now})
 }
 
 // stub is what is left of a dropped order.
@@ -134,24 +134,68 @@ func (t *Txn) fail(err error) {
 	}
 }
 
-func (t *Txn) put(table, key string, value, header any, body []byte) {
-	t.write(Row{Table: table, Key: key, Body: body}, header)
-	t.edit.put(table, key, value)
+func (t *Txn) put(table, key string, value any, body []byte) {
+	if key == "" {
+		t.fail(fmt.Errorf("a row of %s needs a key", table)) // bbolt would fail the whole commit
+		return
+	}
+	t.write(Row{Table: table, Key: key, Body: body}, value)
+	e := edit{table: table, row: &row{indexed: indexedOf(value), key: key, revision: t.revision, body: body, value: value}}
+	if name := nameOf(table, e.row); name != "" && name != nameOf(table, rowByKey(t.txn, table, key)) {
+		t.named = append(t.named, e)
+	}
+	t.edit(e)
 }
 
 func (t *Txn) delete(table, key string) {
-	if _, ok := t.rows.trees[slot(table)].Get(key); !ok {
-		return
+	if old := rowByKey(t.txn, table, key); old != nil {
+		t.changes = append(t.changes, changesOf(t.revision, Row{Table: table, Key: key, Deleted: true}, nil)...)
+		t.edit(edit{table: table, row: old, deleted: true})
 	}
-	t.written = append(t.written, Row{Table: table, Key: key, Deleted: true})
-	t.edit.drop(table, key)
 }
 
-func (t *Txn) write(r Row, header any) {
-	b, err := json.Marshal(header)
-	if err != nil {
+func (t *Txn) edit(e edit) {
+	e.apply(t.txn)
+	t.edits = append(t.edits, e)
+}
+
+// write adds a row to the changes for the backend, and returns its JSON.
+func (t *Txn) write(r Row, value any) []byte {
+	var err error
+	if r.Header, err = json.Marshal(value); err != nil {
 		t.fail(fmt.Errorf("encode %s: %w", r.Table, err))
 	}
-	r.Header = b
-	t.written = append(t.written, r)
+	t.changes = append(t.changes, changesOf(t.revision, r, value)...)
+	t.rowBytes += len(r.Header) + len(r.Body)
+	return r.Header
+}
+
+// finish checks the write and adds its audit record. It takes the hash of the record before, and returns that of this one.
+func (t *Txn) finish(a Audit, prev []byte) (auditHash []byte, err error) {
+	t.checkNames()
+	if a.At.IsZero() {
+		a.At = t.now
+	}
+	a.Detail = cmp.Or(t.detail, a.Detail)
+	header := t.write(Row{Table: tableAudit}, AuditRecord{Audit: a, Revision: t.revision, Prev: prev})
+	return link(header), t.err
+}
+
+// checkNames fails a write that leaves two jobs of a tenant, or two clusters, with one name.
+func (t *Txn) checkNames() {
+	for _, e := range t.named {
+		if count(rowsUnder(t.txn, e.table, indexName, nameOf(e.table, e.row))) > 1 {
+			t.fail(fmt.Errorf("refused: two %s would have the name %q", e.table, e.row.name))
+		}
+	}
+}
+
+// nameOf is the key of a row in its table's index of names; empty if it has no name there.
+func nameOf(table string, r *row) string {
+	if by := savedTables[table][indexName]; by != nil && r != nil && r.name != "" {
+		if name, ok := by(r); ok {
+			return name
+		}
+	}
+	return ""
 }

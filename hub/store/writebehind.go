@@ -4,18 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
-
-	"go.etcd.io/bbolt"
 )
 
 const (
 	// writeBehind is how long a status that can be asked again stays in memory only; longer while writing takes long, so that it
 	// takes at most about a fifth of the time.
-	writeBehind = time.Second
-	writeShare  = 4    // times as long as a writing took is the pause after it
-	maxStatuses = 2000 // written in one transaction: the log is moved over between them
-	sweepKeys   = 5000 // looked at in one turn for jobs that are gone
+	writeBehind     = time.Second
+	writeShare      = 4    // times as long as a writing took is the pause after it
+	maxStatuses     = 100  // of one commit: changes wait for it
+	maxLastStatuses = 2000 // of one commit after the last change
 )
 
 // flushRequest waits until all that a cluster said is on disk.
@@ -46,39 +45,57 @@ func (s *Store) flushed(ctx context.Context, clusterUID string) error {
 func (s *Store) writes(ctx context.Context) error {
 	next := time.NewTimer(writeBehind)
 	defer next.Stop()
-	swept := "" // all before it was looked at
 	for {
-		var waiting []flushRequest
-		var of map[string]bool // nil: everything is due
+		var err error
 		select {
 		case <-ctx.Done():
 			return nil // Run flushes what is left, once nobody writes any more
-		case <-next.C:
 		case first := <-s.observed.flushes:
-			waiting, of = s.observed.waiting(first)
-		}
-		refused := s.roomLeft()
-		var failed error
-		began := time.Now()
-		if refused == nil {
-			failed = s.flush(of)
-		}
-		for _, w := range waiting {
-			switch {
-			case failed != nil:
-				w.done <- fmt.Errorf("%w: %w", ErrUnknown, failed)
-			default:
-				w.done <- refused
-			}
-		}
-		if failed != nil {
-			return failed
-		}
-		if of == nil {
-			swept = s.sweep(swept)
+			err = s.flushAndAnswer(first)
+		case <-next.C:
+			began := time.Now()
+			err = s.flushBehind(ctx)
 			next.Reset(max(writeBehind, writeShare*time.Since(began)))
 		}
+		if err != nil {
+			return err
+		}
 	}
+}
+
+// flushBehind writes all statuses that changed. Between its commits it serves the callers that wait for theirs.
+func (s *Store) flushBehind(ctx context.Context) error {
+	for uids := range slices.Chunk(s.observed.unsaved(nil), maxStatuses) {
+		if full := s.roomLeft() != nil; full || ctx.Err() != nil {
+			break
+		}
+		if err := s.saveStatuses(uids); err != nil {
+			return err
+		}
+		select {
+		case first := <-s.observed.flushes:
+			if err := s.flushAndAnswer(first); err != nil {
+				return err
+			}
+		default:
+		}
+	}
+	return nil
+}
+
+// flushAndAnswer serves all callers that wait. It returns an error only if the disk failed.
+func (s *Store) flushAndAnswer(first flushRequest) (failed error) {
+	waiting, of := s.observed.waiting(first)
+	answer := s.roomLeft()
+	if answer == nil {
+		if failed = s.flush(of, maxStatuses); failed != nil {
+			answer = fmt.Errorf("%w: %w", ErrUnknown, failed)
+		}
+	}
+	for _, w := range waiting {
+		w.done <- answer
+	}
+	return failed
 }
 
 // waiting takes all that wait, and the clusters that they wait for.
@@ -95,133 +112,94 @@ func (o *observed) waiting(first flushRequest) (all []flushRequest, of map[strin
 	return all, of
 }
 
-// changed takes the statuses that changed since they were last written, of some clusters or of all; nil for those that are gone.
-func (o *observed) changed(of map[string]bool) map[string]*StatusRow {
-	out := map[string]*StatusRow{}
+// unsaved lists the jobs whose newest status is not on disk, of some clusters or of all. In key order, a commit touches fewer pages.
+func (o *observed) unsaved(of map[string]bool) (uids []string) {
 	for i := range o.shards {
 		sh := &o.shards[i]
 		sh.mu.Lock()
 		for uid := range sh.dirty {
-			var r *StatusRow
-			if w := sh.jobs[uid]; w != nil {
-				r = w.newest
-			}
-			if of == nil || r == nil || of[r.ClusterUID] {
-				out[uid] = r
-				delete(sh.dirty, uid)
+			if of == nil || of[sh.jobs[uid].newest.ClusterUID] {
+				uids = append(uids, uid)
 			}
 		}
 		sh.mu.Unlock()
 	}
-	return out
+	slices.Sort(uids)
+	return uids
 }
 
-// flush writes the statuses that changed since they were last written. One that has no encoding is the matter of who said it, and
-// none of the disk: it is left out.
-func (s *Store) flush(of map[string]bool) error {
-	rows := map[string][]byte{}
-	write := func() error {
-		if len(rows) == 0 {
-			return nil
-		}
-		s.step("write statuses")
-		if err := s.rows.putObserved(rows); err != nil {
-			return fmt.Errorf("write %d statuses: %w", len(rows), err)
-		}
-		s.metrics.statuses.Add(float64(len(rows)))
-		s.observed.written(rows)
-		clear(rows)
-		return nil
+// takeUnsaved returns a job's newest status if it is not on disk, and counts it as saved from now on.
+func (o *observed) takeUnsaved(jobUID string) (*said, *StatusRow) {
+	sh := o.shard(jobUID)
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	if _, ok := sh.dirty[jobUID]; !ok {
+		return nil, nil
 	}
-	for uid, r := range s.observed.changed(of) {
-		var payload []byte
-		if r != nil {
-			var err error
-			if payload, err = json.Marshal(r); err != nil {
-				s.logger.Error("status cannot be encoded and is not kept on disk", "uid", uid, "error", err)
-				continue
-			}
-		}
-		if rows[uid] = payload; len(rows) == maxStatuses {
-			if err := write(); err != nil {
-				return err
-			}
-		}
-	}
-	return write()
+	delete(sh.dirty, jobUID)
+	return sh.jobs[jobUID], sh.jobs[jobUID].newest
 }
 
-// written drops from memory that nothing is known of jobs that are gone: the disk says the same now.
-func (o *observed) written(rows map[string][]byte) {
-	for uid, payload := range rows {
-		if payload != nil {
+// forgotten reports whether a job was deleted since w was taken.
+func (o *observed) forgotten(jobUID string, w *said) bool {
+	sh := o.shard(jobUID)
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	return sh.jobs[jobUID] != w
+}
+
+// flush writes the statuses that changed since they were last written, of some clusters or of all.
+func (s *Store) flush(of map[string]bool, perCommit int) error {
+	for uids := range slices.Chunk(s.observed.unsaved(of), perCommit) {
+		if err := s.saveStatuses(uids); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// saveStatuses writes statuses in one commit. It leaves out one that has no encoding: the agent is at fault, not the disk.
+func (s *Store) saveStatuses(uids []string) error {
+	var changes []change
+	taken := make(map[string]*said, len(uids))
+	for _, uid := range uids {
+		w, status := s.observed.takeUnsaved(uid)
+		if status == nil {
 			continue
 		}
-		sh := o.shard(uid)
-		sh.mu.Lock()
-		if w := sh.jobs[uid]; w != nil && w.newest == nil && len(w.beside) == 0 {
-			delete(sh.jobs, uid)
+		header, err := json.Marshal(status)
+		if err != nil {
+			s.logger.Error("status cannot be encoded and is not kept on disk", "uid", uid, "error", err)
+			continue
 		}
-		sh.mu.Unlock()
+		taken[uid] = w
+		changes = append(changes, changesOf(0, Row{Table: tableObserved, Key: uid, Header: header}, *status)...)
 	}
+	defer s.takeTurn()()
+	view := s.View() // no job is deleted during this turn, so no status outlives its job on disk
+	changes = slices.DeleteFunc(changes, func(c change) bool {
+		uid := c.keys.from
+		return !view.has(tableJobs, uid) || s.observed.forgotten(uid, taken[uid])
+	})
+	if len(changes) == 0 {
+		return nil
+	}
+	s.step("write statuses")
+	if err := s.save(changes); err != nil {
+		return fmt.Errorf("write %d statuses: %w", len(changes), err)
+	}
+	s.metrics.statuses.Add(float64(len(changes)))
+	return nil
 }
 
 // saidBefore is what the disk has of a job, nil: nothing.
-func (s *Store) saidBefore(jobUID string) (r *StatusRow) {
-	err := s.rows.db.View(func(tx *bbolt.Tx) error {
-		v := tx.Bucket([]byte(bucketObserved)).Get([]byte(jobUID))
-		if v == nil {
-			return nil
-		}
-		payload, err := unframe(v)
-		if err != nil {
-			return err
-		}
-		r = &StatusRow{}
-		return json.Unmarshal(payload, r)
-	})
+func (s *Store) saidBefore(jobUID string) *StatusRow {
+	status, ok, err := readValue[StatusRow](s.backend, tableObserved, jobUID)
 	if err != nil {
 		s.logger.Error("the last status on disk cannot be read: the agent will say it again", "uid", jobUID, "error", err)
+	}
+	if !ok {
 		return nil
 	}
-	return r
+	return &status
 }
-
-// sweep has statuses on disk dropped whose jobs were gone when an earlier life of the hub ended: a few of them each time, from a key
-// on. It gives where to go on; after the last one it finds nothing more.
-func (s *Store) sweep(from string) string {
-	if from == allSwept {
-		return from
-	}
-	next := allSwept
-	err := s.rows.db.View(func(tx *bbolt.Tx) error {
-		view, n := s.View(), 0
-		c := tx.Bucket([]byte(bucketObserved)).Cursor()
-		for k, _ := c.Seek([]byte(from)); k != nil; k, _ = c.Next() {
-			if n++; n > sweepKeys {
-				next = string(k)
-				break
-			}
-			if uid := string(k); !view.has(tableJobs, uid) {
-				s.observed.dropUnread(uid)
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		s.logger.Error("statuses of deleted jobs cannot be looked for", "error", err)
-	}
-	return next
-}
-
-// dropUnread has a status dropped from disk, unless something was said of the job since the start.
-func (o *observed) dropUnread(uid string) {
-	sh := o.shard(uid)
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	if sh.jobs[uid] == nil {
-		sh.jobs[uid], sh.dirty[uid] = &said{}, struct{}{}
-	}
-}
-
-const allSwept = "\xff"

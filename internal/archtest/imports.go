@@ -23,10 +23,10 @@ var knowers = map[string][]string{
 	messages: {
 		"proto/gen", "internal/wire", "internal/cli", "hub/session", "hub/admin", "hub/ca", "agent/session", "agent/enrol",
 	},
-	"go.etcd.io/bbolt":         {"hub/store", "agent/disk"},
-	"github.com/tidwall/btree": {"hub/store"},
-	"github.com/google/cel-go": {"flink/condition"}, // large: programs without conditions do not get it
-	"k8s.io/client-go":         {"agent/kube"},
+	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
+	"github.com/hashicorp/go-memdb": {"hub/store"},
+	"github.com/google/cel-go":      {"flink/condition"}, // large: programs without conditions do not get it
+	"k8s.io/client-go":              {"agent/kube"},
 
 	"google.golang.org/grpc/test/bufconn": {"internal/nettest"}, // its deadlines crash the race detector in simulated time
 }

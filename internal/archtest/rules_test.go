@@ -58,7 +58,7 @@ var examples = map[string][]example{
 		{"hub/sessions/x.go", imports("proto/gen/waterwheel/agent/v1"), "is for proto/gen, internal/wire"},
 		{"hub/jobs/x.go", "package x\nimport _ \"go.etcd.io/bbolt\"", "x.go:2: go.etcd.io/bbolt is for hub/store, agent/disk only"},
 		{"hub/x_test.go", "package hub\nimport _ \"google.golang.org/grpc/test/bufconn\"", "x_test.go:2: google.golang.org/grpc/test/bufconn is for internal/nettest only"},
-		{"hub/jobs/x.go", "package x\nimport _ \"github.com/tidwall/btree\"", "is for hub/store only"},
+		{"hub/jobs/x.go", "package x\nimport _ \"github.com/hashicorp/go-memdb\"", "is for hub/store only"},
 		{"agent/process/x.go", "package x\nimport _ \"k8s.io/client-go/rest\"", "is for agent/kube only"},
 		{"agent/disk/x.go", "package x\nimport _ \"go.etcd.io/bbolt/errors\"", ""},
 	},

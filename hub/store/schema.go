@@ -1,0 +1,185 @@
+package store
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/hashicorp/go-memdb"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Schema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
+// one stays in testdata. Forward only: a newer one is refused, and Open migrates an older one.
+//
+//	1  the first
+//	2  each file has a sum (sum.go)
+//	3  the history of specs has no bucket for each job, which took a page of the file
+//	4  the log is a journal, not a bbolt file
+//	5  one file and no log; rows carry their indexed fields
+const Schema = 5
+
+// Tables that are in memory and in the backend, with their keys.
+const (
+	tableTenants     = "tenants"     // name
+	tableAdmins      = "admins"      // name
+	tableClusters    = "clusters"    // uid
+	tableTokens      = "tokens"      // hash
+	tableJobs        = "jobs"        // uid
+	tableAssignments = "assignments" // job uid
+	tableOrders      = "orders"      // cluster uid, job uid
+)
+
+// Tables that are in the backend only.
+const (
+	tableMeta     = "meta"     // metaSchema, metaHead, metaSum
+	tableEpochs   = "epochs"   // number; the last maxSpans
+	tableAudit    = "audit"    // revision; a hash chain of the last maxAudit writes
+	tableHistory  = "history"  // job uid, generation; the last maxSpecs of each job
+	tableStubs    = "stubs"    // cluster uid, job uid; dropped orders, kept for stubLife
+	tableObserved = "observed" // job uid; statuses
+)
+
+// Tables that are in memory only. Open derives them.
+const (
+	tableHead  = "head"  // one row, a *head
+	tableFeeds = "feeds" // cluster uid; a *feed, replaced whenever an order of the cluster changes
+)
+
+const (
+	metaSchema = "schema"
+	metaHead   = "head"
+	metaSum    = "sum"
+)
+
+const (
+	indexID        = "id"
+	indexName      = "name"
+	indexCluster   = "cluster"
+	indexFeed      = "feed"
+	indexTombstone = "tombstone"
+	indexMoving    = "moving"
+	indexPlaced    = "placed"
+	indexPinned    = "pinned"
+	indexSnapshot  = "snapshot"
+)
+
+// savedTables are the tables that are in memory and in the backend, with their indexes beside indexID.
+var savedTables = map[string]map[string]indexer{
+	tableTenants:     nil,
+	tableAdmins:      nil,
+	tableClusters:    {indexName: byClusterName},
+	tableTokens:      {indexCluster: byOwner},
+	tableAssignments: {indexCluster: byOwner},
+	tableOrders:      {indexFeed: byRevision, indexTombstone: only(flagTombstone, byRevision)},
+	tableJobs: {
+		indexName:     byJobName,
+		indexMoving:   only(flagMoving, byKey),
+		indexPlaced:   only(flagPlaced, byKey),
+		indexPinned:   only(flagPinned, byKey),
+		indexSnapshot: only(flagNamesSnapshot, byKey),
+	},
+}
+
+// indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.
+// Saved rows keep the fields they were written with: to index another property of existing rows, raise Schema.
+type indexed struct {
+	owner string // the tenant of a job; the cluster of a token, an assignment, an order or a status
+	name  string
+	flags flags
+}
+
+type flags uint8
+
+const (
+	flagMoving flags = 1 << iota
+	flagPlaced
+	flagPinned
+	flagNamesSnapshot
+	flagTombstone
+	flagRemoved
+	flagRefused
+)
+
+func (f flags) has(flag flags) bool { return f&flag != 0 }
+
+func (f flags) when(is bool) flags {
+	if is {
+		return f
+	}
+	return 0
+}
+
+func indexedOf(value any) indexed {
+	switch v := value.(type) {
+	case Cluster:
+		return indexed{name: v.Name, flags: flagRemoved.when(v.State == ClusterRemoved)}
+	case Token:
+		return indexed{owner: v.ClusterUID}
+	case flink.Assignment:
+		return indexed{owner: v.ClusterUID}
+	case FeedRow:
+		return indexed{owner: v.ClusterUID, flags: flagTombstone.when(v.Deleted)}
+	case StatusRow:
+		return indexed{owner: v.ClusterUID, flags: flagRefused.when(v.Nack != nil)}
+	case Job:
+		return indexed{owner: v.Tenant, name: v.Name, flags: flagMoving.when(v.Move != nil || v.Trial != nil) |
+			flagPlaced.when(v.Spec.Placed()) |
+			flagPinned.when(len(v.Pins) > 0) |
+			flagNamesSnapshot.when(v.Spec.StartFrom.Snapshot != "" || v.RestartFrom != "")}
+	}
+	return indexed{}
+}
+
+// indexer returns the key of a row in an index, or false if the index leaves the row out.
+type indexer func(*row) (string, bool)
+
+func byKey(r *row) (string, bool)         { return r.key, true }
+func byOwner(r *row) (string, bool)       { return prefix(r.owner), true }
+func byJobName(r *row) (string, bool)     { return prefix(r.owner, r.name), true }
+func byClusterName(r *row) (string, bool) { return prefix(r.name), !r.flags.has(flagRemoved) }
+func byRevision(r *row) (string, bool)    { return feedKey(r.owner, r.revision), true }
+
+func feedKey(clusterUID string, rev Revision) string { return key(clusterUID, string(be8(rev))) }
+
+// only makes an index sparse.
+func only(flag flags, by indexer) indexer {
+	return func(r *row) (string, bool) {
+		if !r.flags.has(flag) {
+			return "", false
+		}
+		return by(r)
+	}
+}
+
+// FromObject implements memdb.SingleIndexer.
+func (by indexer) FromObject(object any) (bool, []byte, error) {
+	k, ok := by(object.(*row))
+	return ok, []byte(k), nil
+}
+
+// FromArgs implements memdb.Indexer. The one argument is a key of the index, or the start of one.
+func (indexer) FromArgs(args ...any) ([]byte, error) { return []byte(args[0].(string)), nil }
+
+// memorySchema declares only indexID as unique, because memdb does not enforce it: see Txn.checkNames.
+func memorySchema() *memdb.DBSchema {
+	tables := maps.Clone(savedTables)
+	tables[tableHead], tables[tableFeeds] = nil, nil
+	schema := &memdb.DBSchema{Tables: map[string]*memdb.TableSchema{}}
+	for table, more := range tables {
+		indexes := map[string]*memdb.IndexSchema{indexID: {Name: indexID, Unique: true, Indexer: indexer(byKey)}}
+		for name, by := range more {
+			indexes[name] = &memdb.IndexSchema{Name: name, AllowMissing: true, Indexer: by}
+		}
+		schema.Tables[table] = &memdb.TableSchema{Name: table, Indexes: indexes}
+	}
+	return schema
+}
+
+const sep = "\x00"
+
+// key joins the parts of a key. Only the last part may hold a zero byte.
+func key(parts ...string) string { return strings.Join(parts, sep) }
+
+// prefix is the start of all keys that begin with these parts.
+func prefix(parts ...string) string { return key(parts...) + sep }
