@@ -130,7 +130,7 @@ func TestABadBackupIsRefusedAndChangesNothing(t *testing.T) {
 		"not a store's file": altered(otherFormat),
 		"checksum":           altered(flip(t, "admin/test")),
 		"one of the two":     altered(func([]byte) []byte { return filesOf(t, older)[rowsFile] }),
-		"no hub has used":    func(path string) { _ = replaceWithEmptyFile(path) },
+		"no hub has used":    func(path string) { _ = replaceWithFileOf(path) },
 	} {
 		path := filepath.Join(dirWith(t, filesOf(t, filepath.Dir(good))), filepath.Base(good))
 		spoil(path)

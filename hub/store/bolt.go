@@ -93,7 +93,7 @@ func writeBoltFile(path string, fill func(backend) error) error {
 	}
 	b := &boltFile{path: path, db: db}
 	err = b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, Schema})})
-	if err == nil && fill != nil {
+	if err == nil {
 		err = fill(b)
 	}
 	if err == nil {

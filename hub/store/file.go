@@ -105,14 +105,17 @@ func create(dir string) error {
 			return fmt.Errorf("--init refused: %s exists; start without --init to use it, or choose an empty directory", path)
 		}
 	}
-	if err := replaceWithEmptyFile(filepath.Join(dir, rowsFile)); err != nil {
+	if err := replaceWithFileOf(filepath.Join(dir, rowsFile)); err != nil {
 		return fmt.Errorf("create %s: %w", rowsFile, err)
 	}
 	return nil
 }
 
-func replaceWithEmptyFile(path string) error {
-	return replaceFile(path, func(making string) error { return writeBoltFile(making, nil) })
+// replaceWithFileOf puts a file of the current schema at path, which has only these changes.
+func replaceWithFileOf(path string, changes ...change) error {
+	return replaceFile(path, func(making string) error {
+		return writeBoltFile(making, func(b backend) error { return b.commit(changes) })
+	})
 }
 
 // replaceFile has write create and sync a file beside path, and then renames it. A kill leaves the old file or the new one.

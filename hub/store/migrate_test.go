@@ -101,6 +101,9 @@ func TestAMigratedStoreTellsOlderHubsItsSchema(t *testing.T) {
 				if got := tx.Bucket([]byte("meta")).Get([]byte("schema")); !bytes.Equal(got, []byte{0, Schema}) {
 					t.Errorf("from schema %d: %s has schema %v", schema, name, got)
 				}
+				if name == oldLogFile && tx.Bucket([]byte("log")) == nil {
+					t.Errorf("from schema %d: a hub of schema 2 would report the missing bucket instead", schema)
+				}
 				return nil
 			})
 		}
@@ -164,6 +167,9 @@ func TestAMigrationRefusesDamagedFilesAndLeavesThem(t *testing.T) {
 		"bit in a row without a sum": {1, rowsFile, altered(flip(t, "job.apply")), "checksum"},
 		"a row less": {4, rowsFile, func(path string) {
 			update(t, path, func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableObserved)).Delete([]byte("j1")) })
+		}, "checksum"},
+		"a bit makes it the schema without a sum": {3, rowsFile, func(path string) {
+			update(t, path, func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableMeta)).Put([]byte(metaSchema), []byte{0, 1}) })
 		}, "checksum"},
 		"log.db missing": {3, oldLogFile, removed, "is missing"},
 		"bit in log.db":  {3, oldLogFile, altered(flip(t, "default")), "checksum"},

@@ -101,7 +101,7 @@ func (l oldLog) after(head Revision) (records []Record, err error) {
 	return records, nil
 }
 
-// retireOldLogs removes the logs that remain beside a rows.db of the current schema. It leaves an empty file of this schema
+// retireOldLogs removes the logs that remain beside a rows.db of the current schema. It leaves a small file of this schema
 // as log.db: every older hub reads that name, and then reports a newer version instead of a lost log.
 func retireOldLogs(ctx context.Context, dir string, step func(string)) error {
 	journal, marker := filepath.Join(dir, oldJournalFile), filepath.Join(dir, oldLogFile)
@@ -109,7 +109,7 @@ func retireOldLogs(ctx context.Context, dir string, step func(string)) error {
 		return nil
 	}
 	step("migration: replace log.db")
-	err := replaceWithEmptyFile(marker)
+	err := replaceWithFileOf(marker, putKey(oldLogBucket, "note", []byte("The store is in "+rowsFile+"."))) // schema 2 looks for the bucket first
 	if err == nil {
 		step("migration: remove the journal")
 		err = removeFile(journal)

@@ -134,7 +134,7 @@ func TestOpenRefusesWhatItCannotTrustAndSaysWhatHelps(t *testing.T) {
 		}, "newer version"},
 		"a bit makes it the schema without a sum": {func(dir string) {
 			update(t, rows(dir), func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableMeta)).Put([]byte(metaSchema), []byte{0, 1}) })
-		}, ""},
+		}, "table is not known"},
 		"newer meta page of the rows": {func(dir string) { alter(t, rows(dir), newerMeta(t)) }, "meta page"},
 		"head of the rows": {func(dir string) {
 			update(t, rows(dir), func(tx *bbolt.Tx) error {
