@@ -50,7 +50,7 @@ func (s *Store) Feed(clusterUID string, after Revision, maxBytes int, wanted fun
 	view := s.View()
 	size, whole := 0, 0 // rows[:whole] are of writes before the current one
 	current := after
-	for r := range rowsFrom(view.txn, tableOrders, indexFeed, clusterUID, feedKey(clusterUID, max(after, 0)+1)) {
+	for r := range rowsFrom(view.txn, tableOrders, indexFeed, clusterUID, key(clusterUID, string(be8(max(after, 0)+1)))) {
 		if r.revision != current {
 			whole, upTo, current = len(rows), current, r.revision
 		}

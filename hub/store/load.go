@@ -6,14 +6,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/go-memdb"
 )
 
-// loadQueue is how many rows the backend may read ahead of memdb, which is slower.
-const loadQueue = 1 << 14
+const (
+	loadQueue = 1 << 14 // rows that the backend may read ahead of memdb, which is slower
+	manyRows  = 10_000  // from here on, a load pauses the garbage collector
+)
 
 // load fills memdb from the backend.
 func (s *Store) load(ctx context.Context) (err error) {
@@ -47,8 +50,11 @@ func (s *Store) load(ctx context.Context) (err error) {
 
 // insertLoaded inserts rows, and a feed for each cluster that they name.
 func insertLoaded(txn *memdb.Txn, rows <-chan edit) {
-	clusters := map[string]bool{}
+	clusters, inserted, resume := map[string]bool{}, 0, func() {}
 	for e := range rows {
+		if inserted++; inserted == manyRows {
+			resume = pauseCollector()
+		}
 		e.apply(txn)
 		switch e.table {
 		case tableOrders:
@@ -57,8 +63,20 @@ func insertLoaded(txn *memdb.Txn, rows <-chan edit) {
 			clusters[e.row.key] = true
 		}
 	}
+	resume()
 	for uid := range clusters {
 		putFeed(txn, uid, time.Time{})
+	}
+}
+
+// pauseCollector stops the garbage collector until resume is called. Nearly all that a load allocates stays in use, so
+// collections would slow a large start and free little.
+func pauseCollector() (resume func()) {
+	before := debug.SetGCPercent(-1)
+	return func() {
+		if before >= 0 { // else it is off by configuration, or another store resumes it
+			debug.SetGCPercent(before)
+		}
 	}
 }
 

@@ -131,22 +131,39 @@ func indexedOf(value any) indexed {
 	return indexed{}
 }
 
-// indexer returns the key of a row in an index, or false if the index leaves the row out.
-type indexer func(*row) (string, bool)
+// indexer returns the key of a row in an index, or nil if the index leaves the row out.
+type indexer func(*row) []byte
 
-func byKey(r *row) (string, bool)         { return r.key, true }
-func byOwner(r *row) (string, bool)       { return prefix(r.owner), true }
-func byJobName(r *row) (string, bool)     { return prefix(r.owner, r.name), true }
-func byClusterName(r *row) (string, bool) { return prefix(r.name), !r.flags.has(flagRemoved) }
-func byRevision(r *row) (string, bool)    { return feedKey(r.owner, r.revision), true }
+func byKey(r *row) []byte      { return []byte(r.key) }
+func byOwner(r *row) []byte    { return indexKey(r, r.owner) }
+func byJobName(r *row) []byte  { return indexKey(r, r.owner, r.name) }
+func byRevision(r *row) []byte { return indexKey(r, r.owner, string(be8(r.revision))) }
 
-func feedKey(clusterUID string, rev Revision) string { return key(clusterUID, string(be8(rev))) }
+func byClusterName(r *row) []byte {
+	if r.flags.has(flagRemoved) {
+		return nil
+	}
+	return indexKey(r, r.name)
+}
+
+// indexKey is prefix(parts...), with room for the row's key, which memdb appends.
+func indexKey(r *row, parts ...string) []byte {
+	size := len(r.key)
+	for _, part := range parts {
+		size += len(part) + len(sep)
+	}
+	k := make([]byte, 0, size)
+	for _, part := range parts {
+		k = append(append(k, part...), sep...)
+	}
+	return k
+}
 
 // only makes an index sparse.
 func only(flag flags, by indexer) indexer {
-	return func(r *row) (string, bool) {
+	return func(r *row) []byte {
 		if !r.flags.has(flag) {
-			return "", false
+			return nil
 		}
 		return by(r)
 	}
@@ -154,8 +171,8 @@ func only(flag flags, by indexer) indexer {
 
 // FromObject implements memdb.SingleIndexer.
 func (by indexer) FromObject(object any) (bool, []byte, error) {
-	k, ok := by(object.(*row))
-	return ok, []byte(k), nil
+	k := by(object.(*row))
+	return k != nil, k, nil
 }
 
 // FromArgs implements memdb.Indexer. The one argument is a key of the index, or the start of one.

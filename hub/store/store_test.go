@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -247,6 +248,23 @@ func subscribers(t *testing.T) {
 	s.write(t, func(txn *Txn) { putJob(txn, "c1", "j1", "clicks", 3) })
 	if told(one) {
 		t.Error("told after cancel")
+	}
+}
+
+func TestTheCollectorRunsAgainAfterALargeLoad(t *testing.T) {
+	dir := t.TempDir()
+	s := start(t, Options{Dir: dir, Init: true})
+	s.write(t, func(txn *Txn) {
+		for i := range manyRows {
+			txn.PutTenant(Tenant{Name: fmt.Sprintf("%05d", i)})
+		}
+	})
+	s.stop(t)
+	defer debug.SetGCPercent(debug.SetGCPercent(123))
+	r := mustOpen(t, Options{Dir: dir})
+	defer r.Close()
+	if percent, rows := debug.SetGCPercent(123), len(r.View().Tenants()); percent != 123 || rows != manyRows {
+		t.Errorf("GC percent %d after a load of %d rows", percent, rows)
 	}
 }
 

@@ -193,9 +193,7 @@ func (t *Txn) checkNames() {
 // nameOf is the key of a row in its table's index of names; empty if it has no name there.
 func nameOf(table string, r *row) string {
 	if by := savedTables[table][indexName]; by != nil && r != nil && r.name != "" {
-		if name, ok := by(r); ok {
-			return name
-		}
+		return string(by(r))
 	}
 	return ""
 }
