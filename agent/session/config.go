@@ -128,4 +128,4 @@ const (
 )
 
 // reconnect is how long the client waits between two streams.
-func reconnect() run.Backoff { return run.Backoff{Min: 500 * time.Millisecond, Max: 60 * time.Second} }
+func reconnect() run.Backoff { return run.Backoff{Min: feed.ReconnectMin, Max: feed.ReconnectMax} }

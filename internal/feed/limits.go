@@ -26,6 +26,9 @@ const (
 	PingTimeout     = 10 * time.Second
 	PingMinInterval = 15 * time.Second // what the hub tolerates
 
+	ReconnectMin = 500 * time.Millisecond // bounds of the agent's back-off between two streams
+	ReconnectMax = 60 * time.Second
+
 	StreamWindow = 128 << 10 // static flow control windows, at both ends
 	ConnWindow   = 256 << 10
 )
