@@ -219,7 +219,7 @@ bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a
 	go test -tags e2e -v -count=1 -timeout 3h ./e2e/bench/jobs $(FLAGS)
 
 .PHONY: bench-hub
-bench-hub: ## the hub beside etcd, NATS and go-control-plane; FLAGS=-quick, FLAGS=-h lists more
+bench-hub: ## the hub beside etcd and NATS; FLAGS=-quick, FLAGS=-h lists more
 	go -C e2e/bench run . $(FLAGS)
 
 .PHONY: bench-agent

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -33,9 +32,6 @@ func compare(ctx context.Context, o options) error {
 	for round := range o.rounds {
 		set.NextRound()
 		say("round %d of %d", round+1, o.rounds)
-		if err := machine.Calibrate(ctx, filepath.Join(dir, "calibrate"), reporter(set, figures.Machine)); err != nil {
-			return fmt.Errorf("calibrate: %w", err)
-		}
 		for _, s := range rotated(systems, round) {
 			before := machine.Now()
 			err := s.measure(ctx, reporter(set, s.name))
@@ -55,11 +51,13 @@ func compare(ctx context.Context, o options) error {
 	for _, h := range o.hubs {
 		names = append(names, h.name)
 	}
-	text := fmt.Sprintf("%s\n%s. Other programs took up to %.0f %% of the processors.\n",
-		figures.Table(set, figures.Rows(o.agents, o.starts), names), machine.Hardware(), busy)
-	fmt.Println(text)
-	if o.markdown != "" && len(failed) == 0 {
-		return publish(o.markdown, text)
+	table := func(hubs []string) string {
+		return fmt.Sprintf("%s %s. Other programs took up to %.0f %% of the processors.\n",
+			figures.Table(set, figures.Rows(o.agents, o.starts), hubs), machine.Hardware(), busy)
+	}
+	fmt.Println(table(names))
+	if o.markdown != "" && len(failed) == 0 { // after a failure, some figures are of fewer rounds
+		return publish(o.markdown, table(names[len(names)-1:]))
 	}
 	return errors.Join(failed...)
 }

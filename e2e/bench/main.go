@@ -1,4 +1,4 @@
-// Command bench measures the hub beside other control planes and databases, on this machine, and prints the table of
+// Command bench measures the hub beside etcd and NATS, on this machine, and prints the table of
 // docs/benchmarks.md. Its flags choose what to measure; -h lists them.
 package main
 

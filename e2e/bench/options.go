@@ -15,7 +15,7 @@ import (
 )
 
 // steps are the parts of the table that -only names.
-var steps = []string{"change", "all", "writers", "batches", "resume", "statuses", "restart", "memory", "start"}
+var steps = []string{"change", "statuses", "writers", "resume", "restart", "start"}
 
 // options are what the command line says.
 type options struct {
@@ -28,7 +28,6 @@ type options struct {
 	peers    []string
 	effort   time.Duration
 	dir      string
-	fresh    bool
 	markdown string
 }
 
@@ -47,14 +46,14 @@ func parse(args []string) (options, error) {
 	f.IntVar(&o.agents, "agents", 1000, "agents that connect")
 	f.IntVar(&o.layout.Clusters, "clusters", 0, "clusters of the hub; default: one more than agents")
 	f.IntVar(&o.layout.Tenants, "tenants", 1, "tenants that the jobs belong to")
-	f.StringVar(&starts, "jobs", "11000,100000", "jobs of the hub, 1000 of them in its last cluster; more numbers: further sizes to start a hub with")
+	f.StringVar(&starts, "jobs", "10000,100000", "jobs of the hub, 1000 of them in its last cluster; more numbers: further sizes to start a hub with")
 	f.StringVar(&only, "only", strings.Join(steps, ","), "what to measure")
 	f.StringVar(&bins, "bin", thisCheckout, "hubs to compare, as [NAME=]PATH,…; . is this checkout, built anew")
 	f.StringVar(&peers, "peers", strings.Join(figures.Peers, ","), "what to measure beside the hub, or none")
 	f.BoolVar(&quick, "quick", false, "small numbers, for a first look: 200 agents, 3000 jobs, one round")
-	f.StringVar(&o.dir, "dir", "", "for hubs that are kept for the next run; default: waterwheel/bench in the user's cache")
-	f.BoolVar(&o.fresh, "fresh", false, "make these hubs anew, for example after a change of how a hub keeps its jobs")
-	f.StringVar(&o.markdown, "markdown", "", "file to write the table to; in a page with <!-- bench-hub --> marks, only the part between them")
+	f.DurationVar(&o.effort, "duration", 4*time.Second, "how long each load lasts")
+	f.StringVar(&o.dir, "dir", "", "for the servers' files, on the disk to measure; default: waterwheel/bench in the user's cache")
+	f.StringVar(&o.markdown, "markdown", "", "file for the table of the last hub; in a page with <!-- bench-hub --> marks, only the part between them")
 	if err := f.Parse(args); err != nil {
 		return o, err
 	}
@@ -63,9 +62,10 @@ func parse(args []string) (options, error) {
 	}
 	given := map[string]bool{}
 	f.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	o.effort = 5 * time.Second
 	if quick {
-		o.effort = 2 * time.Second
+		if !given["duration"] {
+			o.effort = 2 * time.Second
+		}
 		if !given["rounds"] {
 			o.rounds = 1
 		}
@@ -106,6 +106,9 @@ func (o *options) fill(starts, only, bins, peers string) (err error) {
 	}
 	if o.rounds < 1 {
 		return fmt.Errorf("-rounds: %d: use 1 or more", o.rounds)
+	}
+	if o.effort <= 0 {
+		return fmt.Errorf("-duration: %s: use more than 0", o.effort)
 	}
 	if o.agents < 1 || o.agents >= o.layout.Clusters {
 		return fmt.Errorf("-agents: %d: use 1 to %d, one less than there are clusters", o.agents, o.layout.Clusters-1)

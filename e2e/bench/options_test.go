@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/bench/figures"
 )
 
 func TestFlagsThatMakeNoSenseAreRefusedByName(t *testing.T) {
@@ -12,6 +14,7 @@ func TestFlagsThatMakeNoSenseAreRefusedByName(t *testing.T) {
 		"-peers kafka":              `-peers: nothing is called "kafka"`,
 		"-jobs many":                `-jobs: "many" is not a number`,
 		"-jobs 1500":                "1500 jobs: use 2000",
+		"-duration 0s":              "-duration: 0s",
 		"-rounds 0":                 "-rounds: 0",
 		"-agents 10 -clusters 10":   "-agents: 10: use 1 to 9",
 		"-tenants 0":                "0 tenants",
@@ -35,6 +38,13 @@ func TestQuickLeavesWhatIsGiven(t *testing.T) {
 	}
 	if !slices.Equal(o.hubs, []program{{"old", "/bin/sh"}, {"hub", thisCheckout}}) {
 		t.Errorf("hubs: %+v", o.hubs)
+	}
+}
+
+func TestTheTableHasTenRowsByDefault(t *testing.T) {
+	o, err := parse(nil)
+	if rows := figures.Rows(o.agents, o.starts); err != nil || len(rows) != 10 {
+		t.Errorf("%d rows, %v", len(rows), err)
 	}
 }
 

@@ -20,16 +20,6 @@ type system struct {
 // systems builds what is to be measured.
 func (o options) systems(ctx context.Context, dir string) ([]system, error) {
 	var all []system
-	seeds := hubs.Seeds{Dir: o.dir, Say: say}
-	if o.fresh {
-		for _, jobs := range o.starts {
-			l := o.layout
-			l.Jobs = jobs
-			if err := seeds.Drop(l); err != nil {
-				return nil, err
-			}
-		}
-	}
 	for i, h := range o.hubs {
 		if h.path == thisCheckout {
 			var err error
@@ -37,9 +27,10 @@ func (o options) systems(ctx context.Context, dir string) ([]system, error) {
 				return nil, err
 			}
 		}
+		seeds := &hubs.Seeds{Program: h.path, Dir: filepath.Join(dir, fmt.Sprint("seeds-", i)), Say: say}
 		all = append(all, system{h.name, func(ctx context.Context, report func(string, float64)) error {
 			return measure.Hub(ctx, measure.Config{
-				Program: h.path, Seeds: seeds, Dir: filepath.Join(dir, fmt.Sprint("hub-", i)),
+				Seeds: seeds, Dir: filepath.Join(dir, fmt.Sprint("hub-", i)),
 				Layout: o.layout, Starts: o.starts, Agents: o.agents,
 				Plan: contest.Plan{Effort: o.effort, Report: report, Wanted: func(step string) bool { return slices.Contains(o.only, step) }},
 			})

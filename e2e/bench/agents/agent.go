@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/waterwheel-io/waterwheel/e2e/bench/contest"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/process"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/stream"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
@@ -69,22 +70,25 @@ func (a *Agent) Dialed() time.Time { return time.Unix(0, a.dialed.Load()) }
 // Jobs is the uids of its jobs.
 func (a *Agent) Jobs() []string { return a.records.jobs() }
 
-// run dials again at once, since the gate says when there is a hub: the wait of the product's agent is not measured.
+// run connects again with the back-off of the product's agent. Each stream counts as one that lasted long.
 func (a *Agent) run(ctx context.Context) {
-	for a.fleet.gate.pass(ctx) == nil {
-		if err := a.once(ctx); err != nil && ctx.Err() == nil {
+	for failures := 0; ; failures++ {
+		s := &session{agent: a}
+		if err := a.once(ctx, s); err != nil && ctx.Err() == nil {
 			text := err.Error()
 			a.fleet.failed.Store(&text)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Duration(5+rand.IntN(10)) * time.Millisecond):
+		if s.welcomed {
+			failures = 0
+		}
+		if contest.Backoff(ctx, failures) != nil {
+			return
 		}
 	}
 }
 
 // once is one stream, dialed as the product's agent does.
-func (a *Agent) once(ctx context.Context) error {
+func (a *Agent) once(ctx context.Context, s *session) error {
 	conn, err := grpc.NewClient("passthrough:///"+a.fleet.addr,
 		grpc.WithTransportCredentials(a.creds), grpc.WithContextDialer(a.dial),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: feed.PingEvery, Timeout: feed.PingTimeout, PermitWithoutStream: true}),
@@ -95,11 +99,10 @@ func (a *Agent) once(ctx context.Context) error {
 		return err
 	}
 	defer conn.Close()
-	rpc, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, agentv1.SyncService_Sync_FullMethodName)
+	s.rpc, err = conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, agentv1.SyncService_Sync_FullMethodName)
 	if err != nil {
 		return err
 	}
-	s := &session{agent: a, rpc: rpc}
 	return s.serve(ctx)
 }
 

@@ -30,14 +30,13 @@ type Fleet struct {
 	stop   context.CancelFunc
 	all    sync.WaitGroup
 	addr   string
-	gate   gate
 	failed atomic.Pointer[string] // why a stream ended last
 
 	streams, inSync atomic.Int64
 }
 
 // New makes an agent for each cluster of a hub, by the clusters' uids. The hub's directory has the authority that their
-// certificates come from. They dial addr once they are started and the gate is open.
+// certificates come from. They dial addr once they are started.
 func New(ctx context.Context, dir, addr string, uids []string) (*Fleet, error) {
 	authority, err := ca.Open(filepath.Join(dir, "ca"))
 	if err != nil {
@@ -46,7 +45,6 @@ func New(ctx context.Context, dir, addr string, uids []string) (*Fleet, error) {
 	roots := identity.Pool(authority.Roots()...)
 	f := &Fleet{addr: addr}
 	f.ctx, f.stop = context.WithCancel(ctx)
-	f.gate.shut()
 	for i, uid := range uids {
 		key, err := identity.NewKey()
 		if err != nil {
@@ -73,12 +71,6 @@ func New(ctx context.Context, dir, addr string, uids []string) (*Fleet, error) {
 	return f, nil
 }
 
-// Open lets agents dial; Shut holds those back that have no connection.
-func (f *Fleet) Open() { f.gate.open() }
-
-// Shut holds agents back that have no connection.
-func (f *Fleet) Shut() { f.gate.shut() }
-
 // Close ends all agents and waits for them.
 func (f *Fleet) Close() {
 	f.stop()
@@ -97,35 +89,4 @@ func (f *Fleet) Trouble() string {
 		return *s
 	}
 	return "no stream has ended"
-}
-
-// gate holds back who passes it while it is shut.
-type gate struct {
-	mu  sync.Mutex // guards way
-	way chan struct{}
-}
-
-func (g *gate) shut() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.way = make(chan struct{})
-}
-
-// open opens a gate that is shut.
-func (g *gate) open() {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	close(g.way)
-}
-
-func (g *gate) pass(ctx context.Context) error {
-	g.mu.Lock()
-	way := g.way
-	g.mu.Unlock()
-	select {
-	case <-way:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

@@ -16,8 +16,9 @@ import (
 
 // session is one stream of an agent.
 type session struct {
-	agent *Agent
-	rpc   grpc.ClientStream
+	agent    *Agent
+	rpc      grpc.ClientStream
+	welcomed bool
 
 	mu      sync.Mutex // guards what follows, and sending
 	unacked int        // bytes
@@ -40,6 +41,7 @@ func (s *session) serve(ctx context.Context) error {
 		return fmt.Errorf("got frame %d, want a Welcome", f.Kind)
 	}
 	hub := f.Epoch
+	s.welcomed = true
 	s.begin()
 	defer s.end()
 	if cursor, _ := s.agent.records.position(); cursor.EpochID == hub.ID {

@@ -8,14 +8,11 @@ import (
 
 // change has one writer change one value after another.
 func (p Plan) change(ctx context.Context, s System) error {
-	cpu := s.Server().CPU()
 	after, err := Changes(ctx, s, p.Effort)
 	if err != nil {
 		return err
 	}
-	p.Report("change cpu", float64((s.Server().CPU()-cpu).Microseconds())/float64(len(after)+warm))
 	p.Report("change p50", Quantile(after, .5))
-	p.Report("change p99", Quantile(after, .99))
 	return nil
 }
 

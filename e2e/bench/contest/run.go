@@ -15,9 +15,7 @@ type scenario struct {
 // connected are the scenarios for a system whose clients are connected.
 var connected = []scenario{
 	{"change", Plan.change},
-	{"all", Plan.all},
 	{"writers", Plan.writers},
-	{"batches", Plan.batches},
 	{"resume", Plan.resume},
 	{"restart", Plan.restart},
 }

@@ -3,18 +3,15 @@ package contest
 import (
 	"context"
 	"time"
-
-	"github.com/waterwheel-io/waterwheel/e2e/bench/process"
 )
 
 // System is a server with its clients. Each client has a connection and some values of its own and is told when they change.
 type System interface {
-	// Start starts the server on what it has kept, until it takes connections. env is added to its environment.
-	Start(ctx context.Context, env ...string) error
-	Server() *process.Server
-	// Connect connects all clients, also again. It returns when each has its values and will be told of changes.
+	// Start starts the server on what it has kept, until it takes connections.
+	Start(ctx context.Context) error
+	// Connect connects all clients, or after Kill waits for them. It returns when each has its values and will be told of changes.
 	Connect(ctx context.Context) error
-	// Kill ends the server as a crash does. When it returns, no client has a connection, and none tries to get one.
+	// Kill ends the server as a crash does. From then on, each client tries to connect again after each Backoff.
 	Kill(ctx context.Context) error
 	Clients() int
 	Told() *Told
@@ -25,10 +22,6 @@ type System interface {
 type Writer interface {
 	// Change is the i-th change: of one value, which is on disk when it returns. Neighbours concern different clients.
 	Change(ctx context.Context, caller, i int) error
-	// ChangeBatch makes n changes by one call. errors.ErrUnsupported: the server has no such call.
-	ChangeBatch(ctx context.Context, caller, i, n int) error
-	// ChangeAll changes one value of each client.
-	ChangeAll(ctx context.Context) error
 	Close()
 }
 

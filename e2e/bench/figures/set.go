@@ -5,9 +5,6 @@ import (
 	"sync"
 )
 
-// Machine is the name under which the machine's own figures are kept.
-const Machine = "machine"
-
 type key struct{ system, metric string }
 
 // Set is all figures of a run, by round. Safe for concurrent use.
@@ -57,26 +54,6 @@ func (s *Set) ratios(of func(round map[key]float64) (float64, bool)) []float64 {
 		}
 	}
 	return out
-}
-
-// fractions compares a system's figures with the machine's limit of the same round: 1 is the limit.
-func (s *Set) fractions(r Row, system string) []float64 {
-	if r.Limit == nil {
-		return nil
-	}
-	return s.ratios(func(round map[key]float64) (float64, bool) {
-		v, ok := round[key{system, r.Metric}]
-		missing := false
-		limit := r.Limit(func(metric string) float64 {
-			m, ok := round[key{Machine, metric}]
-			missing = missing || !ok
-			return m
-		})
-		if r.Rate {
-			v, limit = limit, v
-		}
-		return limit / v, ok && !missing && v != 0
-	})
 }
 
 // median sorts v, which is not empty.

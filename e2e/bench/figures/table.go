@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Table is the figures as Markdown. The last of the hubs is compared with goals and peers, and each with the first.
+// Table is the figures as Markdown, with the number of rounds below it. The last of the hubs is compared with the peers, and each with the first.
 func Table(s *Set, rows []Row, hubs []string) string {
 	head := []string{""}
 	for _, h := range hubs {
@@ -16,14 +16,18 @@ func Table(s *Set, rows []Row, hubs []string) string {
 		}
 	}
 	last := hubs[len(hubs)-1]
-	head = append(head, "best peer", "ratio", "goal", "reached", "of the limit")
+	head = append(head, "best peer", "ratio")
 	lines := [][]string{head}
 	for _, r := range rows {
 		if len(s.values(last, r.Metric)) > 0 {
 			lines = append(lines, s.line(r, hubs))
 		}
 	}
-	return markdown(withoutEmpty(lines))
+	rounds := fmt.Sprintf("Medians of %d rounds, with the least and the greatest in brackets.", len(s.rounds))
+	if len(s.rounds) == 1 {
+		rounds = "One round."
+	}
+	return markdown(withoutEmpty(lines)) + "\n" + rounds
 }
 
 func (s *Set) line(r Row, hubs []string) []string {
@@ -39,8 +43,7 @@ func (s *Set) line(r Row, hubs []string) []string {
 		peer = p + " " + spread(s.values(p, r.Metric), r.Unit)
 		ratio = spread(s.against(r.Metric, last, p), "×")
 	}
-	goal, reached := s.judge(r, last)
-	return append(line, peer, ratio, goal, reached, spread(s.fractions(r, last), ""))
+	return append(line, peer, ratio)
 }
 
 // bestPeer is the peer with the best median; "": none was measured.
@@ -60,28 +63,6 @@ func (s *Set) bestPeer(r Row) (best string) {
 		}
 	}
 	return best
-}
-
-// judge says what the goal is, and whether the median reaches it.
-func (s *Set) judge(r Row, hub string) (goal, reached string) {
-	if r.Goal.Value == 0 {
-		return "", ""
-	}
-	sign, values, unit := "≤", s.values(hub, r.Metric), " "+r.Unit
-	if r.Rate {
-		sign = "≥"
-	}
-	if r.Goal.Peer != "" {
-		values, unit = s.against(r.Metric, hub, r.Goal.Peer), " × "+r.Goal.Peer
-	}
-	goal = sign + " " + number(r.Goal.Value) + unit
-	if len(values) == 0 {
-		return goal, ""
-	}
-	if m := median(values); m == r.Goal.Value || (m > r.Goal.Value) == r.Rate {
-		return goal, "yes"
-	}
-	return goal, "no"
 }
 
 // spread is the median, with the least and the greatest if they differ.

@@ -1,2 +1,2 @@
-// Package hubs makes hubs with many jobs, keeps them in a cache, and runs the real program on copies of them.
+// Package hubs makes hubs with many jobs, and runs the real program on them.
 package hubs

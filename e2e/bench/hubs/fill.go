@@ -26,24 +26,21 @@ import (
 // writers is how many callers fill a hub at once.
 const writers = 256
 
-// atRest is how long a hub is left alone after its last write: it moves its log into its tables every few seconds.
-const atRest = 12 * time.Second
+// atRest is how long a hub is left alone after its last write: an older version moves its log into its tables every 5 s.
+const atRest = 6 * time.Second
 
 // fill creates a hub by its program and fills it as its users do: through its API and with agents that enrol.
-func (s Seeds) fill(ctx context.Context, program string, l Layout, dir string) (uids []string, err error) {
+func (s *Seeds) fill(ctx context.Context, l Layout, dir string) (uids []string, err error) {
 	s.Say("making a hub with %d jobs in %d clusters, once", l.Jobs, l.Clusters)
-	if out, err := exec.CommandContext(ctx, program, "init", "--dir", dir).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(ctx, s.Program, "init", "--dir", dir).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("init: %w: %s", err, out)
 	}
-	h, err := New(ctx, program, dir)
+	h, err := New(ctx, s.Program, dir)
 	if err != nil {
 		return nil, err
 	}
 	defer h.Close()
 	if err := h.Start(ctx); err != nil {
-		return nil, err
-	}
-	if _, err := h.Serving(ctx); err != nil {
 		return nil, err
 	}
 	api, err := admin.Dial(dir, h.Admin, writers)
@@ -118,7 +115,6 @@ func showSites(ctx context.Context, h *Hub, uids []string) error {
 	for _, a := range fleet.Agents {
 		a.Start()
 	}
-	fleet.Open()
 	return contest.Wait(ctx, 10*time.Minute, func() error {
 		if n := fleet.InSync(); n < len(uids) {
 			return fmt.Errorf("%d of %d agents have connected for the first time; a stream ended last by: %s", n, len(uids), fleet.Trouble())
@@ -128,7 +124,7 @@ func showSites(ctx context.Context, h *Hub, uids []string) error {
 }
 
 // apply creates the jobs, a hundred by each call if the hub has such a call.
-func (s Seeds) apply(ctx context.Context, api *admin.Client, l Layout) error {
+func (s *Seeds) apply(ctx context.Context, api *admin.Client, l Layout) error {
 	changes, err := NewChanges(l)
 	if err != nil {
 		return err

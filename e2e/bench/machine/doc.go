@@ -1,2 +1,2 @@
-// Package machine says what the machine of a run can do at best, and how busy it was with other work.
+// Package machine describes the machine of a run, and how busy it was with other work.
 package machine

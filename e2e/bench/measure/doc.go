@@ -1,2 +1,2 @@
-// Package measure runs the hub in a contest, and measures what no peer has: reports of agents, and starts with many jobs.
+// Package measure runs the hub in a contest, and measures what no peer has: changes beside the reports of agents.
 package measure

@@ -9,7 +9,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/bench/agents"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/contest"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/hubs"
-	"github.com/waterwheel-io/waterwheel/e2e/bench/process"
 )
 
 // connectLimit is how long all agents together may take to connect.
@@ -32,7 +31,7 @@ func newFleet(ctx context.Context, c Config, dir string, uids []string) (*fleet,
 	if f.changes, err = hubs.NewChanges(c.Layout); err != nil {
 		return nil, err
 	}
-	if f.hub, err = hubs.New(ctx, c.Program, dir); err != nil {
+	if f.hub, err = hubs.New(ctx, c.Seeds.Program, dir); err != nil {
 		return nil, err
 	}
 	f.agents, err = agents.New(ctx, dir, f.hub.Agents, uids)
@@ -48,13 +47,7 @@ func (f *fleet) close() {
 }
 
 // Start implements contest.System.
-func (f *fleet) Start(ctx context.Context, env ...string) error {
-	if err := f.hub.Start(ctx, env...); err != nil {
-		return err
-	}
-	_, err := f.hub.Open(ctx)
-	return err
-}
+func (f *fleet) Start(ctx context.Context) error { return f.hub.Start(ctx) }
 
 // Connect implements contest.System. The agent of the last cluster stays away.
 func (f *fleet) Connect(ctx context.Context) error {
@@ -64,7 +57,6 @@ func (f *fleet) Connect(ctx context.Context) error {
 			a.Start()
 		}
 	}
-	f.agents.Open()
 	return f.inSync(ctx, f.clients)
 }
 
@@ -82,7 +74,6 @@ func (f *fleet) Kill(ctx context.Context) error {
 	for _, a := range f.agents.Agents {
 		a.Prepare()
 	}
-	f.agents.Shut()
 	f.hub.Kill()
 	return contest.Wait(ctx, time.Minute, func() error {
 		if n := f.agents.Streams(); n > 0 {
@@ -91,9 +82,6 @@ func (f *fleet) Kill(ctx context.Context) error {
 		return nil
 	})
 }
-
-// Server implements contest.System.
-func (f *fleet) Server() *process.Server { return f.hub.Server }
 
 // Clients implements contest.System.
 func (f *fleet) Clients() int { return f.clients }

@@ -14,12 +14,11 @@ import (
 type Config struct {
 	contest.Plan
 
-	Program string // waterwheel-hub
-	Seeds   hubs.Seeds
-	Dir     string // for the files of a run
-	Layout  hubs.Layout
-	Starts  []int // numbers of jobs to start with
-	Agents  int   // how many connect
+	Seeds  *hubs.Seeds
+	Dir    string // for the files of a run
+	Layout hubs.Layout
+	Starts []int // numbers of jobs to start with
+	Agents int   // how many connect
 }
 
 // Hub measures one hub, once.
@@ -29,13 +28,8 @@ func Hub(ctx context.Context, c Config) error {
 	}
 	defer os.RemoveAll(c.Dir)
 	if c.Any() || c.Wanted("statuses") {
-		if err := c.withFleet(ctx, c.connected); err != nil {
+		if err := c.withFleet(ctx); err != nil {
 			return err
-		}
-	}
-	if c.Wanted("memory") {
-		if err := c.withFleet(ctx, func(ctx context.Context, f *fleet) error { return c.Memory(ctx, f) }); err != nil {
-			return fmt.Errorf("memory: %w", err)
 		}
 	}
 	if c.Wanted("start") {
@@ -48,22 +42,19 @@ func Hub(ctx context.Context, c Config) error {
 	return nil
 }
 
-// withFleet calls do with a fresh copy of a hub, which is not started yet.
-func (c Config) withFleet(ctx context.Context, do func(context.Context, *fleet) error) error {
-	dir, uids, err := c.Seeds.Copy(ctx, c.Program, c.Layout, filepath.Join(c.Dir, "hub"))
+// withFleet measures a fresh copy of a hub with its agents connected.
+func (c Config) withFleet(ctx context.Context) error {
+	dir := filepath.Join(c.Dir, "hub")
+	defer os.RemoveAll(dir)
+	uids, err := c.Seeds.Copy(ctx, c.Layout, dir)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
 	f, err := newFleet(ctx, c, dir, uids)
 	if err != nil {
 		return err
 	}
 	defer f.close()
-	return do(ctx, f)
-}
-
-func (c Config) connected(ctx context.Context, f *fleet) error {
 	if err := f.Start(ctx); err != nil {
 		return err
 	}

@@ -2,9 +2,6 @@ package measure
 
 import (
 	"context"
-	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/waterwheel-io/waterwheel/e2e/bench/hubs"
 )
@@ -13,12 +10,11 @@ import (
 func (c Config) start(ctx context.Context, jobs int) error {
 	l := c.Layout
 	l.Jobs = jobs
-	dir, _, err := c.Seeds.Copy(ctx, c.Program, l, filepath.Join(c.Dir, fmt.Sprint("start-", jobs)))
+	dir, _, err := c.Seeds.Get(ctx, l)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
-	h, err := hubs.New(ctx, c.Program, dir)
+	h, err := hubs.New(ctx, c.Seeds.Program, dir)
 	if err != nil {
 		return err
 	}
@@ -26,12 +22,5 @@ func (c Config) start(ctx context.Context, jobs int) error {
 	if err := h.Start(ctx); err != nil {
 		return err
 	}
-	took, err := h.Serving(ctx)
-	if err != nil {
-		return err
-	}
-	c.Report(fmt.Sprintf("start %d", jobs), took.Seconds())
-	c.Report(fmt.Sprintf("start %d cpu", jobs), h.CPU().Seconds())
-	c.Report(fmt.Sprintf("start %d memory", jobs), float64(h.RSS())/(1<<30))
-	return nil
+	return c.Started(ctx, h.Server, jobs, func(ctx context.Context) error { return h.ReadJob(ctx, l, jobs-1) })
 }

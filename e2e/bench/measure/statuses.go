@@ -34,8 +34,7 @@ type reporter struct {
 
 func (r *reporter) next() [][]byte { return r.reports[r.turn.Add(1)%2] }
 
-// statuses has all agents report all their jobs as fast as the hub takes them, then a fixed number per second while one writer
-// changes jobs.
+// statuses has the agents report a fixed number of statuses per second while one writer changes jobs.
 func (c Config) statuses(ctx context.Context, f *fleet) error {
 	var all []*reporter
 	for _, a := range f.agents.Agents[:f.clients] {
@@ -49,38 +48,29 @@ func (c Config) statuses(ctx context.Context, f *fleet) error {
 		}
 		all = append(all, one)
 	}
-	if _, _, err := report(ctx, all, 0, c.Effort/5); err != nil { // the first report of a job costs more
+	if err := report(ctx, all, func(sent int64) bool { return sent < int64(c.Layout.Jobs) }); err != nil { // the first report of a job costs more
 		return err
 	}
-	cpu := f.hub.CPU()
-	rate, sent, err := report(ctx, all, 0, c.Effort)
-	if err != nil {
-		return err
-	}
-	c.Report("statuses rate", rate)
-	c.Report("statuses cpu", float64((f.hub.CPU()-cpu).Microseconds())/sent)
+	var changed atomic.Bool
 	reported := make(chan error, 1)
-	go func() {
-		_, _, err := report(ctx, all, paced, c.Effort+2*time.Second)
-		reported <- err
-	}()
+	go func() { reported <- report(ctx, all, func(int64) bool { return !changed.Load() }) }()
 	after, err := contest.Changes(ctx, f, c.Effort)
+	changed.Store(true)
 	if err := errors.Join(err, <-reported); err != nil {
 		return err
 	}
-	c.Report("statuses change p50", contest.Quantile(after, .5))
 	c.Report("statuses change p99", contest.Quantile(after, .99))
 	return nil
 }
 
-// report sends statuses for a while, at most limit per second unless that is 0, and returns how many the hub took, also per second.
-func report(ctx context.Context, all []*reporter, limit int, d time.Duration) (perSecond, total float64, err error) {
+// report sends paced statuses per second while more says so, and waits until the hub has taken them.
+func report(ctx context.Context, all []*reporter, more func(sent int64) bool) error {
 	const senders = 32
 	var next, sent atomic.Int64
 	began := time.Now()
-	err = contest.Parallel(ctx, senders, func(ctx context.Context, _ int) error {
-		for time.Since(began) < d && ctx.Err() == nil {
-			if limit > 0 && float64(sent.Load()) > time.Since(began).Seconds()*float64(limit) {
+	err := contest.Parallel(ctx, senders, func(ctx context.Context, _ int) error {
+		for more(sent.Load()) && ctx.Err() == nil {
+			if float64(sent.Load()) > time.Since(began).Seconds()*paced {
 				time.Sleep(time.Millisecond)
 				continue
 			}
@@ -93,14 +83,14 @@ func report(ctx context.Context, all []*reporter, limit int, d time.Duration) (p
 		return nil
 	})
 	if err != nil {
-		return 0, 0, err
+		return err
 	}
 	for _, one := range all {
 		if err := one.AskTaken(); err != nil {
-			return 0, 0, err
+			return err
 		}
 	}
-	err = contest.Wait(ctx, 2*time.Minute, func() error {
+	return contest.Wait(ctx, 2*time.Minute, func() error {
 		for _, one := range all {
 			if !one.Taken() {
 				return errors.New("the hub has not taken all reports")
@@ -108,8 +98,6 @@ func report(ctx context.Context, all []*reporter, limit int, d time.Duration) (p
 		}
 		return nil
 	})
-	total = float64(sent.Load())
-	return total / time.Since(began).Seconds(), total, err
 }
 
 // encode makes the frames with the statuses of an agent's jobs.

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"context"
-	"errors"
 
 	"github.com/waterwheel-io/waterwheel/e2e/bench/admin"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/contest"
@@ -12,8 +11,7 @@ import (
 type writer struct {
 	*admin.Client
 
-	fleet   *fleet
-	callers int
+	fleet *fleet
 }
 
 // Writers implements contest.System.
@@ -24,7 +22,7 @@ func (f *fleet) writers(n int) (*writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &writer{api, f, n}, nil
+	return &writer{api, f}, nil
 }
 
 // Change implements contest.Writer.
@@ -34,26 +32,4 @@ func (w *writer) Change(ctx context.Context, caller, i int) error {
 
 func (w *writer) apply(ctx context.Context, caller, job int) error {
 	return w.Apply(ctx, caller, w.fleet.changes.Request(job))
-}
-
-// ChangeBatch implements contest.Writer.
-func (w *writer) ChangeBatch(ctx context.Context, caller, i, n int) error {
-	var batch []byte
-	for k := range n {
-		batch = append(batch, w.fleet.changes.Request(w.fleet.layout.Pick(i+k, w.fleet.clients))...)
-	}
-	return w.ApplyAll(ctx, caller, batch)
-}
-
-// ChangeAll implements contest.Writer. It takes a call for every few hundred agents, or one for each with a hub that has no other.
-func (w *writer) ChangeAll(ctx context.Context) error {
-	const most = 500 // jobs that a hub takes by one call
-	all := w.fleet.clients
-	err := contest.Parallel(ctx, (all+most-1)/most, func(ctx context.Context, caller int) error {
-		return w.ChangeBatch(ctx, caller, caller*most, min(most, all-caller*most))
-	})
-	if !errors.Is(err, errors.ErrUnsupported) {
-		return err
-	}
-	return contest.Each(ctx, w.callers, all, w.Change)
 }

@@ -3,7 +3,6 @@ package process
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -22,14 +21,14 @@ type Server struct {
 }
 
 // Start runs a program until ctx ends. Its output goes to a file, with its end in errors.
-func Start(ctx context.Context, log string, env []string, name string, args ...string) (*Server, error) {
+func Start(ctx context.Context, log, name string, args ...string) (*Server, error) {
 	out, err := os.Create(log)
 	if err != nil {
 		return nil, err
 	}
 	defer out.Close()
 	s := &Server{cmd: exec.CommandContext(ctx, name, args...), log: log, began: time.Now(), ended: make(chan struct{})}
-	s.cmd.Stdout, s.cmd.Stderr, s.cmd.Env = out, out, append(os.Environ(), env...)
+	s.cmd.Stdout, s.cmd.Stderr = out, out
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := s.cmd.Start(); err != nil {
 		return nil, err
@@ -41,15 +40,12 @@ func Start(ctx context.Context, log string, env []string, name string, args ...s
 	return s, nil
 }
 
-// ErrEnded is wrapped by the error of a server that ended by itself.
-var ErrEnded = errors.New("the server has ended")
-
 // Ready polls until the server answers, and returns how long that took since its start.
 func (s *Server) Ready(ctx context.Context, limit time.Duration, answers func() bool) (time.Duration, error) {
 	for !answers() {
 		select {
 		case <-s.ended:
-			return 0, fmt.Errorf("%w: %s: %s", ErrEnded, s.cmd.Path, s.said())
+			return 0, fmt.Errorf("%s has ended: %s", s.cmd.Path, s.said())
 		case <-ctx.Done():
 			return 0, context.Cause(ctx)
 		case <-time.After(time.Millisecond):

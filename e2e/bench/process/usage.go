@@ -10,17 +10,8 @@ import (
 	"time"
 )
 
-// PID is the server's process.
-func (s *Server) PID() int { return s.cmd.Process.Pid }
-
-// RSS is the server's memory in bytes, with the parts of files that it uses.
-func (s *Server) RSS() int64 { return RSS(s.PID()) }
-
 // Own is the memory in bytes that is the server's alone, without files.
-func (s *Server) Own() int64 { return memory(s.PID(), "RssAnon:") }
-
-// CPU is how long the server's threads ran.
-func (s *Server) CPU() time.Duration { return CPU(s.PID()) }
+func (s *Server) Own() int64 { return memory(s.cmd.Process.Pid, "RssAnon:") }
 
 // RSS is the memory of a process in bytes, with the parts of files that it uses.
 func RSS(pid int) int64 { return memory(pid, "VmRSS:") }

@@ -12,24 +12,17 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/bench/peers/rival"
 )
 
-// client watches its keys and those for all.
+// client watches its keys.
 type client struct {
-	setup   rival.Setup
-	told    func([]byte)
-	conn    *clientv3.Client
-	watches [2]watch
-}
-
-// watch is the keys with a prefix, and up to which revision they were told.
-type watch struct {
+	setup  rival.Setup
 	prefix string
-	at     int64
+	told   func([]byte)
+	conn   *clientv3.Client
+	at     int64 // revision up to which it was told
 }
 
 func newClient(s rival.Setup, name string, told func([]byte)) rival.Client {
-	return &client{setup: s, told: told, watches: [2]watch{
-		{prefix: key(rival.Value{Client: name})}, {prefix: key(rival.Value{Client: rival.ForAll})},
-	}}
+	return &client{setup: s, prefix: key(rival.Value{Client: name}), told: told}
 }
 
 // key is where a value is; without a name, the prefix of its client's.
@@ -47,41 +40,36 @@ func (c *client) Connect(ctx context.Context, open func(context.Context) (net.Co
 	if err != nil {
 		return err
 	}
-	for i := range c.watches {
-		if err := c.follow(ctx, &c.watches[i]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return c.follow(ctx)
 }
 
 // follow begins a watch after what it was told, and returns when the server has it.
-func (c *client) follow(ctx context.Context, w *watch) error {
+func (c *client) follow(ctx context.Context) error {
 	options := []clientv3.OpOption{clientv3.WithPrefix(), clientv3.WithCreatedNotify()}
-	if w.at > 0 {
-		options = append(options, clientv3.WithRev(w.at+1))
+	if c.at > 0 {
+		options = append(options, clientv3.WithRev(c.at+1))
 	}
-	changes := c.conn.Watch(c.conn.Ctx(), w.prefix, options...)
+	changes := c.conn.Watch(c.conn.Ctx(), c.prefix, options...)
 	select {
 	case first, ok := <-changes:
 		if !ok || first.Err() != nil {
-			return fmt.Errorf("watch %s: %w", w.prefix, first.Err())
+			return fmt.Errorf("watch %s: %w", c.prefix, first.Err())
 		}
-		c.take(w, first)
+		c.take(first)
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
 	go func() {
 		for r := range changes {
-			c.take(w, r)
+			c.take(r)
 		}
 	}()
 	return nil
 }
 
-func (c *client) take(w *watch, r clientv3.WatchResponse) {
-	if w.at == 0 || len(r.Events) > 0 { // the first answer to a watch that goes on comes before its events
-		w.at = r.Header.GetRevision()
+func (c *client) take(r clientv3.WatchResponse) {
+	if c.at == 0 || len(r.Events) > 0 { // the first answer to a watch that goes on comes before its events
+		c.at = r.Header.GetRevision()
 	}
 	for _, e := range r.Events {
 		c.told(e.Kv.GetValue())

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -21,7 +22,7 @@ func (w writer) Put(ctx context.Context, v rival.Value) error {
 	return err
 }
 
-// PutAll implements rival.BatchWriter.
+// PutAll implements rival.Starter.
 func (w writer) PutAll(ctx context.Context, values []rival.Value) error {
 	var ops []clientv3.Op
 	for _, v := range values {
@@ -31,19 +32,13 @@ func (w writer) PutAll(ctx context.Context, values []rival.Value) error {
 	return err
 }
 
-// ReadAll implements rival.Reader.
-func (w writer) ReadAll(ctx context.Context) (n int, err error) {
-	for from := "/"; ; {
-		r, err := w.conn.Get(ctx, from, clientv3.WithFromKey(), clientv3.WithLimit(10_000))
-		if err != nil {
-			return 0, err
-		}
-		n += len(r.Kvs)
-		if !r.More {
-			return n, nil
-		}
-		from = string(r.Kvs[len(r.Kvs)-1].GetKey()) + "\x00"
+// Read implements rival.Starter.
+func (w writer) Read(ctx context.Context, v rival.Value) error {
+	r, err := w.conn.Get(ctx, key(v))
+	if err == nil && len(r.Kvs) == 0 {
+		err = fmt.Errorf("key %s is missing", key(v))
 	}
+	return err
 }
 
 // Close implements rival.Writer.

@@ -12,7 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/bench/peers/rival"
 )
 
-// client watches its keys and the one for all.
+// client watches its keys.
 type client struct {
 	setup rival.Setup
 	name  string
@@ -67,7 +67,7 @@ func (c *client) Connect(ctx context.Context, dial func(context.Context) (net.Co
 			c.at = s.StreamInfo().State.LastSeq
 		}
 	}
-	w, err := kv.WatchFiltered(context.Background(), []string{c.name + ".>", rival.ForAll + ".>"}, jetstream.ResumeFromRevision(c.at+1))
+	w, err := kv.Watch(context.Background(), c.name+".>", jetstream.ResumeFromRevision(c.at+1))
 	if err != nil {
 		return err
 	}

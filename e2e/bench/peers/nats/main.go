@@ -5,7 +5,7 @@ import "github.com/waterwheel-io/waterwheel/e2e/bench/peers/rival"
 
 func main() {
 	rival.Main(rival.Driver{
-		Steps: []string{"change", "all", "writers", "resume", "restart", "memory"},
+		Steps: []string{"change", "writers", "resume", "restart"},
 		Serve: serve, Client: newClient, Writer: newWriter,
 	})
 }

@@ -12,7 +12,7 @@ type Driver struct {
 	Steps []string
 	// Serve runs the server until the process ends.
 	Serve func(ctx context.Context, s Setup) error
-	// Client makes the client with a name. It is told the values that belong to it and those for all.
+	// Client makes the client with a name. It is told the values that belong to it.
 	Client func(s Setup, name string, told func(value []byte)) Client
 	Writer func(s Setup) (Writer, error)
 }
@@ -32,15 +32,12 @@ type Client interface {
 	Close()
 }
 
-// Value belongs to a client, or to all if Client is ForAll.
+// Value belongs to a client.
 type Value struct {
 	Client string
 	Name   string
 	Data   []byte
 }
-
-// ForAll is a name that no client has.
-const ForAll = "all"
 
 // Writer changes values.
 type Writer interface {
@@ -48,12 +45,9 @@ type Writer interface {
 	Close()
 }
 
-// BatchWriter changes several at once.
-type BatchWriter interface {
+// Starter is the Writer of a server that takes part in the step "start".
+type Starter interface {
 	PutAll(ctx context.Context, values []Value) error
-}
-
-// Reader reads all values, as a program that keeps its state in the server must when it starts.
-type Reader interface {
-	ReadAll(ctx context.Context) (n int, err error)
+	// Read fails if the server does not have a value.
+	Read(ctx context.Context, v Value) error
 }

@@ -65,11 +65,6 @@ func run(ctx context.Context, d Driver) error {
 			return err
 		}
 	}
-	if p.Wanted("memory") {
-		if err := withSystem(ctx, d, *dir, *clients, func(s *system) error { return p.Memory(ctx, s) }); err != nil {
-			return fmt.Errorf("memory: %w", err)
-		}
-	}
 	if p.Wanted("start") {
 		for text := range strings.FieldsSeq(*starts) {
 			n, err := strconv.Atoi(text)

@@ -8,12 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/bench/contest"
 )
 
-// start starts a server that has a number of values, until a client has read them all.
+// start starts a server that has a number of values, until it answers.
 func start(ctx context.Context, d Driver, p contest.Plan, dir string, n int) error {
 	dir = filepath.Join(dir, fmt.Sprint("values-", n))
 	s, err := newSystem(ctx, d, dir, 1)
@@ -30,31 +29,21 @@ func start(ctx context.Context, d Driver, p contest.Plan, dir string, n int) err
 			return err
 		}
 	}
-	began := time.Now()
 	if err := s.Start(ctx); err != nil {
 		return err
 	}
-	w, err := d.Writer(s.setup)
-	if err != nil {
-		return err
-	}
-	defer w.Close()
-	r, ok := w.(Reader)
-	if !ok {
-		return errors.ErrUnsupported
-	}
-	got, err := r.ReadAll(ctx)
-	if err != nil {
-		return err
-	}
-	if got != n {
-		return fmt.Errorf("read %d values, want %d", got, n)
-	}
-	p.Report(fmt.Sprint("start ", n), time.Since(began).Seconds())
-	p.Report(fmt.Sprint("start ", n, " cpu"), s.server.CPU().Seconds())
-	p.Report(fmt.Sprint("start ", n, " memory"), float64(s.server.RSS())/(1<<30))
-	return nil
+	return p.Started(ctx, s.server, n, func(ctx context.Context) error {
+		w, err := d.Writer(s.setup)
+		if err != nil {
+			return err
+		}
+		defer w.Close()
+		return w.(Starter).Read(ctx, filled(n-1))
+	})
 }
+
+// filled is the i-th value that fill writes.
+func filled(i int) Value { return value(clientName(i%1000), i) }
 
 // fill writes n values and stops the server.
 func (s *system) fill(ctx context.Context, n int) error {
@@ -73,9 +62,9 @@ func (s *system) fill(ctx context.Context, n int) error {
 		for i := int(next.Add(size)) - size; i < n; i = int(next.Add(size)) - size {
 			var batch []Value
 			for k := i; k < min(i+size, n); k++ {
-				batch = append(batch, value(clientName(k%1000), k))
+				batch = append(batch, filled(k))
 			}
-			if err := w.putAll(ctx, caller, batch); err != nil {
+			if err := w.conns[caller%len(w.conns)].(Starter).PutAll(ctx, batch); err != nil {
 				return err
 			}
 		}

@@ -15,17 +15,16 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/bench/process"
 )
 
-// startLimit is how long a server may take to listen.
-const startLimit = 10 * time.Minute
-
 // system is a server of a driver with its clients, as a contest.System.
 type system struct {
-	driver  Driver
-	setup   Setup
-	server  *process.Server
-	told    contest.Told
-	clients []Client
-	large   large
+	driver           Driver
+	setup            Setup
+	server           *process.Server
+	told             contest.Told
+	clients          []Client
+	large            large
+	back             chan error // after Kill: gets the result when all clients have connected again
+	stopReconnecting func()
 }
 
 func clientName(i int) string { return fmt.Sprintf("c%05d", i) }
@@ -52,7 +51,7 @@ func newSystem(ctx context.Context, d Driver, dir string, clients int) (*system,
 	if err != nil {
 		return nil, err
 	}
-	s := &system{driver: d}
+	s := &system{driver: d, stopReconnecting: func() {}}
 	if s.setup, err = setup(dir, addr[0], clients); err != nil {
 		return nil, err
 	}
@@ -76,6 +75,7 @@ func withSystem(ctx context.Context, d Driver, dir string, clients int, do func(
 }
 
 func (s *system) close() {
+	s.stopReconnecting()
 	for _, c := range append(s.clients, s.large.client) {
 		c.Close()
 	}
@@ -94,22 +94,25 @@ func (s *system) tell(value []byte) {
 }
 
 // Start implements contest.System.
-func (s *system) Start(ctx context.Context, env ...string) (err error) {
+func (s *system) Start(ctx context.Context) (err error) {
 	program, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	s.server, err = process.Start(ctx, filepath.Join(s.setup.Dir, "log"), env, program, "-serve", s.setup.Addr, "-dir", s.setup.Dir,
+	s.server, err = process.Start(ctx, filepath.Join(s.setup.Dir, "log"), program, "-serve", s.setup.Addr, "-dir", s.setup.Dir,
 		"-clients", fmt.Sprint(len(s.clients)))
 	if err != nil {
 		return err
 	}
-	_, err = s.server.Ready(ctx, startLimit, func() bool { return process.Listens(ctx, s.setup.Addr) })
+	_, err = s.server.Ready(ctx, contest.StartLimit, func() bool { return process.Listens(ctx, s.setup.Addr) })
 	return err
 }
 
 // Connect implements contest.System.
 func (s *system) Connect(ctx context.Context) error {
+	if s.back != nil {
+		return <-s.back
+	}
 	const atOnce = 64
 	return contest.Each(ctx, atOnce, len(s.clients), func(ctx context.Context, _, i int) error {
 		return s.clients[i].Connect(ctx, s.dial)
@@ -123,14 +126,36 @@ func (s *system) dial(ctx context.Context) (net.Conn, error) {
 // Kill implements contest.System.
 func (s *system) Kill(ctx context.Context) error {
 	s.server.Kill()
-	return contest.Parallel(ctx, len(s.clients), func(_ context.Context, i int) error {
-		s.clients[i].Close()
-		return nil
-	})
+	ctx, cancel := context.WithTimeout(ctx, contest.StartLimit)
+	s.back = make(chan error, 1)
+	go func() {
+		defer close(s.back)
+		s.back <- contest.Parallel(ctx, len(s.clients), func(ctx context.Context, i int) error { return s.reconnect(ctx, s.clients[i]) })
+	}()
+	s.stopReconnecting = func() {
+		cancel()
+		<-s.back
+	}
+	return nil
 }
 
-// Server implements contest.System.
-func (s *system) Server() *process.Server { return s.server }
+// reconnect tries with the agents' back-off. It dials by itself, because the clients' libraries would retry on their own schedule.
+func (s *system) reconnect(ctx context.Context, c Client) (err error) {
+	for failures := 0; ; failures++ {
+		c.Close()
+		if ended := contest.Backoff(ctx, failures); ended != nil {
+			return errors.Join(ended, err)
+		}
+		var conn net.Conn
+		if conn, err = s.dial(ctx); err != nil {
+			continue
+		}
+		if err = c.Connect(ctx, func(context.Context) (net.Conn, error) { return conn, nil }); err == nil {
+			return nil
+		}
+		conn.Close()
+	}
+}
 
 // Clients implements contest.System.
 func (s *system) Clients() int { return len(s.clients) }

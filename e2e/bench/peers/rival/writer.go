@@ -2,7 +2,6 @@ package rival
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -55,29 +54,9 @@ func (w *writers) Change(ctx context.Context, caller, i int) error {
 	return w.conns[caller%len(w.conns)].Put(ctx, w.pick(i))
 }
 
-// ChangeAll implements contest.Writer. All clients watch the same value, which is the least work for a server.
-func (w *writers) ChangeAll(ctx context.Context) error { return w.conns[0].Put(ctx, value(ForAll, 0)) }
-
 // Close implements contest.Writer.
 func (w *writers) Close() {
 	for _, c := range w.conns {
 		c.Close()
 	}
-}
-
-// ChangeBatch implements contest.Writer.
-func (w *writers) ChangeBatch(ctx context.Context, caller, i, n int) error {
-	var batch []Value
-	for k := range n {
-		batch = append(batch, w.pick(i+k))
-	}
-	return w.putAll(ctx, caller, batch)
-}
-
-func (w *writers) putAll(ctx context.Context, caller int, batch []Value) error {
-	conn, ok := w.conns[caller%len(w.conns)].(BatchWriter)
-	if !ok {
-		return errors.ErrUnsupported
-	}
-	return conn.PutAll(ctx, batch)
 }
