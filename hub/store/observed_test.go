@@ -253,10 +253,9 @@ func TestAStatusThatWaitsForItsCommitDoesNotOutliveItsJob(t *testing.T) {
 
 func TestChangesAndDurableStatusesGoBetweenTheCommitsOfOtherStatuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var steps []string
-		disk := make(chan struct{})
+		steps, disk := make(chan string, 16), make(chan struct{})
 		s := withJob(t, Options{Dir: t.TempDir(), Init: true, faults: faults{step: func(step string) {
-			if steps = append(steps, step); step == "write statuses" {
+			if steps <- step; step == "write statuses" {
 				<-disk
 			}
 		}}})
@@ -271,7 +270,13 @@ func TestChangesAndDurableStatusesGoBetweenTheCommitsOfOtherStatuses(t *testing.
 		if err := s.PutStatuses(t.Context(), "c2", many, false); err != nil {
 			t.Fatal(err)
 		}
-		steps = nil
+		taken := func() (out []string) {
+			for len(steps) > 0 {
+				out = append(out, <-steps)
+			}
+			return out
+		}
+		taken()
 		time.Sleep(writeBehind + time.Millisecond) // the first commit of three waits for the disk
 		answered := make(chan error, 1)
 		go s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "x"}) })
@@ -281,7 +286,7 @@ func TestChangesAndDurableStatusesGoBetweenTheCommitsOfOtherStatuses(t *testing.
 			disk <- struct{}{}
 		}
 		synctest.Wait()
-		if got := strings.Join(steps, ", "); got != "write statuses, commit, publish, write statuses, write statuses" || len(answered) != 1 {
+		if got := strings.Join(taken(), ", "); got != "write statuses, commit, publish, write statuses, write statuses" || len(answered) != 1 {
 			t.Errorf("steps: %s; %d durable statuses answered", got, len(answered))
 		}
 		close(disk)
