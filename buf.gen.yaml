@@ -27,3 +27,4 @@ plugins:
       - waterwheel.admin.v1.ClusterService
       - waterwheel.admin.v1.TenantService
       - waterwheel.admin.v1.AdminService
+      - waterwheel.admin.v1.RecoveryService

@@ -28,6 +28,10 @@ var access = map[string]Caller{
 	"/waterwheel.agent.v1.SyncService/Sync":      Cluster,
 
 	"/waterwheel.admin.v1.AdminService/IssueAdmin":          Admin,
+	"/waterwheel.admin.v1.RecoveryService/CreateBackup":     Admin,
+	"/waterwheel.admin.v1.RecoveryService/GetRecovery":      Admin,
+	"/waterwheel.admin.v1.RecoveryService/SettleJob":        Admin,
+	"/waterwheel.admin.v1.RecoveryService/SkipCluster":      Admin,
 	"/waterwheel.admin.v1.TenantService/CreateTenant":       Admin,
 	"/waterwheel.admin.v1.TenantService/ListTenants":        Admin,
 	"/waterwheel.admin.v1.TenantService/SetTenantRules":     Admin,

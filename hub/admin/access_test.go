@@ -52,8 +52,8 @@ func TestEveryMethodIsForExactlyTheRoleOfItsPackage(t *testing.T) {
 			}
 		}
 	}
-	if methods != 34 {
-		t.Errorf("looked at %d methods, want 34: a new one needs its line in this test's rule", methods)
+	if methods != 38 {
+		t.Errorf("looked at %d methods, want 38: a new one needs its line in this test's rule", methods)
 	}
 }
 

@@ -13,6 +13,8 @@ const (
 	Fallbacks uint64 = 2
 	// IgnoresSpelling is the feature of an agent that restarts no job for comments, layout or other units of the same amounts.
 	IgnoresSpelling uint64 = 4
+	// Offers is the feature of an agent that offers its rows to a hub which has lost changes.
+	Offers uint64 = 8
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -693,6 +693,840 @@ func (b0 IssueAdminResponse_builder) Build() *IssueAdminResponse {
 	return m0
 }
 
+type CreateBackupRequest struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CreateBackupRequest) Reset() {
+	*x = CreateBackupRequest{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CreateBackupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CreateBackupRequest) ProtoMessage() {}
+
+func (x *CreateBackupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type CreateBackupRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 CreateBackupRequest_builder) Build() *CreateBackupRequest {
+	m0 := &CreateBackupRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
+// Empty messages come while the hub copies and checks. Then one has the summary, and the rest have data.
+type CreateBackupResponse struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Summary *BackupSummary         `protobuf:"bytes,1,opt,name=summary"`
+	xxx_hidden_Data    []byte                 `protobuf:"bytes,2,opt,name=data"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *CreateBackupResponse) Reset() {
+	*x = CreateBackupResponse{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CreateBackupResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CreateBackupResponse) ProtoMessage() {}
+
+func (x *CreateBackupResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *CreateBackupResponse) GetSummary() *BackupSummary {
+	if x != nil {
+		return x.xxx_hidden_Summary
+	}
+	return nil
+}
+
+func (x *CreateBackupResponse) GetData() []byte {
+	if x != nil {
+		return x.xxx_hidden_Data
+	}
+	return nil
+}
+
+func (x *CreateBackupResponse) SetSummary(v *BackupSummary) {
+	x.xxx_hidden_Summary = v
+}
+
+func (x *CreateBackupResponse) SetData(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Data = v
+}
+
+func (x *CreateBackupResponse) HasSummary() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Summary != nil
+}
+
+func (x *CreateBackupResponse) ClearSummary() {
+	x.xxx_hidden_Summary = nil
+}
+
+type CreateBackupResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Summary *BackupSummary
+	Data    []byte
+}
+
+func (b0 CreateBackupResponse_builder) Build() *CreateBackupResponse {
+	m0 := &CreateBackupResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Summary = b.Summary
+	x.xxx_hidden_Data = b.Data
+	return m0
+}
+
+type BackupSummary struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Size     int64                  `protobuf:"varint,1,opt,name=size"`
+	xxx_hidden_Sha256   []byte                 `protobuf:"bytes,2,opt,name=sha256"`
+	xxx_hidden_Revision int64                  `protobuf:"varint,3,opt,name=revision"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *BackupSummary) Reset() {
+	*x = BackupSummary{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BackupSummary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BackupSummary) ProtoMessage() {}
+
+func (x *BackupSummary) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *BackupSummary) GetSize() int64 {
+	if x != nil {
+		return x.xxx_hidden_Size
+	}
+	return 0
+}
+
+func (x *BackupSummary) GetSha256() []byte {
+	if x != nil {
+		return x.xxx_hidden_Sha256
+	}
+	return nil
+}
+
+func (x *BackupSummary) GetRevision() int64 {
+	if x != nil {
+		return x.xxx_hidden_Revision
+	}
+	return 0
+}
+
+func (x *BackupSummary) SetSize(v int64) {
+	x.xxx_hidden_Size = v
+}
+
+func (x *BackupSummary) SetSha256(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Sha256 = v
+}
+
+func (x *BackupSummary) SetRevision(v int64) {
+	x.xxx_hidden_Revision = v
+}
+
+type BackupSummary_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Bytes of all data.
+	Size int64
+	// Of all data.
+	Sha256 []byte
+	// The last write that the backup has.
+	Revision int64
+}
+
+func (b0 BackupSummary_builder) Build() *BackupSummary {
+	m0 := &BackupSummary{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Size = b.Size
+	x.xxx_hidden_Sha256 = b.Sha256
+	x.xxx_hidden_Revision = b.Revision
+	return m0
+}
+
+type GetRecoveryRequest struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetRecoveryRequest) Reset() {
+	*x = GetRecoveryRequest{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetRecoveryRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetRecoveryRequest) ProtoMessage() {}
+
+func (x *GetRecoveryRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type GetRecoveryRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 GetRecoveryRequest_builder) Build() *GetRecoveryRequest {
+	m0 := &GetRecoveryRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
+type GetRecoveryResponse struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Clusters *[]*UnconfirmedCluster `protobuf:"bytes,1,rep,name=clusters"`
+	xxx_hidden_Jobs     *[]*UnclearJob         `protobuf:"bytes,2,rep,name=jobs"`
+	xxx_hidden_MoreJobs int32                  `protobuf:"varint,3,opt,name=more_jobs,json=moreJobs"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *GetRecoveryResponse) Reset() {
+	*x = GetRecoveryResponse{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetRecoveryResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetRecoveryResponse) ProtoMessage() {}
+
+func (x *GetRecoveryResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GetRecoveryResponse) GetClusters() []*UnconfirmedCluster {
+	if x != nil {
+		if x.xxx_hidden_Clusters != nil {
+			return *x.xxx_hidden_Clusters
+		}
+	}
+	return nil
+}
+
+func (x *GetRecoveryResponse) GetJobs() []*UnclearJob {
+	if x != nil {
+		if x.xxx_hidden_Jobs != nil {
+			return *x.xxx_hidden_Jobs
+		}
+	}
+	return nil
+}
+
+func (x *GetRecoveryResponse) GetMoreJobs() int32 {
+	if x != nil {
+		return x.xxx_hidden_MoreJobs
+	}
+	return 0
+}
+
+func (x *GetRecoveryResponse) SetClusters(v []*UnconfirmedCluster) {
+	x.xxx_hidden_Clusters = &v
+}
+
+func (x *GetRecoveryResponse) SetJobs(v []*UnclearJob) {
+	x.xxx_hidden_Jobs = &v
+}
+
+func (x *GetRecoveryResponse) SetMoreJobs(v int32) {
+	x.xxx_hidden_MoreJobs = v
+}
+
+type GetRecoveryResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Clusters []*UnconfirmedCluster
+	// At most 1,000.
+	Jobs []*UnclearJob
+	// How many unclear jobs are not listed.
+	MoreJobs int32
+}
+
+func (b0 GetRecoveryResponse_builder) Build() *GetRecoveryResponse {
+	m0 := &GetRecoveryResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Clusters = &b.Clusters
+	x.xxx_hidden_Jobs = &b.Jobs
+	x.xxx_hidden_MoreJobs = b.MoreJobs
+	return m0
+}
+
+// UnconfirmedCluster has not offered its jobs since the hub was restored.
+type UnconfirmedCluster struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name    string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Jobs    int32                  `protobuf:"varint,2,opt,name=jobs"`
+	xxx_hidden_Skipped bool                   `protobuf:"varint,3,opt,name=skipped"`
+	xxx_hidden_Message string                 `protobuf:"bytes,4,opt,name=message"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *UnconfirmedCluster) Reset() {
+	*x = UnconfirmedCluster{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnconfirmedCluster) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnconfirmedCluster) ProtoMessage() {}
+
+func (x *UnconfirmedCluster) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *UnconfirmedCluster) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *UnconfirmedCluster) GetJobs() int32 {
+	if x != nil {
+		return x.xxx_hidden_Jobs
+	}
+	return 0
+}
+
+func (x *UnconfirmedCluster) GetSkipped() bool {
+	if x != nil {
+		return x.xxx_hidden_Skipped
+	}
+	return false
+}
+
+func (x *UnconfirmedCluster) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *UnconfirmedCluster) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *UnconfirmedCluster) SetJobs(v int32) {
+	x.xxx_hidden_Jobs = v
+}
+
+func (x *UnconfirmedCluster) SetSkipped(v bool) {
+	x.xxx_hidden_Skipped = v
+}
+
+func (x *UnconfirmedCluster) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+type UnconfirmedCluster_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Name string
+	// Its jobs, as the backup has them.
+	Jobs int32
+	// The hub does not wait for it.
+	Skipped bool
+	// What happened and what to do.
+	Message string
+}
+
+func (b0 UnconfirmedCluster_builder) Build() *UnconfirmedCluster {
+	m0 := &UnconfirmedCluster{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Jobs = b.Jobs
+	x.xxx_hidden_Skipped = b.Skipped
+	x.xxx_hidden_Message = b.Message
+	return m0
+}
+
+// UnclearJob is a job that a person has to settle after a restore.
+type UnclearJob struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant  string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Name    string                 `protobuf:"bytes,2,opt,name=name"`
+	xxx_hidden_Uid     string                 `protobuf:"bytes,3,opt,name=uid"`
+	xxx_hidden_Cluster string                 `protobuf:"bytes,4,opt,name=cluster"`
+	xxx_hidden_Reason  string                 `protobuf:"bytes,5,opt,name=reason"`
+	xxx_hidden_Message string                 `protobuf:"bytes,6,opt,name=message"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *UnclearJob) Reset() {
+	*x = UnclearJob{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnclearJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnclearJob) ProtoMessage() {}
+
+func (x *UnclearJob) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *UnclearJob) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *UnclearJob) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *UnclearJob) GetUid() string {
+	if x != nil {
+		return x.xxx_hidden_Uid
+	}
+	return ""
+}
+
+func (x *UnclearJob) GetCluster() string {
+	if x != nil {
+		return x.xxx_hidden_Cluster
+	}
+	return ""
+}
+
+func (x *UnclearJob) GetReason() string {
+	if x != nil {
+		return x.xxx_hidden_Reason
+	}
+	return ""
+}
+
+func (x *UnclearJob) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *UnclearJob) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *UnclearJob) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *UnclearJob) SetUid(v string) {
+	x.xxx_hidden_Uid = v
+}
+
+func (x *UnclearJob) SetCluster(v string) {
+	x.xxx_hidden_Cluster = v
+}
+
+func (x *UnclearJob) SetReason(v string) {
+	x.xxx_hidden_Reason = v
+}
+
+func (x *UnclearJob) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+type UnclearJob_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Both are empty for an Unverified job that the hub does not know.
+	Tenant  string
+	Name    string
+	Uid     string
+	Cluster string
+	// Missing, StoppedForMove, NameTaken or Unverified.
+	Reason string
+	// What happened and what to do.
+	Message string
+}
+
+func (b0 UnclearJob_builder) Build() *UnclearJob {
+	m0 := &UnclearJob{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Uid = b.Uid
+	x.xxx_hidden_Cluster = b.Cluster
+	x.xxx_hidden_Reason = b.Reason
+	x.xxx_hidden_Message = b.Message
+	return m0
+}
+
+type SettleJobRequest struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Job    string                 `protobuf:"bytes,2,opt,name=job"`
+	xxx_hidden_Answer string                 `protobuf:"bytes,3,opt,name=answer"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *SettleJobRequest) Reset() {
+	*x = SettleJobRequest{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettleJobRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettleJobRequest) ProtoMessage() {}
+
+func (x *SettleJobRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SettleJobRequest) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *SettleJobRequest) GetJob() string {
+	if x != nil {
+		return x.xxx_hidden_Job
+	}
+	return ""
+}
+
+func (x *SettleJobRequest) GetAnswer() string {
+	if x != nil {
+		return x.xxx_hidden_Answer
+	}
+	return ""
+}
+
+func (x *SettleJobRequest) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *SettleJobRequest) SetJob(v string) {
+	x.xxx_hidden_Job = v
+}
+
+func (x *SettleJobRequest) SetAnswer(v string) {
+	x.xxx_hidden_Answer = v
+}
+
+type SettleJobRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Tenant string
+	// The job's name. For NameTaken and Unverified: its uid.
+	Job string
+	// accept: the cluster gets the job as the hub has it.
+	// discard: the hub forgets the job, and the cluster deletes what it has of it.
+	Answer string
+}
+
+func (b0 SettleJobRequest_builder) Build() *SettleJobRequest {
+	m0 := &SettleJobRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Answer = b.Answer
+	return m0
+}
+
+type SettleJobResponse struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Message string                 `protobuf:"bytes,1,opt,name=message"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *SettleJobResponse) Reset() {
+	*x = SettleJobResponse{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SettleJobResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SettleJobResponse) ProtoMessage() {}
+
+func (x *SettleJobResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SettleJobResponse) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *SettleJobResponse) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+type SettleJobResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// What happens to the job now.
+	Message string
+}
+
+func (b0 SettleJobResponse_builder) Build() *SettleJobResponse {
+	m0 := &SettleJobResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Message = b.Message
+	return m0
+}
+
+type SkipClusterRequest struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name string                 `protobuf:"bytes,1,opt,name=name"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *SkipClusterRequest) Reset() {
+	*x = SkipClusterRequest{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SkipClusterRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SkipClusterRequest) ProtoMessage() {}
+
+func (x *SkipClusterRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SkipClusterRequest) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *SkipClusterRequest) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+type SkipClusterRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Name string
+}
+
+func (b0 SkipClusterRequest_builder) Build() *SkipClusterRequest {
+	m0 := &SkipClusterRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	return m0
+}
+
+type SkipClusterResponse struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SkipClusterResponse) Reset() {
+	*x = SkipClusterResponse{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SkipClusterResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SkipClusterResponse) ProtoMessage() {}
+
+func (x *SkipClusterResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type SkipClusterResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 SkipClusterResponse_builder) Build() *SkipClusterResponse {
+	m0 := &SkipClusterResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
 type Cluster struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name                 string                 `protobuf:"bytes,1,opt,name=name"`
@@ -722,7 +1556,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[9]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -734,7 +1568,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[9]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1108,7 +1942,7 @@ type Drain struct {
 
 func (x *Drain) Reset() {
 	*x = Drain{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[10]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1120,7 +1954,7 @@ func (x *Drain) String() string {
 func (*Drain) ProtoMessage() {}
 
 func (x *Drain) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[10]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +2074,7 @@ type PlannedMove struct {
 
 func (x *PlannedMove) Reset() {
 	*x = PlannedMove{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[11]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1252,7 +2086,7 @@ func (x *PlannedMove) String() string {
 func (*PlannedMove) ProtoMessage() {}
 
 func (x *PlannedMove) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[11]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1446,7 +2280,7 @@ type UpdateClusterRequest struct {
 
 func (x *UpdateClusterRequest) Reset() {
 	*x = UpdateClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[12]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1458,7 +2292,7 @@ func (x *UpdateClusterRequest) String() string {
 func (*UpdateClusterRequest) ProtoMessage() {}
 
 func (x *UpdateClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[12]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1560,7 +2394,7 @@ type UpdateClusterResponse struct {
 
 func (x *UpdateClusterResponse) Reset() {
 	*x = UpdateClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[13]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1572,7 +2406,7 @@ func (x *UpdateClusterResponse) String() string {
 func (*UpdateClusterResponse) ProtoMessage() {}
 
 func (x *UpdateClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[13]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1633,7 +2467,7 @@ type DrainClusterRequest struct {
 
 func (x *DrainClusterRequest) Reset() {
 	*x = DrainClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1645,7 +2479,7 @@ func (x *DrainClusterRequest) String() string {
 func (*DrainClusterRequest) ProtoMessage() {}
 
 func (x *DrainClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1760,7 +2594,7 @@ type DrainClusterResponse struct {
 
 func (x *DrainClusterResponse) Reset() {
 	*x = DrainClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1772,7 +2606,7 @@ func (x *DrainClusterResponse) String() string {
 func (*DrainClusterResponse) ProtoMessage() {}
 
 func (x *DrainClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1847,7 +2681,7 @@ type FailOverClusterRequest struct {
 
 func (x *FailOverClusterRequest) Reset() {
 	*x = FailOverClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1859,7 +2693,7 @@ func (x *FailOverClusterRequest) String() string {
 func (*FailOverClusterRequest) ProtoMessage() {}
 
 func (x *FailOverClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1945,7 +2779,7 @@ type FailOverClusterResponse struct {
 
 func (x *FailOverClusterResponse) Reset() {
 	*x = FailOverClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1957,7 +2791,7 @@ func (x *FailOverClusterResponse) String() string {
 func (*FailOverClusterResponse) ProtoMessage() {}
 
 func (x *FailOverClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2005,7 +2839,7 @@ type RebalanceClustersRequest struct {
 
 func (x *RebalanceClustersRequest) Reset() {
 	*x = RebalanceClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2017,7 +2851,7 @@ func (x *RebalanceClustersRequest) String() string {
 func (*RebalanceClustersRequest) ProtoMessage() {}
 
 func (x *RebalanceClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2076,7 +2910,7 @@ type RebalanceClustersResponse struct {
 
 func (x *RebalanceClustersResponse) Reset() {
 	*x = RebalanceClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2088,7 +2922,7 @@ func (x *RebalanceClustersResponse) String() string {
 func (*RebalanceClustersResponse) ProtoMessage() {}
 
 func (x *RebalanceClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2970,7 @@ type InviteClusterRequest struct {
 
 func (x *InviteClusterRequest) Reset() {
 	*x = InviteClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2148,7 +2982,7 @@ func (x *InviteClusterRequest) String() string {
 func (*InviteClusterRequest) ProtoMessage() {}
 
 func (x *InviteClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2216,7 +3050,7 @@ type InviteClusterResponse struct {
 
 func (x *InviteClusterResponse) Reset() {
 	*x = InviteClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2228,7 +3062,7 @@ func (x *InviteClusterResponse) String() string {
 func (*InviteClusterResponse) ProtoMessage() {}
 
 func (x *InviteClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2404,7 +3238,7 @@ type ListClustersRequest struct {
 
 func (x *ListClustersRequest) Reset() {
 	*x = ListClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2416,7 +3250,7 @@ func (x *ListClustersRequest) String() string {
 func (*ListClustersRequest) ProtoMessage() {}
 
 func (x *ListClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2448,7 +3282,7 @@ type ListClustersResponse struct {
 
 func (x *ListClustersResponse) Reset() {
 	*x = ListClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2460,7 +3294,7 @@ func (x *ListClustersResponse) String() string {
 func (*ListClustersResponse) ProtoMessage() {}
 
 func (x *ListClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2507,7 +3341,7 @@ type GetClusterRequest struct {
 
 func (x *GetClusterRequest) Reset() {
 	*x = GetClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2519,7 +3353,7 @@ func (x *GetClusterRequest) String() string {
 func (*GetClusterRequest) ProtoMessage() {}
 
 func (x *GetClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2564,7 +3398,7 @@ type GetClusterResponse struct {
 
 func (x *GetClusterResponse) Reset() {
 	*x = GetClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2576,7 +3410,7 @@ func (x *GetClusterResponse) String() string {
 func (*GetClusterResponse) ProtoMessage() {}
 
 func (x *GetClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2633,7 +3467,7 @@ type RemoveClusterRequest struct {
 
 func (x *RemoveClusterRequest) Reset() {
 	*x = RemoveClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2645,7 +3479,7 @@ func (x *RemoveClusterRequest) String() string {
 func (*RemoveClusterRequest) ProtoMessage() {}
 
 func (x *RemoveClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2702,7 +3536,7 @@ type RemoveClusterResponse struct {
 
 func (x *RemoveClusterResponse) Reset() {
 	*x = RemoveClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2714,7 +3548,7 @@ func (x *RemoveClusterResponse) String() string {
 func (*RemoveClusterResponse) ProtoMessage() {}
 
 func (x *RemoveClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2746,7 +3580,7 @@ type ApplyJobRequest struct {
 
 func (x *ApplyJobRequest) Reset() {
 	*x = ApplyJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2758,7 +3592,7 @@ func (x *ApplyJobRequest) String() string {
 func (*ApplyJobRequest) ProtoMessage() {}
 
 func (x *ApplyJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2816,7 +3650,7 @@ type ApplyJobResponse struct {
 
 func (x *ApplyJobResponse) Reset() {
 	*x = ApplyJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2828,7 +3662,7 @@ func (x *ApplyJobResponse) String() string {
 func (*ApplyJobResponse) ProtoMessage() {}
 
 func (x *ApplyJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2912,7 +3746,7 @@ type ApplyJobsRequest struct {
 
 func (x *ApplyJobsRequest) Reset() {
 	*x = ApplyJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2924,7 +3758,7 @@ func (x *ApplyJobsRequest) String() string {
 func (*ApplyJobsRequest) ProtoMessage() {}
 
 func (x *ApplyJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2971,7 +3805,7 @@ type ApplyJobsResponse struct {
 
 func (x *ApplyJobsResponse) Reset() {
 	*x = ApplyJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2983,7 +3817,7 @@ func (x *ApplyJobsResponse) String() string {
 func (*ApplyJobsResponse) ProtoMessage() {}
 
 func (x *ApplyJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3032,7 +3866,7 @@ type ApplyJobsAnswer struct {
 
 func (x *ApplyJobsAnswer) Reset() {
 	*x = ApplyJobsAnswer{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3044,7 +3878,7 @@ func (x *ApplyJobsAnswer) String() string {
 func (*ApplyJobsAnswer) ProtoMessage() {}
 
 func (x *ApplyJobsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3128,7 +3962,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3140,7 +3974,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3214,7 +4048,7 @@ type PreviewJobRequest struct {
 
 func (x *PreviewJobRequest) Reset() {
 	*x = PreviewJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3226,7 +4060,7 @@ func (x *PreviewJobRequest) String() string {
 func (*PreviewJobRequest) ProtoMessage() {}
 
 func (x *PreviewJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3284,7 +4118,7 @@ type PreviewJobResponse struct {
 
 func (x *PreviewJobResponse) Reset() {
 	*x = PreviewJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3296,7 +4130,7 @@ func (x *PreviewJobResponse) String() string {
 func (*PreviewJobResponse) ProtoMessage() {}
 
 func (x *PreviewJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3373,7 +4207,7 @@ type CheckJobRequest struct {
 
 func (x *CheckJobRequest) Reset() {
 	*x = CheckJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3385,7 +4219,7 @@ func (x *CheckJobRequest) String() string {
 func (*CheckJobRequest) ProtoMessage() {}
 
 func (x *CheckJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3466,7 +4300,7 @@ type CheckJobResponse struct {
 
 func (x *CheckJobResponse) Reset() {
 	*x = CheckJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3478,7 +4312,7 @@ func (x *CheckJobResponse) String() string {
 func (*CheckJobResponse) ProtoMessage() {}
 
 func (x *CheckJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3527,7 +4361,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3539,7 +4373,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3613,7 +4447,7 @@ type GetJobRequest struct {
 
 func (x *GetJobRequest) Reset() {
 	*x = GetJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3625,7 +4459,7 @@ func (x *GetJobRequest) String() string {
 func (*GetJobRequest) ProtoMessage() {}
 
 func (x *GetJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3683,7 +4517,7 @@ type GetJobResponse struct {
 
 func (x *GetJobResponse) Reset() {
 	*x = GetJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3695,7 +4529,7 @@ func (x *GetJobResponse) String() string {
 func (*GetJobResponse) ProtoMessage() {}
 
 func (x *GetJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3754,7 +4588,7 @@ type ListJobsRequest struct {
 
 func (x *ListJobsRequest) Reset() {
 	*x = ListJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3766,7 +4600,7 @@ func (x *ListJobsRequest) String() string {
 func (*ListJobsRequest) ProtoMessage() {}
 
 func (x *ListJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3853,7 +4687,7 @@ type ListJobsResponse struct {
 
 func (x *ListJobsResponse) Reset() {
 	*x = ListJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3865,7 +4699,7 @@ func (x *ListJobsResponse) String() string {
 func (*ListJobsResponse) ProtoMessage() {}
 
 func (x *ListJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3926,7 +4760,7 @@ type ListJobVersionsRequest struct {
 
 func (x *ListJobVersionsRequest) Reset() {
 	*x = ListJobVersionsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3938,7 +4772,7 @@ func (x *ListJobVersionsRequest) String() string {
 func (*ListJobVersionsRequest) ProtoMessage() {}
 
 func (x *ListJobVersionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3996,7 +4830,7 @@ type ListJobVersionsResponse struct {
 
 func (x *ListJobVersionsResponse) Reset() {
 	*x = ListJobVersionsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4008,7 +4842,7 @@ func (x *ListJobVersionsResponse) String() string {
 func (*ListJobVersionsResponse) ProtoMessage() {}
 
 func (x *ListJobVersionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4059,7 +4893,7 @@ type JobVersion struct {
 
 func (x *JobVersion) Reset() {
 	*x = JobVersion{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4071,7 +4905,7 @@ func (x *JobVersion) String() string {
 func (*JobVersion) ProtoMessage() {}
 
 func (x *JobVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4199,7 +5033,7 @@ type DeleteJobRequest struct {
 
 func (x *DeleteJobRequest) Reset() {
 	*x = DeleteJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4211,7 +5045,7 @@ func (x *DeleteJobRequest) String() string {
 func (*DeleteJobRequest) ProtoMessage() {}
 
 func (x *DeleteJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4313,7 +5147,7 @@ type DeleteJobResponse struct {
 
 func (x *DeleteJobResponse) Reset() {
 	*x = DeleteJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4325,7 +5159,7 @@ func (x *DeleteJobResponse) String() string {
 func (*DeleteJobResponse) ProtoMessage() {}
 
 func (x *DeleteJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4385,7 +5219,7 @@ type RestartJobRequest struct {
 
 func (x *RestartJobRequest) Reset() {
 	*x = RestartJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4397,7 +5231,7 @@ func (x *RestartJobRequest) String() string {
 func (*RestartJobRequest) ProtoMessage() {}
 
 func (x *RestartJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4498,7 +5332,7 @@ type RestartJobResponse struct {
 
 func (x *RestartJobResponse) Reset() {
 	*x = RestartJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4510,7 +5344,7 @@ func (x *RestartJobResponse) String() string {
 func (*RestartJobResponse) ProtoMessage() {}
 
 func (x *RestartJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4570,7 +5404,7 @@ type AnswerDecisionRequest struct {
 
 func (x *AnswerDecisionRequest) Reset() {
 	*x = AnswerDecisionRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4582,7 +5416,7 @@ func (x *AnswerDecisionRequest) String() string {
 func (*AnswerDecisionRequest) ProtoMessage() {}
 
 func (x *AnswerDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4698,7 +5532,7 @@ type AnswerDecisionResponse struct {
 
 func (x *AnswerDecisionResponse) Reset() {
 	*x = AnswerDecisionResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4710,7 +5544,7 @@ func (x *AnswerDecisionResponse) String() string {
 func (*AnswerDecisionResponse) ProtoMessage() {}
 
 func (x *AnswerDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4800,7 +5634,7 @@ type MoveJobRequest struct {
 
 func (x *MoveJobRequest) Reset() {
 	*x = MoveJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4812,7 +5646,7 @@ func (x *MoveJobRequest) String() string {
 func (*MoveJobRequest) ProtoMessage() {}
 
 func (x *MoveJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4914,7 +5748,7 @@ type MoveJobResponse struct {
 
 func (x *MoveJobResponse) Reset() {
 	*x = MoveJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4926,7 +5760,7 @@ func (x *MoveJobResponse) String() string {
 func (*MoveJobResponse) ProtoMessage() {}
 
 func (x *MoveJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5008,7 +5842,7 @@ type ExplainPlacementRequest struct {
 
 func (x *ExplainPlacementRequest) Reset() {
 	*x = ExplainPlacementRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5020,7 +5854,7 @@ func (x *ExplainPlacementRequest) String() string {
 func (*ExplainPlacementRequest) ProtoMessage() {}
 
 func (x *ExplainPlacementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5078,7 +5912,7 @@ type ExplainPlacementResponse struct {
 
 func (x *ExplainPlacementResponse) Reset() {
 	*x = ExplainPlacementResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5090,7 +5924,7 @@ func (x *ExplainPlacementResponse) String() string {
 func (*ExplainPlacementResponse) ProtoMessage() {}
 
 func (x *ExplainPlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5141,7 +5975,7 @@ type Candidate struct {
 
 func (x *Candidate) Reset() {
 	*x = Candidate{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5153,7 +5987,7 @@ func (x *Candidate) String() string {
 func (*Candidate) ProtoMessage() {}
 
 func (x *Candidate) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5241,7 +6075,7 @@ type GetJobFiguresRequest struct {
 
 func (x *GetJobFiguresRequest) Reset() {
 	*x = GetJobFiguresRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5253,7 +6087,7 @@ func (x *GetJobFiguresRequest) String() string {
 func (*GetJobFiguresRequest) ProtoMessage() {}
 
 func (x *GetJobFiguresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5312,7 +6146,7 @@ type GetJobFiguresResponse struct {
 
 func (x *GetJobFiguresResponse) Reset() {
 	*x = GetJobFiguresResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5324,7 +6158,7 @@ func (x *GetJobFiguresResponse) String() string {
 func (*GetJobFiguresResponse) ProtoMessage() {}
 
 func (x *GetJobFiguresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5389,7 +6223,7 @@ type ListSnapshotsRequest struct {
 
 func (x *ListSnapshotsRequest) Reset() {
 	*x = ListSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5401,7 +6235,7 @@ func (x *ListSnapshotsRequest) String() string {
 func (*ListSnapshotsRequest) ProtoMessage() {}
 
 func (x *ListSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5459,7 +6293,7 @@ type ListSnapshotsResponse struct {
 
 func (x *ListSnapshotsResponse) Reset() {
 	*x = ListSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5471,7 +6305,7 @@ func (x *ListSnapshotsResponse) String() string {
 func (*ListSnapshotsResponse) ProtoMessage() {}
 
 func (x *ListSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5530,7 +6364,7 @@ type CreateSnapshotRequest struct {
 
 func (x *CreateSnapshotRequest) Reset() {
 	*x = CreateSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5542,7 +6376,7 @@ func (x *CreateSnapshotRequest) String() string {
 func (*CreateSnapshotRequest) ProtoMessage() {}
 
 func (x *CreateSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5625,7 +6459,7 @@ type CreateSnapshotResponse struct {
 
 func (x *CreateSnapshotResponse) Reset() {
 	*x = CreateSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5637,7 +6471,7 @@ func (x *CreateSnapshotResponse) String() string {
 func (*CreateSnapshotResponse) ProtoMessage() {}
 
 func (x *CreateSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5687,7 +6521,7 @@ type ExportSnapshotRequest struct {
 
 func (x *ExportSnapshotRequest) Reset() {
 	*x = ExportSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5699,7 +6533,7 @@ func (x *ExportSnapshotRequest) String() string {
 func (*ExportSnapshotRequest) ProtoMessage() {}
 
 func (x *ExportSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5810,7 +6644,7 @@ type ExportSnapshotResponse struct {
 
 func (x *ExportSnapshotResponse) Reset() {
 	*x = ExportSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5822,7 +6656,7 @@ func (x *ExportSnapshotResponse) String() string {
 func (*ExportSnapshotResponse) ProtoMessage() {}
 
 func (x *ExportSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5869,7 +6703,7 @@ type DeleteSnapshotsRequest struct {
 
 func (x *DeleteSnapshotsRequest) Reset() {
 	*x = DeleteSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5881,7 +6715,7 @@ func (x *DeleteSnapshotsRequest) String() string {
 func (*DeleteSnapshotsRequest) ProtoMessage() {}
 
 func (x *DeleteSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5952,7 +6786,7 @@ type DeleteSnapshotsResponse struct {
 
 func (x *DeleteSnapshotsResponse) Reset() {
 	*x = DeleteSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5964,7 +6798,7 @@ func (x *DeleteSnapshotsResponse) String() string {
 func (*DeleteSnapshotsResponse) ProtoMessage() {}
 
 func (x *DeleteSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6000,7 +6834,7 @@ type PruneSnapshotsRequest struct {
 
 func (x *PruneSnapshotsRequest) Reset() {
 	*x = PruneSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6012,7 +6846,7 @@ func (x *PruneSnapshotsRequest) String() string {
 func (*PruneSnapshotsRequest) ProtoMessage() {}
 
 func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6123,7 +6957,7 @@ type PruneSnapshotsResponse struct {
 
 func (x *PruneSnapshotsResponse) Reset() {
 	*x = PruneSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6135,7 +6969,7 @@ func (x *PruneSnapshotsResponse) String() string {
 func (*PruneSnapshotsResponse) ProtoMessage() {}
 
 func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6181,7 +7015,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6193,7 +7027,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6242,7 +7076,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6254,7 +7088,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6349,7 +7183,42 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\tspiffe_id\x18\x03 \x01(\tR\bspiffeId\x127\n" +
 	"\tnot_after\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x1f\n" +
 	"\vhub_address\x18\x05 \x01(\tR\n" +
-	"hubAddress\"\xf0\x06\n" +
+	"hubAddress\"\x15\n" +
+	"\x13CreateBackupRequest\"h\n" +
+	"\x14CreateBackupResponse\x12<\n" +
+	"\asummary\x18\x01 \x01(\v2\".waterwheel.admin.v1.BackupSummaryR\asummary\x12\x12\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\"W\n" +
+	"\rBackupSummary\x12\x12\n" +
+	"\x04size\x18\x01 \x01(\x03R\x04size\x12\x16\n" +
+	"\x06sha256\x18\x02 \x01(\fR\x06sha256\x12\x1a\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision\"\x14\n" +
+	"\x12GetRecoveryRequest\"\xac\x01\n" +
+	"\x13GetRecoveryResponse\x12C\n" +
+	"\bclusters\x18\x01 \x03(\v2'.waterwheel.admin.v1.UnconfirmedClusterR\bclusters\x123\n" +
+	"\x04jobs\x18\x02 \x03(\v2\x1f.waterwheel.admin.v1.UnclearJobR\x04jobs\x12\x1b\n" +
+	"\tmore_jobs\x18\x03 \x01(\x05R\bmoreJobs\"p\n" +
+	"\x12UnconfirmedCluster\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04jobs\x18\x02 \x01(\x05R\x04jobs\x12\x18\n" +
+	"\askipped\x18\x03 \x01(\bR\askipped\x12\x18\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\"\x96\x01\n" +
+	"\n" +
+	"UnclearJob\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
+	"\x03uid\x18\x03 \x01(\tR\x03uid\x12\x18\n" +
+	"\acluster\x18\x04 \x01(\tR\acluster\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x18\n" +
+	"\amessage\x18\x06 \x01(\tR\amessage\"T\n" +
+	"\x10SettleJobRequest\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x10\n" +
+	"\x03job\x18\x02 \x01(\tR\x03job\x12\x16\n" +
+	"\x06answer\x18\x03 \x01(\tR\x06answer\"-\n" +
+	"\x11SettleJobResponse\x12\x18\n" +
+	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
+	"\x12SkipClusterRequest\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
+	"\x13SkipClusterResponse\"\xf0\x06\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -6615,7 +7484,12 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x0eSetTenantRules\x12*.waterwheel.admin.v1.SetTenantRulesRequest\x1a+.waterwheel.admin.v1.SetTenantRulesResponse2m\n" +
 	"\fAdminService\x12]\n" +
 	"\n" +
-	"IssueAdmin\x12&.waterwheel.admin.v1.IssueAdminRequest\x1a'.waterwheel.admin.v1.IssueAdminResponse2\xdd\x06\n" +
+	"IssueAdmin\x12&.waterwheel.admin.v1.IssueAdminRequest\x1a'.waterwheel.admin.v1.IssueAdminResponse2\x9d\x03\n" +
+	"\x0fRecoveryService\x12e\n" +
+	"\fCreateBackup\x12(.waterwheel.admin.v1.CreateBackupRequest\x1a).waterwheel.admin.v1.CreateBackupResponse0\x01\x12e\n" +
+	"\vGetRecovery\x12'.waterwheel.admin.v1.GetRecoveryRequest\x1a(.waterwheel.admin.v1.GetRecoveryResponse\"\x03\x90\x02\x01\x12Z\n" +
+	"\tSettleJob\x12%.waterwheel.admin.v1.SettleJobRequest\x1a&.waterwheel.admin.v1.SettleJobResponse\x12`\n" +
+	"\vSkipCluster\x12'.waterwheel.admin.v1.SkipClusterRequest\x1a(.waterwheel.admin.v1.SkipClusterResponse2\xdd\x06\n" +
 	"\x0eClusterService\x12f\n" +
 	"\rInviteCluster\x12).waterwheel.admin.v1.InviteClusterRequest\x1a*.waterwheel.admin.v1.InviteClusterResponse\x12h\n" +
 	"\fListClusters\x12(.waterwheel.admin.v1.ListClustersRequest\x1a).waterwheel.admin.v1.ListClustersResponse\"\x03\x90\x02\x01\x12b\n" +
@@ -6651,7 +7525,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 84)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -6662,200 +7536,222 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*SetTenantRulesResponse)(nil),    // 6: waterwheel.admin.v1.SetTenantRulesResponse
 	(*IssueAdminRequest)(nil),         // 7: waterwheel.admin.v1.IssueAdminRequest
 	(*IssueAdminResponse)(nil),        // 8: waterwheel.admin.v1.IssueAdminResponse
-	(*Cluster)(nil),                   // 9: waterwheel.admin.v1.Cluster
-	(*Drain)(nil),                     // 10: waterwheel.admin.v1.Drain
-	(*PlannedMove)(nil),               // 11: waterwheel.admin.v1.PlannedMove
-	(*UpdateClusterRequest)(nil),      // 12: waterwheel.admin.v1.UpdateClusterRequest
-	(*UpdateClusterResponse)(nil),     // 13: waterwheel.admin.v1.UpdateClusterResponse
-	(*DrainClusterRequest)(nil),       // 14: waterwheel.admin.v1.DrainClusterRequest
-	(*DrainClusterResponse)(nil),      // 15: waterwheel.admin.v1.DrainClusterResponse
-	(*FailOverClusterRequest)(nil),    // 16: waterwheel.admin.v1.FailOverClusterRequest
-	(*FailOverClusterResponse)(nil),   // 17: waterwheel.admin.v1.FailOverClusterResponse
-	(*RebalanceClustersRequest)(nil),  // 18: waterwheel.admin.v1.RebalanceClustersRequest
-	(*RebalanceClustersResponse)(nil), // 19: waterwheel.admin.v1.RebalanceClustersResponse
-	(*InviteClusterRequest)(nil),      // 20: waterwheel.admin.v1.InviteClusterRequest
-	(*InviteClusterResponse)(nil),     // 21: waterwheel.admin.v1.InviteClusterResponse
-	(*ListClustersRequest)(nil),       // 22: waterwheel.admin.v1.ListClustersRequest
-	(*ListClustersResponse)(nil),      // 23: waterwheel.admin.v1.ListClustersResponse
-	(*GetClusterRequest)(nil),         // 24: waterwheel.admin.v1.GetClusterRequest
-	(*GetClusterResponse)(nil),        // 25: waterwheel.admin.v1.GetClusterResponse
-	(*RemoveClusterRequest)(nil),      // 26: waterwheel.admin.v1.RemoveClusterRequest
-	(*RemoveClusterResponse)(nil),     // 27: waterwheel.admin.v1.RemoveClusterResponse
-	(*ApplyJobRequest)(nil),           // 28: waterwheel.admin.v1.ApplyJobRequest
-	(*ApplyJobResponse)(nil),          // 29: waterwheel.admin.v1.ApplyJobResponse
-	(*ApplyJobsRequest)(nil),          // 30: waterwheel.admin.v1.ApplyJobsRequest
-	(*ApplyJobsResponse)(nil),         // 31: waterwheel.admin.v1.ApplyJobsResponse
-	(*ApplyJobsAnswer)(nil),           // 32: waterwheel.admin.v1.ApplyJobsAnswer
-	(*Refusal)(nil),                   // 33: waterwheel.admin.v1.Refusal
-	(*PreviewJobRequest)(nil),         // 34: waterwheel.admin.v1.PreviewJobRequest
-	(*PreviewJobResponse)(nil),        // 35: waterwheel.admin.v1.PreviewJobResponse
-	(*CheckJobRequest)(nil),           // 36: waterwheel.admin.v1.CheckJobRequest
-	(*CheckJobResponse)(nil),          // 37: waterwheel.admin.v1.CheckJobResponse
-	(*FieldChange)(nil),               // 38: waterwheel.admin.v1.FieldChange
-	(*GetJobRequest)(nil),             // 39: waterwheel.admin.v1.GetJobRequest
-	(*GetJobResponse)(nil),            // 40: waterwheel.admin.v1.GetJobResponse
-	(*ListJobsRequest)(nil),           // 41: waterwheel.admin.v1.ListJobsRequest
-	(*ListJobsResponse)(nil),          // 42: waterwheel.admin.v1.ListJobsResponse
-	(*ListJobVersionsRequest)(nil),    // 43: waterwheel.admin.v1.ListJobVersionsRequest
-	(*ListJobVersionsResponse)(nil),   // 44: waterwheel.admin.v1.ListJobVersionsResponse
-	(*JobVersion)(nil),                // 45: waterwheel.admin.v1.JobVersion
-	(*DeleteJobRequest)(nil),          // 46: waterwheel.admin.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),         // 47: waterwheel.admin.v1.DeleteJobResponse
-	(*RestartJobRequest)(nil),         // 48: waterwheel.admin.v1.RestartJobRequest
-	(*RestartJobResponse)(nil),        // 49: waterwheel.admin.v1.RestartJobResponse
-	(*AnswerDecisionRequest)(nil),     // 50: waterwheel.admin.v1.AnswerDecisionRequest
-	(*AnswerDecisionResponse)(nil),    // 51: waterwheel.admin.v1.AnswerDecisionResponse
-	(*MoveJobRequest)(nil),            // 52: waterwheel.admin.v1.MoveJobRequest
-	(*MoveJobResponse)(nil),           // 53: waterwheel.admin.v1.MoveJobResponse
-	(*ExplainPlacementRequest)(nil),   // 54: waterwheel.admin.v1.ExplainPlacementRequest
-	(*ExplainPlacementResponse)(nil),  // 55: waterwheel.admin.v1.ExplainPlacementResponse
-	(*Candidate)(nil),                 // 56: waterwheel.admin.v1.Candidate
-	(*GetJobFiguresRequest)(nil),      // 57: waterwheel.admin.v1.GetJobFiguresRequest
-	(*GetJobFiguresResponse)(nil),     // 58: waterwheel.admin.v1.GetJobFiguresResponse
-	(*ListSnapshotsRequest)(nil),      // 59: waterwheel.admin.v1.ListSnapshotsRequest
-	(*ListSnapshotsResponse)(nil),     // 60: waterwheel.admin.v1.ListSnapshotsResponse
-	(*CreateSnapshotRequest)(nil),     // 61: waterwheel.admin.v1.CreateSnapshotRequest
-	(*CreateSnapshotResponse)(nil),    // 62: waterwheel.admin.v1.CreateSnapshotResponse
-	(*ExportSnapshotRequest)(nil),     // 63: waterwheel.admin.v1.ExportSnapshotRequest
-	(*ExportSnapshotResponse)(nil),    // 64: waterwheel.admin.v1.ExportSnapshotResponse
-	(*DeleteSnapshotsRequest)(nil),    // 65: waterwheel.admin.v1.DeleteSnapshotsRequest
-	(*DeleteSnapshotsResponse)(nil),   // 66: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*PruneSnapshotsRequest)(nil),     // 67: waterwheel.admin.v1.PruneSnapshotsRequest
-	(*PruneSnapshotsResponse)(nil),    // 68: waterwheel.admin.v1.PruneSnapshotsResponse
-	(*BadFields)(nil),                 // 69: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 70: waterwheel.admin.v1.BadField
-	nil,                               // 71: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 72: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	(*v1.HealingRule)(nil),            // 73: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 74: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),       // 75: google.protobuf.Duration
-	(*v1.Job)(nil),                    // 76: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 77: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 78: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 79: waterwheel.flink.v1.Inventory
+	(*CreateBackupRequest)(nil),       // 9: waterwheel.admin.v1.CreateBackupRequest
+	(*CreateBackupResponse)(nil),      // 10: waterwheel.admin.v1.CreateBackupResponse
+	(*BackupSummary)(nil),             // 11: waterwheel.admin.v1.BackupSummary
+	(*GetRecoveryRequest)(nil),        // 12: waterwheel.admin.v1.GetRecoveryRequest
+	(*GetRecoveryResponse)(nil),       // 13: waterwheel.admin.v1.GetRecoveryResponse
+	(*UnconfirmedCluster)(nil),        // 14: waterwheel.admin.v1.UnconfirmedCluster
+	(*UnclearJob)(nil),                // 15: waterwheel.admin.v1.UnclearJob
+	(*SettleJobRequest)(nil),          // 16: waterwheel.admin.v1.SettleJobRequest
+	(*SettleJobResponse)(nil),         // 17: waterwheel.admin.v1.SettleJobResponse
+	(*SkipClusterRequest)(nil),        // 18: waterwheel.admin.v1.SkipClusterRequest
+	(*SkipClusterResponse)(nil),       // 19: waterwheel.admin.v1.SkipClusterResponse
+	(*Cluster)(nil),                   // 20: waterwheel.admin.v1.Cluster
+	(*Drain)(nil),                     // 21: waterwheel.admin.v1.Drain
+	(*PlannedMove)(nil),               // 22: waterwheel.admin.v1.PlannedMove
+	(*UpdateClusterRequest)(nil),      // 23: waterwheel.admin.v1.UpdateClusterRequest
+	(*UpdateClusterResponse)(nil),     // 24: waterwheel.admin.v1.UpdateClusterResponse
+	(*DrainClusterRequest)(nil),       // 25: waterwheel.admin.v1.DrainClusterRequest
+	(*DrainClusterResponse)(nil),      // 26: waterwheel.admin.v1.DrainClusterResponse
+	(*FailOverClusterRequest)(nil),    // 27: waterwheel.admin.v1.FailOverClusterRequest
+	(*FailOverClusterResponse)(nil),   // 28: waterwheel.admin.v1.FailOverClusterResponse
+	(*RebalanceClustersRequest)(nil),  // 29: waterwheel.admin.v1.RebalanceClustersRequest
+	(*RebalanceClustersResponse)(nil), // 30: waterwheel.admin.v1.RebalanceClustersResponse
+	(*InviteClusterRequest)(nil),      // 31: waterwheel.admin.v1.InviteClusterRequest
+	(*InviteClusterResponse)(nil),     // 32: waterwheel.admin.v1.InviteClusterResponse
+	(*ListClustersRequest)(nil),       // 33: waterwheel.admin.v1.ListClustersRequest
+	(*ListClustersResponse)(nil),      // 34: waterwheel.admin.v1.ListClustersResponse
+	(*GetClusterRequest)(nil),         // 35: waterwheel.admin.v1.GetClusterRequest
+	(*GetClusterResponse)(nil),        // 36: waterwheel.admin.v1.GetClusterResponse
+	(*RemoveClusterRequest)(nil),      // 37: waterwheel.admin.v1.RemoveClusterRequest
+	(*RemoveClusterResponse)(nil),     // 38: waterwheel.admin.v1.RemoveClusterResponse
+	(*ApplyJobRequest)(nil),           // 39: waterwheel.admin.v1.ApplyJobRequest
+	(*ApplyJobResponse)(nil),          // 40: waterwheel.admin.v1.ApplyJobResponse
+	(*ApplyJobsRequest)(nil),          // 41: waterwheel.admin.v1.ApplyJobsRequest
+	(*ApplyJobsResponse)(nil),         // 42: waterwheel.admin.v1.ApplyJobsResponse
+	(*ApplyJobsAnswer)(nil),           // 43: waterwheel.admin.v1.ApplyJobsAnswer
+	(*Refusal)(nil),                   // 44: waterwheel.admin.v1.Refusal
+	(*PreviewJobRequest)(nil),         // 45: waterwheel.admin.v1.PreviewJobRequest
+	(*PreviewJobResponse)(nil),        // 46: waterwheel.admin.v1.PreviewJobResponse
+	(*CheckJobRequest)(nil),           // 47: waterwheel.admin.v1.CheckJobRequest
+	(*CheckJobResponse)(nil),          // 48: waterwheel.admin.v1.CheckJobResponse
+	(*FieldChange)(nil),               // 49: waterwheel.admin.v1.FieldChange
+	(*GetJobRequest)(nil),             // 50: waterwheel.admin.v1.GetJobRequest
+	(*GetJobResponse)(nil),            // 51: waterwheel.admin.v1.GetJobResponse
+	(*ListJobsRequest)(nil),           // 52: waterwheel.admin.v1.ListJobsRequest
+	(*ListJobsResponse)(nil),          // 53: waterwheel.admin.v1.ListJobsResponse
+	(*ListJobVersionsRequest)(nil),    // 54: waterwheel.admin.v1.ListJobVersionsRequest
+	(*ListJobVersionsResponse)(nil),   // 55: waterwheel.admin.v1.ListJobVersionsResponse
+	(*JobVersion)(nil),                // 56: waterwheel.admin.v1.JobVersion
+	(*DeleteJobRequest)(nil),          // 57: waterwheel.admin.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),         // 58: waterwheel.admin.v1.DeleteJobResponse
+	(*RestartJobRequest)(nil),         // 59: waterwheel.admin.v1.RestartJobRequest
+	(*RestartJobResponse)(nil),        // 60: waterwheel.admin.v1.RestartJobResponse
+	(*AnswerDecisionRequest)(nil),     // 61: waterwheel.admin.v1.AnswerDecisionRequest
+	(*AnswerDecisionResponse)(nil),    // 62: waterwheel.admin.v1.AnswerDecisionResponse
+	(*MoveJobRequest)(nil),            // 63: waterwheel.admin.v1.MoveJobRequest
+	(*MoveJobResponse)(nil),           // 64: waterwheel.admin.v1.MoveJobResponse
+	(*ExplainPlacementRequest)(nil),   // 65: waterwheel.admin.v1.ExplainPlacementRequest
+	(*ExplainPlacementResponse)(nil),  // 66: waterwheel.admin.v1.ExplainPlacementResponse
+	(*Candidate)(nil),                 // 67: waterwheel.admin.v1.Candidate
+	(*GetJobFiguresRequest)(nil),      // 68: waterwheel.admin.v1.GetJobFiguresRequest
+	(*GetJobFiguresResponse)(nil),     // 69: waterwheel.admin.v1.GetJobFiguresResponse
+	(*ListSnapshotsRequest)(nil),      // 70: waterwheel.admin.v1.ListSnapshotsRequest
+	(*ListSnapshotsResponse)(nil),     // 71: waterwheel.admin.v1.ListSnapshotsResponse
+	(*CreateSnapshotRequest)(nil),     // 72: waterwheel.admin.v1.CreateSnapshotRequest
+	(*CreateSnapshotResponse)(nil),    // 73: waterwheel.admin.v1.CreateSnapshotResponse
+	(*ExportSnapshotRequest)(nil),     // 74: waterwheel.admin.v1.ExportSnapshotRequest
+	(*ExportSnapshotResponse)(nil),    // 75: waterwheel.admin.v1.ExportSnapshotResponse
+	(*DeleteSnapshotsRequest)(nil),    // 76: waterwheel.admin.v1.DeleteSnapshotsRequest
+	(*DeleteSnapshotsResponse)(nil),   // 77: waterwheel.admin.v1.DeleteSnapshotsResponse
+	(*PruneSnapshotsRequest)(nil),     // 78: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 79: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 80: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 81: waterwheel.admin.v1.BadField
+	nil,                               // 82: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 83: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	(*v1.HealingRule)(nil),            // 84: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 85: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),       // 86: google.protobuf.Duration
+	(*v1.Job)(nil),                    // 87: waterwheel.flink.v1.Job
+	(*v1.JobSpec)(nil),                // 88: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 89: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 90: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,  // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
 	4,  // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	73, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	73, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	74, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
-	74, // 5: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	74, // 6: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	74, // 7: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	74, // 8: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	71, // 9: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
-	10, // 10: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	74, // 11: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	75, // 12: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	74, // 13: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	72, // 14: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	9,  // 15: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	11, // 16: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	9,  // 17: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	11, // 18: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	11, // 19: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	9,  // 20: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	74, // 21: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
-	9,  // 22: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
-	9,  // 23: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	76, // 24: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	76, // 25: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	76, // 26: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
-	32, // 27: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
-	29, // 28: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
-	33, // 29: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	70, // 30: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	76, // 31: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	38, // 32: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	76, // 33: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	74, // 34: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	76, // 35: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	76, // 36: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	45, // 37: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	74, // 38: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	38, // 39: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	77, // 40: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	76, // 41: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	76, // 42: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	74, // 43: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	76, // 44: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	38, // 45: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	76, // 46: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	11, // 47: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	56, // 48: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	78, // 49: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	78, // 50: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	79, // 51: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	74, // 52: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	74, // 53: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	74, // 54: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	70, // 55: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,  // 56: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,  // 57: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,  // 58: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,  // 59: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	20, // 60: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	22, // 61: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	24, // 62: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	26, // 63: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	12, // 64: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	14, // 65: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	16, // 66: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	18, // 67: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	28, // 68: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	30, // 69: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	34, // 70: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	36, // 71: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	39, // 72: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	41, // 73: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	43, // 74: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	46, // 75: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	48, // 76: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	50, // 77: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	52, // 78: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	54, // 79: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	57, // 80: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	59, // 81: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	61, // 82: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	63, // 83: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	65, // 84: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	67, // 85: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,  // 86: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,  // 87: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,  // 88: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,  // 89: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	21, // 90: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	23, // 91: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	25, // 92: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	27, // 93: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	13, // 94: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	15, // 95: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	17, // 96: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	19, // 97: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	29, // 98: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	31, // 99: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	35, // 100: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	37, // 101: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	40, // 102: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	42, // 103: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	44, // 104: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	47, // 105: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	49, // 106: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	51, // 107: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	53, // 108: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	55, // 109: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	58, // 110: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	60, // 111: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	62, // 112: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	64, // 113: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	66, // 114: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	68, // 115: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	86, // [86:116] is the sub-list for method output_type
-	56, // [56:86] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	84, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	84, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	85, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	11, // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
+	14, // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
+	15, // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
+	85, // 8: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	85, // 9: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	85, // 10: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	85, // 11: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	82, // 12: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	21, // 13: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
+	85, // 14: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	86, // 15: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	85, // 16: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	83, // 17: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	20, // 18: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	22, // 19: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	20, // 20: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	22, // 21: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	22, // 22: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	20, // 23: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	85, // 24: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	20, // 25: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
+	20, // 26: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	87, // 27: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	87, // 28: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	87, // 29: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	43, // 30: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
+	40, // 31: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
+	44, // 32: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
+	81, // 33: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	87, // 34: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	49, // 35: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	87, // 36: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	85, // 37: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	87, // 38: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	87, // 39: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	56, // 40: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	85, // 41: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	49, // 42: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	88, // 43: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	87, // 44: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	87, // 45: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	85, // 46: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	87, // 47: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	49, // 48: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	87, // 49: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	22, // 50: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	67, // 51: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	89, // 52: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	89, // 53: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	90, // 54: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	85, // 55: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	85, // 56: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	85, // 57: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	81, // 58: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,  // 59: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,  // 60: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,  // 61: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,  // 62: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,  // 63: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12, // 64: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	16, // 65: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	18, // 66: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	31, // 67: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	33, // 68: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	35, // 69: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	37, // 70: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	23, // 71: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	25, // 72: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	27, // 73: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	29, // 74: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	39, // 75: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	41, // 76: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	45, // 77: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	47, // 78: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	50, // 79: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	52, // 80: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	54, // 81: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	57, // 82: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	59, // 83: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	61, // 84: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	63, // 85: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	65, // 86: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	68, // 87: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	70, // 88: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	72, // 89: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	74, // 90: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	76, // 91: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	78, // 92: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,  // 93: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,  // 94: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,  // 95: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,  // 96: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10, // 97: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13, // 98: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	17, // 99: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	19, // 100: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	32, // 101: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	34, // 102: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	36, // 103: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	38, // 104: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	24, // 105: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	26, // 106: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	28, // 107: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	30, // 108: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	40, // 109: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	42, // 110: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	46, // 111: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	48, // 112: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	51, // 113: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	53, // 114: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	55, // 115: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	58, // 116: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	60, // 117: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	62, // 118: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	64, // 119: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	66, // 120: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	69, // 121: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	71, // 122: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	73, // 123: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	75, // 124: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	77, // 125: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	79, // 126: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	93, // [93:127] is the sub-list for method output_type
+	59, // [59:93] is the sub-list for method input_type
+	59, // [59:59] is the sub-list for extension type_name
+	59, // [59:59] is the sub-list for extension extendee
+	0,  // [0:59] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -6869,9 +7765,9 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   73,
+			NumMessages:   84,
 			NumExtensions: 0,
-			NumServices:   4,
+			NumServices:   5,
 		},
 		GoTypes:           file_waterwheel_admin_v1_admin_proto_goTypes,
 		DependencyIndexes: file_waterwheel_admin_v1_admin_proto_depIdxs,

@@ -136,6 +136,7 @@ type EnrolResponse struct {
 	xxx_hidden_SpiffeId    string                 `protobuf:"bytes,3,opt,name=spiffe_id,json=spiffeId"`
 	xxx_hidden_ClusterName string                 `protobuf:"bytes,4,opt,name=cluster_name,json=clusterName"`
 	xxx_hidden_NotAfter    *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=not_after,json=notAfter"`
+	xxx_hidden_Receipt     []byte                 `protobuf:"bytes,6,opt,name=receipt"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -200,6 +201,13 @@ func (x *EnrolResponse) GetNotAfter() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *EnrolResponse) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *EnrolResponse) SetChain(v [][]byte) {
 	x.xxx_hidden_Chain = v
 }
@@ -218,6 +226,13 @@ func (x *EnrolResponse) SetClusterName(v string) {
 
 func (x *EnrolResponse) SetNotAfter(v *timestamppb.Timestamp) {
 	x.xxx_hidden_NotAfter = v
+}
+
+func (x *EnrolResponse) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
 }
 
 func (x *EnrolResponse) HasNotAfter() bool {
@@ -242,6 +257,9 @@ type EnrolResponse_builder struct {
 	SpiffeId    string
 	ClusterName string
 	NotAfter    *timestamppb.Timestamp
+	// The hub's signed record of this cluster, opaque to the agent. It proves the cluster to a hub that was restored from an older
+	// backup.
+	Receipt []byte
 }
 
 func (b0 EnrolResponse_builder) Build() *EnrolResponse {
@@ -253,6 +271,7 @@ func (b0 EnrolResponse_builder) Build() *EnrolResponse {
 	x.xxx_hidden_SpiffeId = b.SpiffeId
 	x.xxx_hidden_ClusterName = b.ClusterName
 	x.xxx_hidden_NotAfter = b.NotAfter
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -321,6 +340,7 @@ type RenewResponse struct {
 	xxx_hidden_Chain    [][]byte               `protobuf:"bytes,1,rep,name=chain"`
 	xxx_hidden_Bundle   [][]byte               `protobuf:"bytes,2,rep,name=bundle"`
 	xxx_hidden_NotAfter *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=not_after,json=notAfter"`
+	xxx_hidden_Receipt  []byte                 `protobuf:"bytes,4,opt,name=receipt"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -371,6 +391,13 @@ func (x *RenewResponse) GetNotAfter() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *RenewResponse) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *RenewResponse) SetChain(v [][]byte) {
 	x.xxx_hidden_Chain = v
 }
@@ -381,6 +408,13 @@ func (x *RenewResponse) SetBundle(v [][]byte) {
 
 func (x *RenewResponse) SetNotAfter(v *timestamppb.Timestamp) {
 	x.xxx_hidden_NotAfter = v
+}
+
+func (x *RenewResponse) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
 }
 
 func (x *RenewResponse) HasNotAfter() bool {
@@ -400,6 +434,8 @@ type RenewResponse_builder struct {
 	Chain    [][]byte
 	Bundle   [][]byte
 	NotAfter *timestamppb.Timestamp
+	// As in EnrolResponse.
+	Receipt []byte
 }
 
 func (b0 RenewResponse_builder) Build() *RenewResponse {
@@ -409,6 +445,7 @@ func (b0 RenewResponse_builder) Build() *RenewResponse {
 	x.xxx_hidden_Chain = b.Chain
 	x.xxx_hidden_Bundle = b.Bundle
 	x.xxx_hidden_NotAfter = b.NotAfter
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -419,6 +456,7 @@ type ReattestRequest struct {
 	xxx_hidden_EnrolmentKey []byte                 `protobuf:"bytes,3,opt,name=enrolment_key,json=enrolmentKey"`
 	xxx_hidden_SiteUid      string                 `protobuf:"bytes,4,opt,name=site_uid,json=siteUid"`
 	xxx_hidden_AgentVersion string                 `protobuf:"bytes,5,opt,name=agent_version,json=agentVersion"`
+	xxx_hidden_Receipt      []byte                 `protobuf:"bytes,6,opt,name=receipt"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -483,6 +521,13 @@ func (x *ReattestRequest) GetAgentVersion() string {
 	return ""
 }
 
+func (x *ReattestRequest) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *ReattestRequest) SetSpiffeId(v string) {
 	x.xxx_hidden_SpiffeId = v
 }
@@ -509,6 +554,13 @@ func (x *ReattestRequest) SetAgentVersion(v string) {
 	x.xxx_hidden_AgentVersion = v
 }
 
+func (x *ReattestRequest) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
+}
+
 type ReattestRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -521,6 +573,8 @@ type ReattestRequest_builder struct {
 	// Where the agent's records are: see Hello.site_uid.
 	SiteUid      string
 	AgentVersion string
+	// The last one that the hub gave.
+	Receipt []byte
 }
 
 func (b0 ReattestRequest_builder) Build() *ReattestRequest {
@@ -532,6 +586,7 @@ func (b0 ReattestRequest_builder) Build() *ReattestRequest {
 	x.xxx_hidden_EnrolmentKey = b.EnrolmentKey
 	x.xxx_hidden_SiteUid = b.SiteUid
 	x.xxx_hidden_AgentVersion = b.AgentVersion
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -540,6 +595,7 @@ type ReattestResponse struct {
 	xxx_hidden_Chain    [][]byte               `protobuf:"bytes,1,rep,name=chain"`
 	xxx_hidden_Bundle   [][]byte               `protobuf:"bytes,2,rep,name=bundle"`
 	xxx_hidden_NotAfter *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=not_after,json=notAfter"`
+	xxx_hidden_Receipt  []byte                 `protobuf:"bytes,4,opt,name=receipt"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -590,6 +646,13 @@ func (x *ReattestResponse) GetNotAfter() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *ReattestResponse) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *ReattestResponse) SetChain(v [][]byte) {
 	x.xxx_hidden_Chain = v
 }
@@ -600,6 +663,13 @@ func (x *ReattestResponse) SetBundle(v [][]byte) {
 
 func (x *ReattestResponse) SetNotAfter(v *timestamppb.Timestamp) {
 	x.xxx_hidden_NotAfter = v
+}
+
+func (x *ReattestResponse) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
 }
 
 func (x *ReattestResponse) HasNotAfter() bool {
@@ -619,6 +689,8 @@ type ReattestResponse_builder struct {
 	Chain    [][]byte
 	Bundle   [][]byte
 	NotAfter *timestamppb.Timestamp
+	// As in EnrolResponse.
+	Receipt []byte
 }
 
 func (b0 ReattestResponse_builder) Build() *ReattestResponse {
@@ -628,6 +700,7 @@ func (b0 ReattestResponse_builder) Build() *ReattestResponse {
 	x.xxx_hidden_Chain = b.Chain
 	x.xxx_hidden_Bundle = b.Bundle
 	x.xxx_hidden_NotAfter = b.NotAfter
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -640,29 +713,33 @@ const file_waterwheel_agent_v1_enrol_proto_rawDesc = "" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12#\n" +
 	"\ragent_version\x18\x03 \x01(\tR\fagentVersion\x12#\n" +
-	"\renrolment_key\x18\x04 \x01(\fR\fenrolmentKey\"\xb6\x01\n" +
+	"\renrolment_key\x18\x04 \x01(\fR\fenrolmentKey\"\xd0\x01\n" +
 	"\rEnrolResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x16\n" +
 	"\x06bundle\x18\x02 \x03(\fR\x06bundle\x12\x1b\n" +
 	"\tspiffe_id\x18\x03 \x01(\tR\bspiffeId\x12!\n" +
 	"\fcluster_name\x18\x04 \x01(\tR\vclusterName\x127\n" +
-	"\tnot_after\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\" \n" +
+	"\tnot_after\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x18\n" +
+	"\areceipt\x18\x06 \x01(\fR\areceipt\" \n" +
 	"\fRenewRequest\x12\x10\n" +
-	"\x03csr\x18\x01 \x01(\fR\x03csr\"v\n" +
+	"\x03csr\x18\x01 \x01(\fR\x03csr\"\x90\x01\n" +
 	"\rRenewResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x16\n" +
 	"\x06bundle\x18\x02 \x03(\fR\x06bundle\x127\n" +
-	"\tnot_after\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\"\xa5\x01\n" +
+	"\tnot_after\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x18\n" +
+	"\areceipt\x18\x04 \x01(\fR\areceipt\"\xbf\x01\n" +
 	"\x0fReattestRequest\x12\x1b\n" +
 	"\tspiffe_id\x18\x01 \x01(\tR\bspiffeId\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12#\n" +
 	"\renrolment_key\x18\x03 \x01(\fR\fenrolmentKey\x12\x19\n" +
 	"\bsite_uid\x18\x04 \x01(\tR\asiteUid\x12#\n" +
-	"\ragent_version\x18\x05 \x01(\tR\fagentVersion\"y\n" +
+	"\ragent_version\x18\x05 \x01(\tR\fagentVersion\x12\x18\n" +
+	"\areceipt\x18\x06 \x01(\fR\areceipt\"\x93\x01\n" +
 	"\x10ReattestResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x16\n" +
 	"\x06bundle\x18\x02 \x03(\fR\x06bundle\x127\n" +
-	"\tnot_after\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter2\x87\x02\n" +
+	"\tnot_after\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x18\n" +
+	"\areceipt\x18\x04 \x01(\fR\areceipt2\x87\x02\n" +
 	"\fEnrolService\x12N\n" +
 	"\x05Enrol\x12!.waterwheel.agent.v1.EnrolRequest\x1a\".waterwheel.agent.v1.EnrolResponse\x12N\n" +
 	"\x05Renew\x12!.waterwheel.agent.v1.RenewRequest\x1a\".waterwheel.agent.v1.RenewResponse\x12W\n" +

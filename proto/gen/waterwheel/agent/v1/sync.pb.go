@@ -76,7 +76,8 @@ type Mode int32
 const (
 	Mode_MODE_UNSPECIFIED Mode = 0
 	Mode_MODE_RESUME      Mode = 1
-	Mode_MODE_COMPARE     Mode = 2
+	// The hub may have lost changes, and asks for an Offer. Sent only to agents that offer the feature.
+	Mode_MODE_COMPARE Mode = 2
 )
 
 // Enum value maps for Mode.
@@ -319,6 +320,15 @@ func (x *SyncRequest) GetList() *List {
 	return nil
 }
 
+func (x *SyncRequest) GetOffer() *Offer {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Frame.(*syncRequest_Offer); ok {
+			return x.Offer
+		}
+	}
+	return nil
+}
+
 func (x *SyncRequest) SetHello(v *Hello) {
 	if v == nil {
 		x.xxx_hidden_Frame = nil
@@ -365,6 +375,14 @@ func (x *SyncRequest) SetList(v *List) {
 		return
 	}
 	x.xxx_hidden_Frame = &syncRequest_List{v}
+}
+
+func (x *SyncRequest) SetOffer(v *Offer) {
+	if v == nil {
+		x.xxx_hidden_Frame = nil
+		return
+	}
+	x.xxx_hidden_Frame = &syncRequest_Offer{v}
 }
 
 func (x *SyncRequest) HasFrame() bool {
@@ -422,6 +440,14 @@ func (x *SyncRequest) HasList() bool {
 	return ok
 }
 
+func (x *SyncRequest) HasOffer() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Frame.(*syncRequest_Offer)
+	return ok
+}
+
 func (x *SyncRequest) ClearFrame() {
 	x.xxx_hidden_Frame = nil
 }
@@ -462,6 +488,12 @@ func (x *SyncRequest) ClearList() {
 	}
 }
 
+func (x *SyncRequest) ClearOffer() {
+	if _, ok := x.xxx_hidden_Frame.(*syncRequest_Offer); ok {
+		x.xxx_hidden_Frame = nil
+	}
+}
+
 const SyncRequest_Frame_not_set_case case_SyncRequest_Frame = 0
 const SyncRequest_Hello_case case_SyncRequest_Frame = 1
 const SyncRequest_Ack_case case_SyncRequest_Frame = 2
@@ -469,6 +501,7 @@ const SyncRequest_Report_case case_SyncRequest_Frame = 3
 const SyncRequest_Tick_case case_SyncRequest_Frame = 4
 const SyncRequest_Buckets_case case_SyncRequest_Frame = 5
 const SyncRequest_List_case case_SyncRequest_Frame = 6
+const SyncRequest_Offer_case case_SyncRequest_Frame = 7
 
 func (x *SyncRequest) WhichFrame() case_SyncRequest_Frame {
 	if x == nil {
@@ -487,6 +520,8 @@ func (x *SyncRequest) WhichFrame() case_SyncRequest_Frame {
 		return SyncRequest_Buckets_case
 	case *syncRequest_List:
 		return SyncRequest_List_case
+	case *syncRequest_Offer:
+		return SyncRequest_Offer_case
 	default:
 		return SyncRequest_Frame_not_set_case
 	}
@@ -502,6 +537,7 @@ type SyncRequest_builder struct {
 	Tick    *Tick
 	Buckets *Buckets
 	List    *List
+	Offer   *Offer
 	// -- end of xxx_hidden_Frame
 }
 
@@ -526,6 +562,9 @@ func (b0 SyncRequest_builder) Build() *SyncRequest {
 	}
 	if b.List != nil {
 		x.xxx_hidden_Frame = &syncRequest_List{b.List}
+	}
+	if b.Offer != nil {
+		x.xxx_hidden_Frame = &syncRequest_Offer{b.Offer}
 	}
 	return m0
 }
@@ -568,6 +607,10 @@ type syncRequest_List struct {
 	List *List `protobuf:"bytes,6,opt,name=list,oneof"`
 }
 
+type syncRequest_Offer struct {
+	Offer *Offer `protobuf:"bytes,7,opt,name=offer,oneof"`
+}
+
 func (*syncRequest_Hello) isSyncRequest_Frame() {}
 
 func (*syncRequest_Ack) isSyncRequest_Frame() {}
@@ -579,6 +622,8 @@ func (*syncRequest_Tick) isSyncRequest_Frame() {}
 func (*syncRequest_Buckets) isSyncRequest_Frame() {}
 
 func (*syncRequest_List) isSyncRequest_Frame() {}
+
+func (*syncRequest_Offer) isSyncRequest_Frame() {}
 
 type SyncResponse struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
@@ -2058,6 +2103,7 @@ type Hello struct {
 	xxx_hidden_Root           []byte                 `protobuf:"bytes,9,opt,name=root"`
 	xxx_hidden_Count          int32                  `protobuf:"varint,10,opt,name=count"`
 	xxx_hidden_ReportSeq      int64                  `protobuf:"varint,11,opt,name=report_seq,json=reportSeq"`
+	xxx_hidden_Receipt        []byte                 `protobuf:"bytes,12,opt,name=receipt"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -2164,6 +2210,13 @@ func (x *Hello) GetReportSeq() int64 {
 	return 0
 }
 
+func (x *Hello) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *Hello) SetVersion(v int32) {
 	x.xxx_hidden_Version = v
 }
@@ -2211,6 +2264,13 @@ func (x *Hello) SetReportSeq(v int64) {
 	x.xxx_hidden_ReportSeq = v
 }
 
+func (x *Hello) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
+}
+
 func (x *Hello) HasCursor() bool {
 	if x == nil {
 		return false
@@ -2241,6 +2301,8 @@ type Hello_builder struct {
 	Count          int32
 	// Last report_seq that the agent knows the hub has.
 	ReportSeq int64
+	// As in EnrolResponse.
+	Receipt []byte
 }
 
 func (b0 Hello_builder) Build() *Hello {
@@ -2258,6 +2320,82 @@ func (b0 Hello_builder) Build() *Hello {
 	x.xxx_hidden_Root = b.Root
 	x.xxx_hidden_Count = b.Count
 	x.xxx_hidden_ReportSeq = b.ReportSeq
+	x.xxx_hidden_Receipt = b.Receipt
+	return m0
+}
+
+// Offer answers a Welcome of MODE_COMPARE with the agent's live rows, as the hub signed them. A row that the agent refused has no
+// body. After the last frame the hub sends a Welcome of MODE_RESUME.
+type Offer struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Rows *[]*Row                `protobuf:"bytes,1,rep,name=rows"`
+	xxx_hidden_Last bool                   `protobuf:"varint,2,opt,name=last"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Offer) Reset() {
+	*x = Offer{}
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Offer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Offer) ProtoMessage() {}
+
+func (x *Offer) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Offer) GetRows() []*Row {
+	if x != nil {
+		if x.xxx_hidden_Rows != nil {
+			return *x.xxx_hidden_Rows
+		}
+	}
+	return nil
+}
+
+func (x *Offer) GetLast() bool {
+	if x != nil {
+		return x.xxx_hidden_Last
+	}
+	return false
+}
+
+func (x *Offer) SetRows(v []*Row) {
+	x.xxx_hidden_Rows = &v
+}
+
+func (x *Offer) SetLast(v bool) {
+	x.xxx_hidden_Last = v
+}
+
+type Offer_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Rows []*Row
+	Last bool
+}
+
+func (b0 Offer_builder) Build() *Offer {
+	m0 := &Offer{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Rows = &b.Rows
+	x.xxx_hidden_Last = b.Last
 	return m0
 }
 
@@ -2271,7 +2409,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2283,7 +2421,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[11]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2359,7 +2497,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2371,7 +2509,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[12]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2486,7 +2624,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2498,7 +2636,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[13]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2643,7 +2781,7 @@ type JobFigures struct {
 
 func (x *JobFigures) Reset() {
 	*x = JobFigures{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2655,7 +2793,7 @@ func (x *JobFigures) String() string {
 func (*JobFigures) ProtoMessage() {}
 
 func (x *JobFigures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[14]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2731,7 +2869,7 @@ type JobReport struct {
 
 func (x *JobReport) Reset() {
 	*x = JobReport{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2881,7 @@ func (x *JobReport) String() string {
 func (*JobReport) ProtoMessage() {}
 
 func (x *JobReport) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[15]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2828,7 +2966,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2840,7 +2978,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[16]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2926,7 +3064,7 @@ type ClusterReport struct {
 
 func (x *ClusterReport) Reset() {
 	*x = ClusterReport{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2938,7 +3076,7 @@ func (x *ClusterReport) String() string {
 func (*ClusterReport) ProtoMessage() {}
 
 func (x *ClusterReport) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3038,7 +3176,7 @@ type LeaseAsk struct {
 
 func (x *LeaseAsk) Reset() {
 	*x = LeaseAsk{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3050,7 +3188,7 @@ func (x *LeaseAsk) String() string {
 func (*LeaseAsk) ProtoMessage() {}
 
 func (x *LeaseAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3111,7 +3249,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3123,7 +3261,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3224,7 +3362,7 @@ type Buckets struct {
 
 func (x *Buckets) Reset() {
 	*x = Buckets{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3236,7 +3374,7 @@ func (x *Buckets) String() string {
 func (*Buckets) ProtoMessage() {}
 
 func (x *Buckets) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3283,7 +3421,7 @@ type ListEntry struct {
 
 func (x *ListEntry) Reset() {
 	*x = ListEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3295,7 +3433,7 @@ func (x *ListEntry) String() string {
 func (*ListEntry) ProtoMessage() {}
 
 func (x *ListEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3381,7 +3519,7 @@ type List struct {
 
 func (x *List) Reset() {
 	*x = List{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3393,7 +3531,7 @@ func (x *List) String() string {
 func (*List) ProtoMessage() {}
 
 func (x *List) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3456,7 +3594,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3468,7 +3606,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3558,7 +3696,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3570,7 +3708,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3720,7 +3858,7 @@ type Delta struct {
 
 func (x *Delta) Reset() {
 	*x = Delta{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3732,7 +3870,7 @@ func (x *Delta) String() string {
 func (*Delta) ProtoMessage() {}
 
 func (x *Delta) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3834,7 +3972,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3846,7 +3984,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3922,7 +4060,7 @@ type Tock struct {
 
 func (x *Tock) Reset() {
 	*x = Tock{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3934,7 +4072,7 @@ func (x *Tock) String() string {
 func (*Tock) ProtoMessage() {}
 
 func (x *Tock) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4062,7 +4200,7 @@ type Compare struct {
 
 func (x *Compare) Reset() {
 	*x = Compare{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4074,7 +4212,7 @@ func (x *Compare) String() string {
 func (*Compare) ProtoMessage() {}
 
 func (x *Compare) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4120,7 +4258,7 @@ type VerdictEntry struct {
 
 func (x *VerdictEntry) Reset() {
 	*x = VerdictEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4132,7 +4270,7 @@ func (x *VerdictEntry) String() string {
 func (*VerdictEntry) ProtoMessage() {}
 
 func (x *VerdictEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4191,7 +4329,7 @@ type Verdicts struct {
 
 func (x *Verdicts) Reset() {
 	*x = Verdicts{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4203,7 +4341,7 @@ func (x *Verdicts) String() string {
 func (*Verdicts) ProtoMessage() {}
 
 func (x *Verdicts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4252,7 +4390,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4264,7 +4402,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4318,14 +4456,15 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xcb\x02\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xff\x02\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
 	"\x06report\x18\x03 \x01(\v2\x1b.waterwheel.agent.v1.ReportH\x00R\x06report\x12/\n" +
 	"\x04tick\x18\x04 \x01(\v2\x19.waterwheel.agent.v1.TickH\x00R\x04tick\x128\n" +
 	"\abuckets\x18\x05 \x01(\v2\x1c.waterwheel.agent.v1.BucketsH\x00R\abuckets\x12/\n" +
-	"\x04list\x18\x06 \x01(\v2\x19.waterwheel.agent.v1.ListH\x00R\x04listB\a\n" +
+	"\x04list\x18\x06 \x01(\v2\x19.waterwheel.agent.v1.ListH\x00R\x04list\x122\n" +
+	"\x05offer\x18\a \x01(\v2\x1a.waterwheel.agent.v1.OfferH\x00R\x05offerB\a\n" +
 	"\x05frame\"\xad\x02\n" +
 	"\fSyncResponse\x128\n" +
 	"\awelcome\x18\x01 \x01(\v2\x1c.waterwheel.agent.v1.WelcomeH\x00R\awelcome\x122\n" +
@@ -4403,7 +4542,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x06target\x18\x04 \x01(\tR\x06target\x120\n" +
 	"\x04spec\x18\x05 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\x12\x0e\n" +
 	"\x02to\x18\x06 \x01(\tR\x02to\x12\x14\n" +
-	"\x05below\x18\a \x01(\tR\x05below\"\xeb\x02\n" +
+	"\x05below\x18\a \x01(\tR\x05below\"\x85\x03\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x05R\aversion\x12\x1a\n" +
 	"\bfeatures\x18\x02 \x01(\x04R\bfeatures\x12#\n" +
@@ -4418,7 +4557,11 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x05count\x18\n" +
 	" \x01(\x05R\x05count\x12\x1d\n" +
 	"\n" +
-	"report_seq\x18\v \x01(\x03R\treportSeq\"k\n" +
+	"report_seq\x18\v \x01(\x03R\treportSeq\x12\x18\n" +
+	"\areceipt\x18\f \x01(\fR\areceipt\"I\n" +
+	"\x05Offer\x12,\n" +
+	"\x04rows\x18\x01 \x03(\v2\x18.waterwheel.agent.v1.RowR\x04rows\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\bR\x04last\"k\n" +
 	"\x03Ack\x123\n" +
 	"\x06cursor\x18\x01 \x01(\v2\x1b.waterwheel.agent.v1.CursorR\x06cursor\x12/\n" +
 	"\x05nacks\x18\x02 \x03(\v2\x19.waterwheel.agent.v1.NackR\x05nacks\"\x8e\x01\n" +
@@ -4549,7 +4692,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\tSyncProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_sync_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(RowKind)(0),                  // 0: waterwheel.agent.v1.RowKind
 	(Mode)(0),                     // 1: waterwheel.agent.v1.Mode
@@ -4566,95 +4709,98 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*EarlierVersion)(nil),        // 12: waterwheel.agent.v1.EarlierVersion
 	(*Request)(nil),               // 13: waterwheel.agent.v1.Request
 	(*Hello)(nil),                 // 14: waterwheel.agent.v1.Hello
-	(*Ack)(nil),                   // 15: waterwheel.agent.v1.Ack
-	(*Nack)(nil),                  // 16: waterwheel.agent.v1.Nack
-	(*Report)(nil),                // 17: waterwheel.agent.v1.Report
-	(*JobFigures)(nil),            // 18: waterwheel.agent.v1.JobFigures
-	(*JobReport)(nil),             // 19: waterwheel.agent.v1.JobReport
-	(*Decision)(nil),              // 20: waterwheel.agent.v1.Decision
-	(*ClusterReport)(nil),         // 21: waterwheel.agent.v1.ClusterReport
-	(*LeaseAsk)(nil),              // 22: waterwheel.agent.v1.LeaseAsk
-	(*Tick)(nil),                  // 23: waterwheel.agent.v1.Tick
-	(*Buckets)(nil),               // 24: waterwheel.agent.v1.Buckets
-	(*ListEntry)(nil),             // 25: waterwheel.agent.v1.ListEntry
-	(*List)(nil),                  // 26: waterwheel.agent.v1.List
-	(*Limits)(nil),                // 27: waterwheel.agent.v1.Limits
-	(*Welcome)(nil),               // 28: waterwheel.agent.v1.Welcome
-	(*Delta)(nil),                 // 29: waterwheel.agent.v1.Delta
-	(*Lease)(nil),                 // 30: waterwheel.agent.v1.Lease
-	(*Tock)(nil),                  // 31: waterwheel.agent.v1.Tock
-	(*Compare)(nil),               // 32: waterwheel.agent.v1.Compare
-	(*VerdictEntry)(nil),          // 33: waterwheel.agent.v1.VerdictEntry
-	(*Verdicts)(nil),              // 34: waterwheel.agent.v1.Verdicts
-	(*Refusal)(nil),               // 35: waterwheel.agent.v1.Refusal
-	nil,                           // 36: waterwheel.agent.v1.Order.LabelsEntry
-	nil,                           // 37: waterwheel.agent.v1.Order.AnnotationsEntry
-	(*v1.JobSpec)(nil),            // 38: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 39: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 40: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 41: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 42: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 43: waterwheel.flink.v1.JobStatus
+	(*Offer)(nil),                 // 15: waterwheel.agent.v1.Offer
+	(*Ack)(nil),                   // 16: waterwheel.agent.v1.Ack
+	(*Nack)(nil),                  // 17: waterwheel.agent.v1.Nack
+	(*Report)(nil),                // 18: waterwheel.agent.v1.Report
+	(*JobFigures)(nil),            // 19: waterwheel.agent.v1.JobFigures
+	(*JobReport)(nil),             // 20: waterwheel.agent.v1.JobReport
+	(*Decision)(nil),              // 21: waterwheel.agent.v1.Decision
+	(*ClusterReport)(nil),         // 22: waterwheel.agent.v1.ClusterReport
+	(*LeaseAsk)(nil),              // 23: waterwheel.agent.v1.LeaseAsk
+	(*Tick)(nil),                  // 24: waterwheel.agent.v1.Tick
+	(*Buckets)(nil),               // 25: waterwheel.agent.v1.Buckets
+	(*ListEntry)(nil),             // 26: waterwheel.agent.v1.ListEntry
+	(*List)(nil),                  // 27: waterwheel.agent.v1.List
+	(*Limits)(nil),                // 28: waterwheel.agent.v1.Limits
+	(*Welcome)(nil),               // 29: waterwheel.agent.v1.Welcome
+	(*Delta)(nil),                 // 30: waterwheel.agent.v1.Delta
+	(*Lease)(nil),                 // 31: waterwheel.agent.v1.Lease
+	(*Tock)(nil),                  // 32: waterwheel.agent.v1.Tock
+	(*Compare)(nil),               // 33: waterwheel.agent.v1.Compare
+	(*VerdictEntry)(nil),          // 34: waterwheel.agent.v1.VerdictEntry
+	(*Verdicts)(nil),              // 35: waterwheel.agent.v1.Verdicts
+	(*Refusal)(nil),               // 36: waterwheel.agent.v1.Refusal
+	nil,                           // 37: waterwheel.agent.v1.Order.LabelsEntry
+	nil,                           // 38: waterwheel.agent.v1.Order.AnnotationsEntry
+	(*v1.JobSpec)(nil),            // 39: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 40: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 41: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 42: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 43: waterwheel.flink.v1.Figures
+	(*v1.JobStatus)(nil),          // 44: waterwheel.flink.v1.JobStatus
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	14, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
-	15, // 1: waterwheel.agent.v1.SyncRequest.ack:type_name -> waterwheel.agent.v1.Ack
-	17, // 2: waterwheel.agent.v1.SyncRequest.report:type_name -> waterwheel.agent.v1.Report
-	23, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
-	24, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
-	26, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
-	28, // 6: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
-	29, // 7: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
-	31, // 8: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
-	32, // 9: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
-	34, // 10: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
-	8,  // 11: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
-	0,  // 12: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
-	36, // 13: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	38, // 14: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
-	13, // 15: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	39, // 16: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	40, // 17: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
-	37, // 18: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
-	11, // 19: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
-	12, // 20: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
-	12, // 21: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
-	38, // 22: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	39, // 23: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
-	41, // 24: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	38, // 25: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
-	7,  // 26: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
-	7,  // 27: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
-	16, // 28: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
-	8,  // 29: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
-	19, // 30: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
-	20, // 31: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
-	21, // 32: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
-	18, // 33: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	42, // 34: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	43, // 35: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	41, // 36: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	7,  // 37: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	22, // 38: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 39: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	25, // 40: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 41: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 42: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	27, // 43: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 44: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 45: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	30, // 46: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 47: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 48: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	33, // 49: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 50: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 51: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 52: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	52, // [52:53] is the sub-list for method output_type
-	51, // [51:52] is the sub-list for method input_type
-	51, // [51:51] is the sub-list for extension type_name
-	51, // [51:51] is the sub-list for extension extendee
-	0,  // [0:51] is the sub-list for field type_name
+	16, // 1: waterwheel.agent.v1.SyncRequest.ack:type_name -> waterwheel.agent.v1.Ack
+	18, // 2: waterwheel.agent.v1.SyncRequest.report:type_name -> waterwheel.agent.v1.Report
+	24, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
+	25, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
+	27, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
+	15, // 6: waterwheel.agent.v1.SyncRequest.offer:type_name -> waterwheel.agent.v1.Offer
+	29, // 7: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
+	30, // 8: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
+	32, // 9: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
+	33, // 10: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
+	35, // 11: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
+	8,  // 12: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
+	0,  // 13: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
+	37, // 14: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
+	39, // 15: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	13, // 16: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
+	40, // 17: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	41, // 18: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	38, // 19: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
+	11, // 20: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
+	12, // 21: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
+	12, // 22: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
+	39, // 23: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	40, // 24: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	42, // 25: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	39, // 26: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	7,  // 27: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
+	9,  // 28: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
+	7,  // 29: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
+	17, // 30: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
+	8,  // 31: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
+	20, // 32: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
+	21, // 33: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
+	22, // 34: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
+	19, // 35: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
+	43, // 36: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	44, // 37: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	42, // 38: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	7,  // 39: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	23, // 40: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 41: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	26, // 42: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 43: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 44: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	28, // 45: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 46: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 47: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	31, // 48: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 49: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 50: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	34, // 51: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 52: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 53: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 54: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	54, // [54:55] is the sub-list for method output_type
+	53, // [53:54] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -4669,6 +4815,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 		(*syncRequest_Tick)(nil),
 		(*syncRequest_Buckets)(nil),
 		(*syncRequest_List)(nil),
+		(*syncRequest_Offer)(nil),
 	}
 	file_waterwheel_agent_v1_sync_proto_msgTypes[1].OneofWrappers = []any{
 		(*syncResponse_Welcome)(nil),
@@ -4683,7 +4830,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_sync_proto_rawDesc), len(file_waterwheel_agent_v1_sync_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -17,6 +17,8 @@ const (
 	TenantServiceName = "waterwheel.admin.v1.TenantService"
 	// AdminServiceName is the fully-qualified name of the AdminService service.
 	AdminServiceName = "waterwheel.admin.v1.AdminService"
+	// RecoveryServiceName is the fully-qualified name of the RecoveryService service.
+	RecoveryServiceName = "waterwheel.admin.v1.RecoveryService"
 	// ClusterServiceName is the fully-qualified name of the ClusterService service.
 	ClusterServiceName = "waterwheel.admin.v1.ClusterService"
 	// JobServiceName is the fully-qualified name of the JobService service.
@@ -40,6 +42,17 @@ const (
 	TenantServiceSetTenantRulesProcedure = "/waterwheel.admin.v1.TenantService/SetTenantRules"
 	// AdminServiceIssueAdminProcedure is the procedure name of the AdminService's IssueAdmin RPC.
 	AdminServiceIssueAdminProcedure = "/waterwheel.admin.v1.AdminService/IssueAdmin"
+	// RecoveryServiceCreateBackupProcedure is the procedure name of the RecoveryService's CreateBackup
+	// RPC.
+	RecoveryServiceCreateBackupProcedure = "/waterwheel.admin.v1.RecoveryService/CreateBackup"
+	// RecoveryServiceGetRecoveryProcedure is the procedure name of the RecoveryService's GetRecovery
+	// RPC.
+	RecoveryServiceGetRecoveryProcedure = "/waterwheel.admin.v1.RecoveryService/GetRecovery"
+	// RecoveryServiceSettleJobProcedure is the procedure name of the RecoveryService's SettleJob RPC.
+	RecoveryServiceSettleJobProcedure = "/waterwheel.admin.v1.RecoveryService/SettleJob"
+	// RecoveryServiceSkipClusterProcedure is the procedure name of the RecoveryService's SkipCluster
+	// RPC.
+	RecoveryServiceSkipClusterProcedure = "/waterwheel.admin.v1.RecoveryService/SkipCluster"
 	// ClusterServiceInviteClusterProcedure is the procedure name of the ClusterService's InviteCluster
 	// RPC.
 	ClusterServiceInviteClusterProcedure = "/waterwheel.admin.v1.ClusterService/InviteCluster"
@@ -307,6 +320,218 @@ func (h adminServiceHandler) issueAdmin(ctx context.Context, _ connect.Spec, str
 		return err
 	}
 	res, err := h.svc.IssueAdmin(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+var (
+	recoveryServiceCreateBackupSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_waterwheel_admin_v1_admin_proto.Services().ByName("RecoveryService").Methods().ByName("CreateBackup"),
+			Procedure:  RecoveryServiceCreateBackupProcedure,
+		}
+	})
+	recoveryServiceGetRecoverySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_waterwheel_admin_v1_admin_proto.Services().ByName("RecoveryService").Methods().ByName("GetRecovery"),
+			Procedure:        RecoveryServiceGetRecoveryProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	recoveryServiceSettleJobSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_waterwheel_admin_v1_admin_proto.Services().ByName("RecoveryService").Methods().ByName("SettleJob"),
+			Procedure:  RecoveryServiceSettleJobProcedure,
+		}
+	})
+	recoveryServiceSkipClusterSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_waterwheel_admin_v1_admin_proto.Services().ByName("RecoveryService").Methods().ByName("SkipCluster"),
+			Procedure:  RecoveryServiceSkipClusterProcedure,
+		}
+	})
+)
+
+// RecoveryServiceClient is a client for the waterwheel.admin.v1.RecoveryService service.
+type RecoveryServiceClient interface {
+	// CreateBackup streams a checked copy of the hub's database. The hub's keys are not in it.
+	CreateBackup(context.Context, *v1.CreateBackupRequest) (RecoveryServiceCreateBackupClientStream, error)
+	// GetRecovery lists what is still open after a restore.
+	GetRecovery(context.Context, *v1.GetRecoveryRequest) (*v1.GetRecoveryResponse, error)
+	// SettleJob accepts or discards an unclear job.
+	SettleJob(context.Context, *v1.SettleJobRequest) (*v1.SettleJobResponse, error)
+	// SkipCluster stops waiting for a cluster after a restore. Its jobs can then be changed or failed over.
+	SkipCluster(context.Context, *v1.SkipClusterRequest) (*v1.SkipClusterResponse, error)
+}
+
+// NewRecoveryServiceClient constructs a client for the waterwheel.admin.v1.RecoveryService service.
+// Multiple service clients may share a single connect.Client.
+func NewRecoveryServiceClient(client *connect.Client) RecoveryServiceClient {
+	return &recoveryServiceClient{client: client}
+}
+
+// RecoveryServiceCreateBackupClientStream is the client stream for the RecoveryService's
+// CreateBackup RPC.
+type RecoveryServiceCreateBackupClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s RecoveryServiceCreateBackupClientStream) Receive() (*v1.CreateBackupResponse, error) {
+	var res v1.CreateBackupResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s RecoveryServiceCreateBackupClientStream) Close() error {
+	return s.stream.Close()
+}
+
+// RecoveryServiceHandler is an implementation of the waterwheel.admin.v1.RecoveryService service.
+type RecoveryServiceHandler interface {
+	// CreateBackup streams a checked copy of the hub's database. The hub's keys are not in it.
+	CreateBackup(context.Context, *v1.CreateBackupRequest, RecoveryServiceCreateBackupServerStream) error
+	// GetRecovery lists what is still open after a restore.
+	GetRecovery(context.Context, *v1.GetRecoveryRequest) (*v1.GetRecoveryResponse, error)
+	// SettleJob accepts or discards an unclear job.
+	SettleJob(context.Context, *v1.SettleJobRequest) (*v1.SettleJobResponse, error)
+	// SkipCluster stops waiting for a cluster after a restore. Its jobs can then be changed or failed over.
+	SkipCluster(context.Context, *v1.SkipClusterRequest) (*v1.SkipClusterResponse, error)
+}
+
+// RegisterRecoveryServiceHandler registers svc as the waterwheel.admin.v1.RecoveryService
+// implementation on server.
+func RegisterRecoveryServiceHandler(server *connect.Server, svc RecoveryServiceHandler) {
+	adapter := recoveryServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: recoveryServiceCreateBackupSpec(), Handler: adapter.createBackup},
+		connect.Method{Spec: recoveryServiceGetRecoverySpec(), Handler: adapter.getRecovery},
+		connect.Method{Spec: recoveryServiceSettleJobSpec(), Handler: adapter.settleJob},
+		connect.Method{Spec: recoveryServiceSkipClusterSpec(), Handler: adapter.skipCluster},
+	)
+}
+
+// RecoveryServiceCreateBackupServerStream is the server stream for the RecoveryService's
+// CreateBackup RPC.
+type RecoveryServiceCreateBackupServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s RecoveryServiceCreateBackupServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s RecoveryServiceCreateBackupServerStream) Send(res *v1.CreateBackupResponse) error {
+	return s.stream.Send(res)
+}
+
+// UnimplementedRecoveryServiceHandler returns CodeUnimplemented from all methods.
+type UnimplementedRecoveryServiceHandler struct{}
+
+func (UnimplementedRecoveryServiceHandler) CreateBackup(context.Context, *v1.CreateBackupRequest, RecoveryServiceCreateBackupServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.RecoveryService.CreateBackup is not implemented")
+}
+
+func (UnimplementedRecoveryServiceHandler) GetRecovery(context.Context, *v1.GetRecoveryRequest) (*v1.GetRecoveryResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.RecoveryService.GetRecovery is not implemented")
+}
+
+func (UnimplementedRecoveryServiceHandler) SettleJob(context.Context, *v1.SettleJobRequest) (*v1.SettleJobResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.RecoveryService.SettleJob is not implemented")
+}
+
+func (UnimplementedRecoveryServiceHandler) SkipCluster(context.Context, *v1.SkipClusterRequest) (*v1.SkipClusterResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.RecoveryService.SkipCluster is not implemented")
+}
+
+type recoveryServiceClient struct {
+	client *connect.Client
+}
+
+func (c *recoveryServiceClient) CreateBackup(ctx context.Context, req *v1.CreateBackupRequest) (RecoveryServiceCreateBackupClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, recoveryServiceCreateBackupSpec(), req)
+	if err != nil {
+		return RecoveryServiceCreateBackupClientStream{}, err
+	}
+	return RecoveryServiceCreateBackupClientStream{stream: stream}, nil
+}
+
+func (c *recoveryServiceClient) GetRecovery(ctx context.Context, req *v1.GetRecoveryRequest) (*v1.GetRecoveryResponse, error) {
+	var res v1.GetRecoveryResponse
+	if err := c.client.CallUnary(ctx, recoveryServiceGetRecoverySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recoveryServiceClient) SettleJob(ctx context.Context, req *v1.SettleJobRequest) (*v1.SettleJobResponse, error) {
+	var res v1.SettleJobResponse
+	if err := c.client.CallUnary(ctx, recoveryServiceSettleJobSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *recoveryServiceClient) SkipCluster(ctx context.Context, req *v1.SkipClusterRequest) (*v1.SkipClusterResponse, error) {
+	var res v1.SkipClusterResponse
+	if err := c.client.CallUnary(ctx, recoveryServiceSkipClusterSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type recoveryServiceHandler struct{ svc RecoveryServiceHandler }
+
+func (h recoveryServiceHandler) createBackup(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CreateBackupRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.CreateBackup(ctx, &req, RecoveryServiceCreateBackupServerStream{stream: stream})
+}
+
+func (h recoveryServiceHandler) getRecovery(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetRecoveryRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GetRecovery(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h recoveryServiceHandler) settleJob(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SettleJobRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SettleJob(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h recoveryServiceHandler) skipCluster(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SkipClusterRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SkipCluster(ctx, &req)
 	if err != nil {
 		return err
 	}
