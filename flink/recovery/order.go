@@ -1,0 +1,42 @@
+package recovery
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// StoppedAnnotation is on an order that suspends a running job for a move. It tells that order from a user's suspension.
+const StoppedAnnotation = "waterwheel.dev/stopped-for-move"
+
+// StandsBy reports whether an order only prepares a move to its cluster.
+func StandsBy(o flink.Order) bool {
+	return slices.ContainsFunc(o.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy })
+}
+
+// Rebuild is the job that an order was written for. have is the job as the backup has it; zero: it is newer than the backup.
+// stopped: the job is to run, and the order suspends it for a move.
+func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
+	j = flink.Job{
+		UID: o.UID, Tenant: o.Tenant, Name: o.Name, Labels: o.Labels, Annotations: maps.Clone(o.Annotations),
+		Generation: o.Generation, Spec: o.Spec, Restart: o.Restart, RestartFrom: o.RestartFrom, Unsaved: o.Unsaved,
+		Requests: o.Requests, Overrides: o.Overrides, Fallback: o.Fallback, CreatedAt: have.CreatedAt,
+	}
+	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
+	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()
+
+	// An order says neither where the job may run nor its priority.
+	j.Spec.Priority = have.Spec.Priority
+	if have.Spec.Placed() {
+		j.Spec.Cluster, j.Spec.Placement = "", have.Spec.Placement
+	}
+
+	// A user's suspension is a new generation.
+	unasked := o.Generation == have.Generation && have.Spec.State != flink.StateSuspended
+	if stopped = o.Spec.State == flink.StateSuspended && (unasked || o.Annotations[StoppedAnnotation] != ""); stopped {
+		j.Spec.State = flink.StateRunning
+	}
+	return j, stopped
+}
