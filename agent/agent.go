@@ -227,6 +227,7 @@ func (a *Agent) wire(p place) error {
 				p.site.Refused()
 			}
 		},
+		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt,
 		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})

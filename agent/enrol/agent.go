@@ -152,6 +152,15 @@ func (a *Agent) Wait(ctx context.Context) error {
 // Rotated gets a signal (never more than one is held) after each new SVID. One receiver.
 func (a *Agent) Rotated() <-chan struct{} { return a.rotated }
 
+// Receipt is the hub's signed record of this cluster; nil: it has none.
+func (a *Agent) Receipt() []byte {
+	if s := a.current(); s != nil {
+		return s.receipt
+	}
+
+	return nil
+}
+
 // Status is the membership of this moment.
 func (a *Agent) Status() Status {
 	a.mu.Lock()

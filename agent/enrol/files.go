@@ -100,6 +100,7 @@ type svid struct {
 	chain   []*x509.Certificate
 	bundle  []*x509.Certificate
 	renewAt time.Time
+	receipt []byte // the hub's signed record of the cluster; nil: an older hub gave none
 }
 
 func (s *svid) notAfter() time.Time { return s.chain[0].NotAfter }
@@ -112,6 +113,7 @@ type record struct {
 	Key     string    `json:"key,omitempty"` // PEM; missing in what agents wrote before keys changed: keyFile
 	Chain   string    `json:"chain"`         // PEM
 	Bundle  string    `json:"bundle"`        // PEM
+	Receipt []byte    `json:"receipt,omitempty"`
 }
 
 func (s *svid) save(to Keeper) error {
@@ -120,7 +122,7 @@ func (s *svid) save(to Keeper) error {
 		return err
 	}
 	text, err := json.MarshalIndent(record{
-		Cluster: s.cluster, ID: s.id.String(), RenewAt: s.renewAt.Round(0), Key: string(key),
+		Cluster: s.cluster, ID: s.id.String(), RenewAt: s.renewAt.Round(0), Key: string(key), Receipt: s.receipt,
 		Chain:  string(identity.EncodeCertificates(s.chain...)),
 		Bundle: string(identity.EncodeCertificates(s.bundle...)),
 	}, "", "  ")
@@ -142,7 +144,7 @@ func loadSVID(from Keeper, older *ecdsa.PrivateKey) (*svid, error) {
 	if err := json.Unmarshal(text, &r); err != nil {
 		return nil, fmt.Errorf("reading the SVID in %s: %w", name, err)
 	}
-	s := &svid{cluster: r.Cluster, renewAt: r.RenewAt, key: older}
+	s := &svid{cluster: r.Cluster, renewAt: r.RenewAt, key: older, receipt: r.Receipt}
 	if r.Key != "" {
 		if s.key, err = identity.DecodeKey([]byte(r.Key)); err != nil {
 			return nil, fmt.Errorf("reading the key of the SVID in %s: %w", name, err)

@@ -41,7 +41,7 @@ func (a *Agent) enrol(ctx context.Context, token string) (*svid, error) {
 		if err != nil {
 			return err
 		}
-		got, err = a.check(resp.GetClusterName(), a.key, resp.GetChain(), resp.GetBundle())
+		got, err = a.check(resp.GetClusterName(), a.key, resp)
 
 		return err
 	})
@@ -64,12 +64,12 @@ func (a *Agent) requestReturn(ctx context.Context, ended *svid) (*svid, error) {
 	var got *svid
 	err = a.ask(ctx, anonymous{a.Source()}, func(ctx context.Context, hub agentv1.EnrolServiceClient) error {
 		resp, err := hub.Reattest(ctx, agentv1.ReattestRequest_builder{
-			SpiffeId: ended.id.String(), Csr: csr, EnrolmentKey: public, SiteUid: site, AgentVersion: a.cfg.AgentVersion,
+			SpiffeId: ended.id.String(), Csr: csr, EnrolmentKey: public, SiteUid: site, AgentVersion: a.cfg.AgentVersion, Receipt: ended.receipt,
 		}.Build(), grpc.PerRPCCredentials(proof))
 		if err != nil {
 			return err
 		}
-		got, err = a.checkNext(ended, key, resp.GetChain(), resp.GetBundle())
+		got, err = a.checkNext(ended, key, resp)
 
 		return err
 	})
@@ -110,7 +110,7 @@ func (a *Agent) requestRenewal(ctx context.Context, old *svid) (*svid, error) {
 		if err != nil {
 			return err
 		}
-		got, err = a.checkNext(old, key, resp.GetChain(), resp.GetBundle())
+		got, err = a.checkNext(old, key, resp)
 
 		return err
 	})
@@ -142,9 +142,16 @@ func (a *Agent) ask(ctx context.Context, src identity.Source, do func(context.Co
 	return do(ctx, agentv1.NewEnrolServiceClient(conn))
 }
 
+// answer is what the hub sends with each certificate.
+type answer interface {
+	GetChain() [][]byte
+	GetBundle() [][]byte
+	GetReceipt() []byte
+}
+
 // checkNext is check for an SVID that follows another.
-func (a *Agent) checkNext(old *svid, key *ecdsa.PrivateKey, chain, bundle [][]byte) (*svid, error) {
-	got, err := a.check(old.cluster, key, chain, bundle)
+func (a *Agent) checkNext(old *svid, key *ecdsa.PrivateKey, resp answer) (*svid, error) {
+	got, err := a.check(old.cluster, key, resp)
 	if err == nil && got.id != old.id {
 		return nil, fmt.Errorf("the hub answered with the certificate of %s", got.id)
 	}
@@ -154,16 +161,16 @@ func (a *Agent) checkNext(old *svid, key *ecdsa.PrivateKey, chain, bundle [][]by
 
 // check turns an answer into an SVID, having seen that it is one for this key, from the trust domain it joined, and that
 // it is not over by this machine's clock.
-func (a *Agent) check(cluster string, key *ecdsa.PrivateKey, chain, bundle [][]byte) (*svid, error) {
-	certs, err := parse(chain)
+func (a *Agent) check(cluster string, key *ecdsa.PrivateKey, resp answer) (*svid, error) {
+	certs, err := parse(resp.GetChain())
 	if err != nil {
 		return nil, fmt.Errorf("reading the certificate from the hub: %w", err)
 	}
-	roots, err := parse(bundle)
+	roots, err := parse(resp.GetBundle())
 	if err != nil {
 		return nil, fmt.Errorf("reading the root certificates from the hub: %w", err)
 	}
-	s := &svid{cluster: cluster, key: key, chain: certs, bundle: roots}
+	s := &svid{cluster: cluster, key: key, chain: certs, bundle: roots, receipt: resp.GetReceipt()}
 	if s.id, err = identity.IDOf(certs[0]); err != nil {
 		return nil, fmt.Errorf("reading the certificate from the hub: %w", err)
 	}

@@ -40,6 +40,31 @@ func (s *Store) Anew(ctx context.Context) error {
 	return s.commit(ctx, Change{Mark: &mark})
 }
 
+// LiveRows are the newest rows that are no tombstones, as they came, by uid. One that was rejected has no body.
+func (s *Store) LiveRows(ctx context.Context) ([]feed.Row, error) {
+	if err := s.lockView(ctx); err != nil {
+		return nil, err
+	}
+	defer s.gate.RUnlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var rows []feed.Row
+	for _, uid := range slices.Sorted(maps.Keys(s.jobs)) {
+		j := s.jobs[uid]
+		r := j.Row
+		if r == nil || r.Deleted {
+			continue
+		}
+		row := feed.Row{UID: uid, Version: r.Version, Generation: r.Generation, Term: r.Term, Kind: r.Kind, Hash: r.Hash, MAC: r.MAC, Schema: r.Schema}
+		if r.Rejected == nil {
+			row.Body = j.Body
+		}
+		rows = append(rows, row)
+	}
+
+	return rows, nil
+}
+
 // Rejected is a nack for each row whose newest version is not in force, in no order.
 func (s *Store) Rejected() []feed.Nack {
 	s.mu.Lock()

@@ -83,6 +83,10 @@ type Config struct {
 	Wake func(uids []string)
 	// Copied is called each time the hub refuses this agent as a copy of another one. nil: nobody has to know.
 	Copied func()
+	// LiveRows are offered to a hub that has lost changes. nil: this agent offers none.
+	LiveRows func(ctx context.Context) ([]feed.Row, error)
+	// Receipt is the hub's signed record of the cluster. nil: there is none.
+	Receipt func() []byte
 	// Encode brings a status to the wire.
 	Encode func(flink.Status) *flinkv1.JobStatus
 	// Facts about the place, asked at each Tick. nil: nothing is said.

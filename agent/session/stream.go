@@ -46,7 +46,7 @@ func (c *Client) open(ctx context.Context) (*stream, error) {
 	sctx, cancel := context.WithCancelCause(ctx)
 	s := &stream{c: c, conn: conn, ctx: sctx, cancel: cancel, done: make(chan struct{})}
 	late := time.AfterFunc(welcomeAfter, func() { cancel(errNotWelcome) })
-	err = s.greet()
+	err = s.greet(func() { late.Reset(welcomeAfter) })
 	if !late.Stop() && err == nil {
 		err = errNotWelcome
 	}
@@ -87,8 +87,9 @@ func (c *Client) dial() (*grpc.ClientConn, error) {
 	return grpc.NewClient(target, opts...)
 }
 
-// greet says Hello and takes the Welcome. A writer older than one already seen is refused here.
-func (s *stream) greet() error {
+// greet says Hello and takes the Welcome. A writer older than one already seen is refused here. progress is called whenever the
+// hub has taken a part of an offer.
+func (s *stream) greet(progress func()) error {
 	rpc, err := agentv1.NewSyncServiceClient(s.conn).Sync(s.ctx)
 	if err != nil {
 		return err
@@ -100,10 +101,19 @@ func (s *stream) greet() error {
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
 		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)),
 	}.Build()
+	if s.c.cfg.LiveRows != nil {
+		hello.SetFeatures(hello.GetFeatures() | feed.Offers)
+	}
+	if s.c.cfg.Receipt != nil {
+		hello.SetReceipt(s.c.cfg.Receipt())
+	}
 	if err := rpc.Send(agentv1.SyncRequest_builder{Hello: hello}.Build()); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
 	m, err := rpc.Recv() // has the status if the stream is over already
+	if err == nil && m.GetWelcome().GetMode() == agentv1.Mode_MODE_COMPARE && s.c.cfg.LiveRows != nil {
+		m, err = s.offer(progress)
+	}
 	if err != nil {
 		return err
 	}
