@@ -40,7 +40,8 @@ type world struct {
 
 	notAfter map[string]time.Time
 	banned   map[string]bool
-	minFree  uint64 // bytes of disk below which the hub writes nothing; 0: its default
+	minFree  uint64               // bytes of disk below which the hub writes nothing; 0: its default
+	recovery *hubsession.Recovery // nil: the hub takes no offers
 
 	mu       sync.Mutex // guards listener, which dials read
 	listener *wires
@@ -102,7 +103,7 @@ func (w *world) startHub(first bool) {
 	}
 	w.store = st
 	w.server, err = hubsession.New(hubsession.Config{
-		Store: st, Metrics: metrics, Decode: wire.StatusFromProto, Logger: w.logger("hub"),
+		Store: st, Metrics: metrics, Decode: wire.StatusFromProto, Logger: w.logger("hub"), Recovery: w.recovery,
 		Peer: func(ctx context.Context) (hubsession.Peer, error) {
 			p, ok := peer.FromContext(ctx)
 			if !ok {

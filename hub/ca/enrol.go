@@ -68,7 +68,7 @@ func (e *enrolment) Enrol(ctx context.Context, req *agentv1.EnrolRequest) (*agen
 
 	return agentv1.EnrolResponse_builder{
 		Chain: raw(got.chain), Bundle: raw(m.authority.Roots()), SpiffeId: got.chain[0].URIs[0].String(),
-		ClusterName: got.cluster.Name, NotAfter: timestamppb.New(got.chain[0].NotAfter),
+		ClusterName: got.cluster.Name, NotAfter: timestamppb.New(got.chain[0].NotAfter), Receipt: m.receiptFor(got.cluster.UID),
 	}.Build(), nil
 }
 
@@ -90,7 +90,7 @@ func (e *enrolment) Renew(ctx context.Context, req *agentv1.RenewRequest) (*agen
 	m.log.Info("certificate renewed", "cluster_uid", caller.ID.Name(), telemetry.KeySerial, identity.SerialOf(chain[0]))
 
 	return agentv1.RenewResponse_builder{
-		Chain: raw(chain), Bundle: raw(m.authority.Roots()), NotAfter: timestamppb.New(chain[0].NotAfter),
+		Chain: raw(chain), Bundle: raw(m.authority.Roots()), NotAfter: timestamppb.New(chain[0].NotAfter), Receipt: m.receiptFor(caller.ID.Name()),
 	}.Build(), nil
 }
 

@@ -26,6 +26,9 @@ var (
 
 // Members keeps the clusters of the fleet. Safe for concurrent use.
 type Members struct {
+	// SignReceipt is the HMAC-SHA256 of a receipt; nil: agents get none. Set it before the first call.
+	SignReceipt func(text []byte) []byte
+
 	authority *Authority
 	store     *store.Store
 	life      time.Duration
@@ -33,8 +36,9 @@ type Members struct {
 	log       *slog.Logger
 	sources   sources // of requests to reattest
 
-	mu       sync.Mutex           // guards suspects
-	suspects map[string]time.Time // clusters whose enrolment was last shown from another site, by uid
+	mu        sync.Mutex           // guards those below
+	suspects  map[string]time.Time // clusters whose enrolment was last shown from another site, by uid
+	namesakes map[string]time.Time // clusters whose name last kept another one out, by uid
 }
 
 // NewMembers gives certificates of the given life to the agents that join. reattests is told the outcome of each request
@@ -46,7 +50,7 @@ func NewMembers(a *Authority, s *store.Store, life time.Duration, reattests func
 
 	return &Members{
 		authority: a, store: s, life: life, count: reattests, log: log,
-		sources: sources{next: map[string]time.Time{}}, suspects: map[string]time.Time{},
+		sources: sources{next: map[string]time.Time{}}, suspects: map[string]time.Time{}, namesakes: map[string]time.Time{},
 	}
 }
 

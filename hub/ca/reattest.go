@@ -59,7 +59,7 @@ func (e *enrolment) Reattest(ctx context.Context, req *agentv1.ReattestRequest) 
 		"agent_version", req.GetAgentVersion(), telemetry.KeySerial, identity.SerialOf(chain[0]))
 
 	return agentv1.ReattestResponse_builder{
-		Chain: raw(chain), Bundle: raw(m.authority.Roots()), NotAfter: timestamppb.New(chain[0].NotAfter),
+		Chain: raw(chain), Bundle: raw(m.authority.Roots()), NotAfter: timestamppb.New(chain[0].NotAfter), Receipt: m.receiptFor(c.UID),
 	}.Build(), nil
 }
 
@@ -71,6 +71,7 @@ type question struct {
 	pub     *ecdsa.PublicKey // of the new certificate
 	keyHash string           // of the enrolment key
 	proven  bool
+	receipt []byte
 }
 
 // question reads a request, and costs the same whatever is in it and whomever it names: two signatures are checked.
@@ -89,7 +90,7 @@ func (m *Members) question(ctx context.Context, req *agentv1.ReattestRequest) (q
 		return question{}, err
 	}
 
-	return question{id: id, site: req.GetSiteUid(), pub: pub, keyHash: keyHash, proven: err == nil}, nil
+	return question{id: id, site: req.GetSiteUid(), pub: pub, keyHash: keyHash, proven: err == nil, receipt: req.GetReceipt()}, nil
 }
 
 // proven is the hash of an enrolment key that signed a claim for the connection of this call. csr is the key of the
@@ -123,6 +124,11 @@ func (m *Members) proven(ctx context.Context, claim identity.Claim, csr *ecdsa.P
 
 // reattest gives a cluster whose certificate ended a further one.
 func (m *Members) reattest(ctx context.Context, q question) (store.Cluster, []*x509.Certificate, error) {
+	if r, ok := m.readReceipt(q.id.Name(), q.receipt); ok && q.proven && r.EnrolmentKey == q.keyHash {
+		if err := m.readmit(ctx, r, "", time.Time{}); err != nil {
+			return store.Cluster{}, nil, err
+		}
+	}
 	view := m.store.View()
 	c, err := welcome(&view, m.authority.domain, q)
 	if err != nil {

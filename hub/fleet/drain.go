@@ -139,7 +139,7 @@ func (f *Fleet) drains(ctx context.Context) {
 	for _, c := range view.Clusters() {
 		since, looked := f.idle[c.UID]
 		waits := looked && time.Since(since) < idleFor && c.Drain != nil && c.Drain.Since.Before(since)
-		if c.Drain == nil || c.Drain.Paused || c.State != store.ClusterJoined || c.Banned || waits {
+		if c.Drain == nil || c.Drain.Paused || c.State != store.ClusterJoined || c.Banned || c.Awaited() || waits {
 			continue
 		}
 		if f.drain(ctx, &view, c) {

@@ -118,6 +118,8 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 		switch {
 		case c.State == store.ClusterInvited:
 			p.Away = "its agent has not joined yet"
+		case c.Awaited():
+			p.Away = "it has not confirmed its jobs since the hub was restored"
 		case f.away(l):
 			p.Away = "it is not connected"
 		}
@@ -163,6 +165,8 @@ func (f *Fleet) jobOf(j store.Job, at string) place.Job {
 	switch {
 	case j.Deleting:
 		p.Held = "the job is being deleted"
+	case j.Unclear != "":
+		p.Held = "the job is unclear since the hub was restored: see `waterwheel recover`"
 	case j.Moving():
 		p.Held = "the job is already moving"
 	case held.Status == flink.True:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -67,6 +68,9 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 		if err := f.CheckReconnect(*c); err != nil {
 			return err
 		}
+		if c.Awaited() {
+			return recovery.Refusal(recovery.Awaited(name))
+		}
 		c.Cordoned, c.Drain = true, nil
 		return nil
 	})
@@ -94,7 +98,8 @@ func (f *Fleet) replacements(ctx context.Context) {
 			f.comeBack(ctx, &view, c, c.UID)
 			continue
 		}
-		if next, ok := view.ClusterByName(c.Name); ok && next.State == store.ClusterJoined {
+		// A successor from before the removal came back after a restore, and has the jobs already that were to continue there.
+		if next, ok := view.ClusterByName(c.Name); ok && next.State == store.ClusterJoined && !next.CreatedAt.Before(c.RemovedAt) {
 			f.comeBack(ctx, &view, next, c.UID)
 		}
 	}
@@ -102,7 +107,7 @@ func (f *Fleet) replacements(ctx context.Context) {
 
 // comeBack has the jobs that a cluster had go on in the one that took its place.
 func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had string) {
-	if had == now.UID && !now.Replaced || !f.Live(now.UID).Up {
+	if had == now.UID && !now.Replaced || now.Awaited() || !f.Live(now.UID).Up {
 		return
 	}
 	for _, uid := range r.JobsOf(had) {
@@ -110,7 +115,7 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		row, _ := f.Store.Status(uid)
 		unknown := had != now.UID || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
 		again := j.Move != nil && j.Move.Began.After(now.JoinedAt)
-		if j.Deleting || j.Moving() || again || !unknown || row.LastWords().State == flink.Finished {
+		if j.Deleting || j.Unclear != "" || j.Moving() || again || !unknown || row.LastWords().State == flink.Finished {
 			continue
 		}
 		if _, err := f.Jobs.Rescue(ctx, "hub", j.Tenant, j.Name, now.Name); err != nil {

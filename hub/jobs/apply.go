@@ -83,6 +83,9 @@ type outcome struct {
 func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	o.have, o.exists = t.JobByName(c.want.Tenant, c.want.Name)
 	have := o.have
+	if err := applicable(t, have, c.want.Spec); err != nil {
+		return o, err
+	}
 	if have.AwaitsTarget() {
 		return s.checkCorrection(t, c, have)
 	}

@@ -82,7 +82,7 @@ type jobReader interface {
 // newFallback is a job with the fallback that its last report shows, and whether its order has to say so.
 func (s *Service) newFallback(r jobReader, uid string) (j store.Job, changed bool) {
 	j, ok := r.Job(uid)
-	if !ok || j.Deleting || j.Moving() { // the phases of a move write its orders
+	if !ok || j.Deleting || j.Unclear != "" || j.Moving() { // the phases of a move write its orders
 		return j, false
 	}
 	a, _ := r.Assignment(uid)

@@ -191,6 +191,9 @@ func (s *Service) changeMove(ctx context.Context, audit store.Audit, tenant, nam
 		if !ok {
 			return ErrNotFound
 		}
+		if err := changeable(t, j, ""); err != nil {
+			return err
+		}
 		a, _ := t.Assignment(j.UID)
 		if err := change(t, &j, a); err != nil {
 			return err
@@ -254,6 +257,9 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 	said := row.LastWords()
 	restart := after(j.Restart, row.Status.RecordedRestart)
 	*j = s.store.Reported(*j, a.ClusterUID)
+	if holderOf(t, *j).Recovery.Unconfirmed {
+		leaveOutTerms(t, j)
+	}
 	m := move.Move{
 		ID: freshID(*j, t.Now()), Kind: d.kind, From: a.ClusterUID, To: d.to.UID, Term: a.Term, Arrival: nextTerm(j, a), By: d.by, Spec: d.spec,
 		Snapshot: said.Snapshot.Path, SourceRestart: restart, TargetRestart: restart + 1,

@@ -74,6 +74,9 @@ func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 	if !ok || !underWay(j) {
 		return true, nil
 	}
+	if _, waits := firstAwaited(&view, moveEnds(j)...); waits {
+		return false, nil
+	}
 	for _, of := range []func(*store.Job) **move.Move{moveOf, trialOf} {
 		if m := *of(&j); m == nil || m.Over() {
 			continue

@@ -9,7 +9,9 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // standsBy is how long a run waits at the target for the job: longer than the phases before may take.
@@ -44,7 +46,7 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	case move.Returning:
 		j.Restart = m.TargetRestart
 		s.put(t, *j)
-		return s.tell(t, paused(*j), target)
+		return s.tell(t, s.paused(*j, m.To), target)
 	case move.Tidying:
 		s.put(t, *j)
 		return s.tell(t, tombstone(*j), source)
@@ -158,6 +160,16 @@ func (s *Service) hand(t *store.Txn, j *store.Job, a flink.Assignment, why strin
 
 // tell writes the order that a cluster gets about a job.
 func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
+	saved, _ := t.Job(j.UID)
+	if err := changeable(t, saved, a.ClusterUID); err != nil {
+		return err
+	}
+	unflag(t, a.ClusterUID, j.UID)
+	return s.saveOrder(t, j, a)
+}
+
+// saveOrder is tell without the question whether the job may be changed.
+func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error {
 	if j.Spec.Cluster == "" {
 		j.Spec.Cluster = clusterName(t, a.ClusterUID) // an agent gets no job without
 	}
@@ -172,28 +184,38 @@ func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
 	if err != nil {
 		return fmt.Errorf("encode the order: %w", err)
 	}
+	saved, _ := t.Job(j.UID)
 	t.PutOrder(store.FeedRow{
 		ClusterUID: a.ClusterUID, UID: j.UID, Generation: order.Generation, Term: order.Term,
-		Deleted: order.Deleted, Policy: order.Policy, Body: body, Schema: OrderSchema,
+		Deleted: order.Deleted, Policy: order.Policy, Body: body, Schema: OrderSchema, MayHaveRun: saved.MayHaveRun == a.Term,
 	})
 	return nil
 }
 
 // paused is a job that is to stop with its state kept.
-func paused(j store.Job) flink.Job {
+func (s *Service) paused(j store.Job, cluster string) flink.Job {
+	if recent, known := s.offers(cluster, j.UID, feed.Offers); recent && known && j.Spec.State != flink.StateSuspended {
+		j.Annotations = withAnnotation(j.Annotations, recovery.StoppedAnnotation)
+	}
 	j.Spec.State, j.Requests = flink.StateSuspended, nil
 	return j.Job
 }
 
 // leaving is a job that stops for its move.
 func (s *Service) leaving(j store.Job) flink.Job {
-	job, running := paused(j), j.RunningSpec()
+	job, running := s.paused(j, j.Move.From), j.RunningSpec()
 	recent, known := s.takesFallback(j.Move.From, j.UID) // an older agent may refuse annotations
 	if recent && known && flink.TakesNativeSavepoint(running, *cmp.Or(j.Move.Spec, &running)) {
-		job.Annotations = map[string]string{flink.NativeSavepointAnnotation: "true"}
-		maps.Copy(job.Annotations, j.Annotations)
+		job.Annotations = withAnnotation(job.Annotations, flink.NativeSavepointAnnotation)
 	}
 	return job
+}
+
+// withAnnotation is a copy of annotations with one more, which is "true".
+func withAnnotation(have map[string]string, key string) map[string]string {
+	all := map[string]string{key: "true"}
+	maps.Copy(all, have)
+	return all
 }
 
 // tombstone is a job that a cluster is to forget. Nothing of it runs there then.

@@ -111,6 +111,9 @@ func (s *Service) Pins(ctx context.Context, failed func(error)) {
 	tick := time.NewTicker(unpinEvery)
 	defer tick.Stop()
 	for step := s.RestorePins; ; {
+		if s.repin.Swap(false) {
+			step = s.RestorePins
+		}
 		if err := step(ctx); err == nil {
 			step = s.ReleasePins
 		} else if ctx.Err() == nil {

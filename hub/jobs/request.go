@@ -73,9 +73,11 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 func (s *Service) ask(ctx context.Context, audit store.Audit, tenant, name string, what func(*store.Txn, store.Job) ([]flink.Request, error)) error {
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
 		j, ok := t.JobByName(tenant, name)
-		switch {
+		switch err := changeable(t, j, ""); {
 		case !ok:
 			return ErrNotFound
+		case err != nil:
+			return err
 		case j.Deleting:
 			return deletingConflict()
 		case j.Moving():

@@ -31,9 +31,11 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 	audit := store.Audit{Who: who, Verb: "job.restart", Object: object(tenant, name)}
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) (err error) {
 		j, ok := t.JobByName(tenant, name)
-		switch {
+		switch err = changeable(t, j, ""); {
 		case !ok:
 			return ErrNotFound
+		case err != nil:
+			return err
 		case j.Deleting:
 			return deletingConflict()
 		case j.AwaitsTarget():

@@ -93,12 +93,25 @@ func (s *Service) tellRules(ctx context.Context, name string) (jobs int, err err
 }
 
 // tellAgain writes the order of a job as it is, with what its tenant says now.
+// A cluster that is unconfirmed gets it with its confirmation: it may have a newer spec.
 func (s *Service) tellAgain(t *store.Txn, j store.Job) (bytes int, err error) {
+	c := holderOf(t, j)
+	if !c.Recovery.Unconfirmed {
+		return s.refreshOrder(t, j)
+	}
+	if !c.Recovery.Outdated {
+		c.Recovery.Outdated = true
+		t.PutCluster(c)
+	}
+	return 0, nil
+}
+
+func (s *Service) refreshOrder(t *store.Txn, j store.Job) (bytes int, err error) {
 	a, ok := t.Assignment(j.UID)
-	if !ok || j.Deleting || j.Moving() && (j.Move.Phase == move.Releasing || j.Move.Phase == move.Returning) {
+	if !ok || j.Deleting || j.Unclear != "" || j.Moving() && (j.Move.Phase == move.Releasing || j.Move.Phase == move.Returning) {
 		return 0, nil // it needs none, or the next phase of its move writes the order
 	}
-	err = s.tell(t, j.Job, a)
+	err = s.saveOrder(t, j.Job, a)
 	row, _ := t.Order(a.ClusterUID, j.UID)
 	return len(row.Body), err
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -44,8 +45,12 @@ type Service struct {
 	Moved func(store.Job)
 	// Features tells what the agent of a cluster offers; nil: everything. Set it before the first call.
 	Features func(clusterUID string) (features uint64, known bool)
+	// Signed reports whether this hub signed a row, and Decode reads its body. Set both before the first offer.
+	Signed func(store.FeedRow) bool
+	Decode func(body []byte) (flink.Order, error)
 
-	pinned sync.Map // its keys are the uids of the jobs that may have pins
+	pinned sync.Map    // its keys are the uids of the jobs that may have pins
+	repin  atomic.Bool // adopted jobs may need pins
 
 	mu       sync.Mutex           // guards those below
 	reported map[string]bool      // jobs with a report that SaveFallbacks has not seen
@@ -92,6 +97,9 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 		case j.AwaitsTarget() && policy != flink.DeleteOrphan:
 			policy = flink.DeleteCancel // nothing runs that could take a savepoint
 		}
+		if err := changeable(t, j, ""); err != nil {
+			return err
+		}
 		if err := s.endMove(t, &j, policy); err != nil {
 			return err
 		}
@@ -108,7 +116,7 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 		if c, ok := t.Cluster(a.ClusterUID); !ok || c.State != store.ClusterJoined || c.Banned {
 			t.Note("deleted at once: its cluster never joined or was removed" + s.lastSnapshot(j.UID))
 			job = j
-			drop(t, j.UID, a.ClusterUID)
+			s.drop(t, j)
 			return nil
 		}
 		if same {
@@ -164,7 +172,7 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 			return nil // said before, and the answer was lost
 		}
 		a, _ := t.Assignment(jobUID)
-		if row, ok := t.Order(clusterUID, jobUID); ok && a.ClusterUID != clusterUID && row.Deleted && row.Term == term {
+		if row, ok := t.Order(clusterUID, jobUID); ok && (a.ClusterUID != clusterUID || j.Unclear != "") && row.Deleted && row.Term == term {
 			t.Note(object(j.Tenant, j.Name) + " has left the cluster")
 			t.DropOrder(clusterUID, jobUID)
 			return nil
@@ -173,7 +181,7 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 			return ErrNotDeleting
 		}
 		t.Note(object(j.Tenant, j.Name) + " is gone")
-		drop(t, jobUID, clusterUID)
+		s.drop(t, j)
 		return nil
 	})
 	if err != nil {
@@ -192,7 +200,7 @@ func (s *Service) Abandon(t *store.Txn, clusterUID string) {
 			continue
 		}
 		dropped = append(dropped, object(j.Tenant, j.Name)+s.lastSnapshot(uid))
-		drop(t, uid, clusterUID)
+		s.drop(t, j)
 	}
 	if len(dropped) > 0 {
 		t.Note("force; jobs that were being deleted: " + strings.Join(dropped, ", "))
@@ -208,10 +216,12 @@ func (s *Service) lastSnapshot(uid string) string {
 	return " (newest snapshot " + row.Status.Snapshot.Path + ")"
 }
 
-func drop(t *store.Txn, jobUID, clusterUID string) {
-	t.DropOrder(clusterUID, jobUID)
-	t.DeleteAssignment(jobUID)
-	t.DeleteJob(jobUID)
+func (s *Service) drop(t *store.Txn, j store.Job) {
+	a, _ := t.Assignment(j.UID)
+	t.DropOrder(a.ClusterUID, j.UID)
+	t.DeleteAssignment(j.UID)
+	t.DeleteJob(j.UID)
+	s.passName(t, j)
 }
 
 // rewrite writes a job that exists, and its order to whoever holds it.

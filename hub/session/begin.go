@@ -12,22 +12,26 @@ import (
 type greeting struct {
 	Cursor   feed.Cursor // zero: none
 	MaxEpoch int64       // greatest epoch number it ever saw
+	Offers   bool        // it can offer its rows
 }
 
 // verdict is how a stream begins.
 type verdict int
 
 const (
-	resume     verdict = iota + 1
-	compare            // the two records have to be compared
-	raiseEpoch         // a later epoch must be begun first, then ask again
-	epochAhead         // refused: no clock of ours explains the epoch number
+	resume        verdict = iota + 1
+	compare               // the two records have to be compared
+	raiseEpoch            // a later epoch must be begun first, then ask again
+	epochAhead            // refused: no clock of ours explains the epoch number
+	offer                 // the agent offers its rows, then gets all of the hub's
+	confirmUnseen         // resume, and confirm the cluster without an offer
 )
 
 // decision is a verdict, where to resume from, and the reason in words for people.
 type decision struct {
 	Verdict verdict
 	From    store.Revision
+	Forked  bool // the agent's cursor is of another history, and does not count
 	Why     string
 }
 
@@ -64,4 +68,20 @@ func begin(g greeting, ancestry []store.Span, now time.Time) decision {
 	}
 
 	return decision{Verdict: compare, Why: "the agent's cursor is not in this hub's history, for example after a restore from a backup"}
+}
+
+// withRecovery is a decision of begin for a cluster of a hub that may have lost changes.
+func withRecovery(d decision, g greeting, r store.Recovery) decision {
+	switch {
+	case d.Verdict != resume && d.Verdict != compare:
+		return d
+	case d.Verdict == compare && !r.Unconfirmed && r.Cursor == cursorText(g.Cursor):
+		return decision{Verdict: resume, Forked: true, Why: "the agent has offered its rows, and has received nothing since"}
+	case g.Offers && (d.Verdict == compare || r.Unconfirmed):
+		return decision{Verdict: offer, Forked: true, Why: d.Why}
+	case d.Verdict == resume && r.Unconfirmed: // nothing that the hub lost has reached it, or a person has replaced it
+		d.Verdict = confirmUnseen
+	}
+
+	return d
 }

@@ -41,6 +41,8 @@ type Config struct {
 	Figures func(clusterUID, jobUID string, all []flink.Figures)
 	// Heard is told when the store has news of a job from its agent; nil: nobody is. It must not block.
 	Heard func(jobUID string)
+	// Recovery is nil for a hub that refuses agents with another history.
+	Recovery *Recovery
 
 	Metrics *telemetry.Hub // nil: none
 	Logger  *slog.Logger   // nil: none

@@ -163,7 +163,7 @@ func (sn *session) rowsToProto(rows []store.FeedRow) []*agentv1.Row {
 			Uid: r.UID, Version: agentv1.Version_builder{EpochNumber: r.Version.EpochNumber, Revision: int64(r.Version.Revision)}.Build(),
 			Generation: r.Generation, Term: r.Term, Kind: agentv1.RowKind_ROW_KIND_JOB, Deleted: r.Deleted,
 			DeletePolicy: string(r.Policy), Hash: r.Hash, Body: r.Body, Mac: r.MAC, Schema: r.Schema,
-			Ran: told && st.Term == r.Term && st.Status.Run > 0,
+			Ran: r.MayHaveRun || told && st.Term == r.Term && st.Status.Run > 0,
 		}.Build())
 	}
 

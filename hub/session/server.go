@@ -84,11 +84,16 @@ func (s *Server) greet(rpc syncStream) (*session, error) {
 	if err != nil {
 		return nil, refuse(codes.Unauthenticated, agentv1.RefusalReason_REFUSAL_REASON_UNSPECIFIED, "no identity: %v", err)
 	}
-	if err := s.allowed(peer); err != nil {
-		return nil, err
+	if _, known := s.cfg.Store.View().Cluster(peer.ClusterUID); known || s.cfg.Recovery == nil {
+		if err := s.allowed(peer); err != nil {
+			return nil, err
+		}
 	}
 	hello, err := s.hello(rpc)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.readmit(rpc.Context(), peer, hello); err != nil {
 		return nil, err
 	}
 	dec, err := s.admit(rpc.Context(), peer, hello)
@@ -126,40 +131,50 @@ func (s *Server) allowed(p Peer) error {
 	return nil
 }
 
-// hello is the first frame, which must come soon.
-func (s *Server) hello(rpc syncStream) (*agentv1.Hello, error) {
-	type first struct {
+// next is the next frame of a stream that has no receiver yet. It must come soon.
+func (s *Server) next(ctx context.Context, rpc syncStream, what string, within time.Duration) (*agentv1.SyncRequest, error) {
+	type received struct {
 		m   *agentv1.SyncRequest
 		err error
 	}
-	got := make(chan first, 1)
+	got := make(chan received, 1)
 	go func() {
 		m, err := rpc.Recv()
-		got <- first{m, err}
+		got <- received{m, err}
 	}()
-	late := time.NewTimer(helloWithin)
+	late := time.NewTimer(within)
 	defer late.Stop()
 	select {
 	case <-late.C:
-		return nil, badFrame("no Hello within %s", helloWithin)
+		return nil, badFrame("no %s within %s", what, within)
 	case <-s.draining.Done():
 		return nil, draining()
-	case f := <-got:
-		h := f.m.GetHello()
-		switch {
-		case f.err != nil:
-			return nil, f.err
-		case h == nil:
-			return nil, badFrame("the first frame is %d, want a Hello", f.m.WhichFrame())
-		case h.GetVersion()/1000 != feed.ProtocolVersion/1000:
-			return nil, refuse(codes.Unimplemented, agentv1.RefusalReason_REFUSAL_REASON_UNSPECIFIED,
-				"protocol version %d is not supported: this hub speaks %d.x", h.GetVersion(), feed.ProtocolVersion/1000)
-		case h.GetSiteUid() == "" || h.GetInstanceId() == "" || len(h.GetSiteUid()) > 128 || len(h.GetInstanceId()) > 128:
-			return nil, badFrame("a Hello needs site_uid and instance_id")
-		}
-
-		return h, nil
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	case r := <-got:
+		return r.m, r.err
 	}
+}
+
+// hello is the first frame.
+func (s *Server) hello(rpc syncStream) (*agentv1.Hello, error) {
+	m, err := s.next(rpc.Context(), rpc, "Hello", helloWithin)
+	h := m.GetHello()
+	switch {
+	case err != nil:
+		return nil, err
+	case h == nil:
+		return nil, badFrame("the first frame is %d, want a Hello", m.WhichFrame())
+	case h.GetVersion()/1000 != feed.ProtocolVersion/1000:
+		return nil, refuse(codes.Unimplemented, agentv1.RefusalReason_REFUSAL_REASON_UNSPECIFIED,
+			"protocol version %d is not supported: this hub speaks %d.x", h.GetVersion(), feed.ProtocolVersion/1000)
+	case h.GetSiteUid() == "" || h.GetInstanceId() == "" || len(h.GetSiteUid()) > 128 || len(h.GetInstanceId()) > 128:
+		return nil, badFrame("a Hello needs site_uid and instance_id")
+	case len(h.GetCursor().GetEpochId()) > maxUID:
+		return nil, badFrame("the cursor has an epoch id of %d bytes, at most %d", len(h.GetCursor().GetEpochId()), maxUID)
+	}
+
+	return h, nil
 }
 
 // admit checks the place and decides how to begin.
@@ -177,10 +192,7 @@ func (s *Server) admit(ctx context.Context, p Peer, h *agentv1.Hello) (decision,
 
 		return decision{}, s.second(p.ClusterUID)
 	}
-	g := greeting{MaxEpoch: h.GetMaxEpochNumber()}
-	if c := h.GetCursor(); c != nil {
-		g.Cursor = feed.Cursor{EpochID: c.GetEpochId(), Revision: c.GetRevision()}
-	}
+	g := greeting{Cursor: cursorOf(h), MaxEpoch: h.GetMaxEpochNumber(), Offers: h.GetFeatures()&feed.Offers != 0}
 	dec := begin(g, s.cfg.Store.Ancestry(), time.Now())
 	if dec.Verdict == raiseEpoch && !s.mayRaise(p.ClusterUID) {
 		dec = decision{Verdict: epochAhead, Why: fmt.Sprintf(
@@ -200,15 +212,18 @@ func (s *Server) admit(ctx context.Context, p Peer, h *agentv1.Hello) (decision,
 			dec = begin(g, s.cfg.Store.Ancestry(), time.Now())
 		}
 	}
+	if s.cfg.Recovery != nil {
+		dec = withRecovery(dec, g, cluster.Recovery)
+	}
 	switch dec.Verdict {
-	case resume:
+	case resume, offer, confirmUnseen:
 		return dec, nil
 	case epochAhead:
 		return decision{}, refuse(codes.FailedPrecondition, agentv1.RefusalReason_REFUSAL_REASON_EPOCH_AHEAD, "%s", dec.Why)
 	default:
 		return decision{}, refuse(codes.Unimplemented, agentv1.RefusalReason_REFUSAL_REASON_COMPARE_UNSUPPORTED,
 			"hub and agent have different histories: %s. The cluster's jobs keep running. "+
-				"To manage them again, run `waterwheel cluster invite %s --replace` and give the agent the token", dec.Why, cluster.Name)
+				"To manage them again, upgrade the agent. Or run `waterwheel cluster invite %s --replace` and give the agent the token", dec.Why, cluster.Name)
 	}
 }
 

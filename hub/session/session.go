@@ -21,6 +21,7 @@ type session struct {
 	hello    *agentv1.Hello
 	instance string
 	id       string
+	begins   verdict
 
 	ctx  context.Context // the session's own
 	end  context.CancelCauseFunc
@@ -52,11 +53,11 @@ type session struct {
 
 func newSession(s *Server, rpc syncStream, p Peer, h *agentv1.Hello, dec decision) *session {
 	sn := &session{
-		srv: s, rpc: rpc, peer: p, hello: h, instance: h.GetInstanceId(), id: token(),
+		srv: s, rpc: rpc, peer: p, hello: h, instance: h.GetInstanceId(), id: token(), begins: dec.Verdict,
 		done: make(chan struct{}), kick: make(chan struct{}, 1), heard: time.Now(),
 	}
-	if c := h.GetCursor(); c != nil {
-		sn.cursor = feed.Cursor{EpochID: c.GetEpochId(), Revision: c.GetRevision()}
+	if !dec.Forked {
+		sn.cursor = cursorOf(h)
 	}
 	sn.window.known, sn.told = dec.From, sn.cursor.EpochID
 	sn.ctx, sn.end = context.WithCancelCause(rpc.Context())
@@ -84,6 +85,12 @@ func (sn *session) run() error {
 
 // welcome tells the agent how the stream begins.
 func (sn *session) welcome() error {
+	if err := sn.confirm(); err != nil {
+		return err
+	}
+	sn.mu.Lock()
+	sn.heard = time.Now() // an offer takes its time
+	sn.mu.Unlock()
 	view := sn.srv.cfg.Store.View()
 	sn.head = view.Head()
 	welcome := agentv1.Welcome_builder{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 )
 
 // Revision is a place in the log: one per write, strictly increasing, without gaps. 0 is before everything.
@@ -75,6 +76,22 @@ type Cluster struct {
 	Cordoned     bool              `json:",omitzero"`  // it gets no new jobs
 	Drain        *Drain            `json:",omitempty"` // nil: its jobs stay
 	Replaced     bool              `json:",omitzero"`  // its agent joined with a new token after another one had joined
+	Recovery     Recovery          `json:",omitzero"`
+}
+
+// Recovery is how far a cluster has repaired a hub that lost changes.
+type Recovery struct {
+	Unconfirmed bool             `json:",omitzero"`  // its agent has not offered its orders since the hub was restored
+	Skipped     bool             `json:",omitzero"`  // a person said not to wait for that
+	Outdated    bool             `json:",omitzero"`  // its orders lack changes of healing rules or pins, which wait for that too
+	Epoch       int64            `json:",omitzero"`  // in which its agent last offered them; orders of earlier epochs are not adopted again
+	Cursor      string           `json:",omitempty"` // that its agent had then
+	Unverified  map[string]int32 `json:",omitempty"` // terms of offered orders that the hub cannot verify, by uid
+}
+
+// Awaited reports whether changes wait until the cluster has offered its orders.
+func (c Cluster) Awaited() bool {
+	return c.Recovery.Unconfirmed && !c.Recovery.Skipped && c.State != ClusterRemoved
 }
 
 // Drain is a person's order to have all jobs of a cluster move away.
@@ -133,7 +150,14 @@ type Job struct {
 	OldState *flink.OldState `json:",omitempty"` // as of its last change of cluster; nil: it had none
 	// SourceFallback is what the job gets back if a move that came with an edit is undone.
 	SourceFallback flink.Fallback `json:",omitzero"`
+
+	Unclear    recovery.Reason `json:",omitempty"` // why a person has to settle it after a restore; until then it gets no order
+	MayHaveRun int32           `json:",omitzero"`  // a term in which it may have run, though the restored hub has no report of that
+	Namesakes  []Namesake      `json:",omitempty"` // get its name when it is gone
 }
+
+// Namesake is an order that a cluster offered after a restore, for an unknown job whose name was taken.
+type Namesake struct{ ClusterUID, UID string }
 
 // FeedRow is an order as it is shipped, keyed by (ClusterUID, UID). Body is exactly the bytes that were written.
 type FeedRow struct {
@@ -148,6 +172,7 @@ type FeedRow struct {
 	Body       []byte `json:"-"`
 	MAC        []byte
 	Schema     int32 // of Body
+	MayHaveRun bool  `json:",omitzero"` // see Job.MayHaveRun
 }
 
 // Audit says who did what. Every write has one; it is a row of the write.

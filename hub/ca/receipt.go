@@ -1,0 +1,110 @@
+package ca
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+)
+
+// receipt is the hub's record of a cluster that has joined. Its agent gets it with each certificate, as JSON after a MAC, and shows it
+// to a hub that was restored from an older backup. Agents store it: fields are only added.
+type receipt struct {
+	UID, Name           string
+	SiteUID             string // empty: not known yet
+	EnrolmentKey        string // its hash
+	CreatedAt, JoinedAt time.Time
+}
+
+// receiptFor is the signed receipt of a cluster.
+func (m *Members) receiptFor(clusterUID string) []byte {
+	c, _ := m.store.View().Cluster(clusterUID)
+	text, err := json.Marshal(receipt{c.UID, c.Name, c.SiteUID, c.EnrolmentKey, c.CreatedAt, c.JoinedAt})
+	if err != nil || m.SignReceipt == nil {
+		return nil
+	}
+
+	return append(m.SignReceipt(text), text...)
+}
+
+// readReceipt reads a receipt that this hub signed for a cluster.
+func (m *Members) readReceipt(clusterUID string, signed []byte) (r receipt, ok bool) {
+	if len(signed) <= sha256.Size || m.SignReceipt == nil {
+		return receipt{}, false
+	}
+	mac, text := signed[:sha256.Size], signed[sha256.Size:]
+	ok = hmac.Equal(mac, m.SignReceipt(text)) && json.Unmarshal(text, &r) == nil && r.UID == clusterUID
+
+	return r, ok
+}
+
+// lostFrom reports whether the hub has lost the joining that a receipt records. A cluster that was removed stays so.
+func (r receipt) lostFrom(hub reader) bool {
+	c, known := hub.Cluster(r.UID)
+
+	return !known || standing(c) == nil && c.JoinedAt.Before(r.JoinedAt)
+}
+
+// Readmit restores the record of a cluster that joined, or got a new agent, after the backup which the hub was restored from. The
+// caller has seen a certificate of the cluster, with this serial number and end. Any other receipt changes nothing.
+func (m *Members) Readmit(ctx context.Context, clusterUID string, signed []byte, serial string, notAfter time.Time) error {
+	r, ok := m.readReceipt(clusterUID, signed)
+	if !ok {
+		return nil
+	}
+
+	return m.readmit(ctx, r, serial, notAfter)
+}
+
+func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfter time.Time) error {
+	if view := m.store.View(); !r.lostFrom(&view) {
+		return nil
+	}
+	_, err := m.store.Write(ctx, audit("cluster/"+r.UID, "cluster.readmit", r.UID, r.Name), func(txn *store.Txn) error {
+		if !r.lostFrom(txn) {
+			return nil
+		}
+		if other, taken := txn.ClusterByName(r.Name); taken && other.UID != r.UID {
+			m.noteNamesake(other.UID, txn.Now())
+
+			return nil
+		}
+		c, _ := txn.Cluster(r.UID)
+		c.Replaced = c.Replaced || c.State == store.ClusterJoined
+		c.UID, c.Name, c.State, c.CreatedAt, c.JoinedAt = r.UID, r.Name, store.ClusterJoined, r.CreatedAt, r.JoinedAt
+		c.SiteUID, c.EnrolmentKey, c.CertSerial, c.CertNotAfter = r.SiteUID, r.EnrolmentKey, serial, notAfter
+		c.Recovery.Unconfirmed = true
+		txn.PutCluster(c)
+		m.log.Info("restoring a cluster that joined after the backup", telemetry.KeyCluster, c.Name, "cluster_uid", c.UID)
+
+		return nil
+	})
+
+	return err
+}
+
+// noteNamesake remembers that a cluster's name keeps another cluster out.
+func (m *Members) noteNamesake(clusterUID string, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.namesakes[clusterUID] = now
+}
+
+// Namesake is what a person has to know of a cluster whose name keeps another one out; "" if there is nothing.
+func (m *Members) Namesake(clusterUID string) string {
+	m.mu.Lock()
+	at, known := m.namesakes[clusterUID]
+	m.mu.Unlock()
+	if !known || time.Since(at) > suspicion {
+		return ""
+	}
+	c, _ := m.store.View().Cluster(clusterUID)
+
+	return fmt.Sprintf("Another cluster joined under this name after the backup, and cannot return while this one has the name. "+
+		"To let it in: `waterwheel cluster remove %s --force`", c.Name)
+}
