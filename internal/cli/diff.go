@@ -143,10 +143,11 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 	return nil
 }
 
-// unknownCall reports whether a hub does not know a method, since it is older than this command.
+// unknownCall reports whether a hub does not know a method, since it is older than this command. For an unknown service it sends only
+// the status 404.
 func unknownCall(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
-	return ok && call.IsRemote() && (call.Code() == connect.CodeUnimplemented || strings.Contains(call.Message(), "is not an allowed method"))
+	return ok && (call.Code() == connect.CodeUnimplemented || call.IsRemote() && strings.Contains(call.Message(), "is not an allowed method"))
 }
 
 func sayPreview(cmd *cobra.Command, name string, p *adminv1.PreviewJobResponse) {

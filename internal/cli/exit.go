@@ -94,7 +94,7 @@ func (h *hub) explain(ctx context.Context, err error) error {
 	if !ok {
 		return err
 	}
-	if !call.IsRemote() {
+	if !call.IsRemote() && !unknownCall(err) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}

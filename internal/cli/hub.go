@@ -33,7 +33,9 @@ type hub struct {
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
 	admins   adminv1connect.AdminServiceClient
-	name     string // of the context
+	recovery adminv1connect.RecoveryServiceClient
+	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
+	name     string                               // of the context
 	server   string
 	tenant   string
 	knock    func(context.Context) error // connects, says nothing, and tells why that failed
@@ -69,6 +71,8 @@ func dial(cfg *Config, c Context, now time.Time) (*hub, error) {
 	client := connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: transport, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
 	h := newHub(client)
+	h.backups = adminv1connect.NewRecoveryServiceClient(connect.NewClient(connecthttp.NewTransport(
+		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
 	return h, nil
@@ -97,6 +101,8 @@ func newHub(client *connect.Client) *hub {
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		admins:   adminv1connect.NewAdminServiceClient(client),
+		recovery: adminv1connect.NewRecoveryServiceClient(client),
+		backups:  adminv1connect.NewRecoveryServiceClient(client),
 		tenant:   flink.DefaultTenant,
 	}
 }
