@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -36,8 +37,34 @@ type Config struct {
 	// Flink there for a few seconds. 0: never.
 	CheckHomes time.Duration `yaml:"checkHomes"`
 	// AgentImage is the image that invitations name for the agent's chart.
-	AgentImage Image `yaml:"agentImage,omitempty"`
-	Log        Log   `yaml:"log,omitempty"`
+	AgentImage Image  `yaml:"agentImage,omitempty"`
+	Log        Log    `yaml:"log,omitempty"`
+	Backup     Backup `yaml:"backup,omitempty"`
+}
+
+// Backup is the schedule of backups. Without Dir there are none.
+type Backup struct {
+	Dir   string        `yaml:"dir,omitempty"`
+	Every time.Duration `yaml:"every,omitempty"` // 0: an hour
+	Keep  int           `yaml:"keep,omitempty"`  // 0: 24
+}
+
+func (b Backup) every() time.Duration { return cmp.Or(b.Every, time.Hour) }
+func (b Backup) keep() int            { return cmp.Or(b.Keep, 24) }
+
+func (b Backup) validate() error {
+	var errs []error
+	if b.Dir == "" && b != (Backup{}) {
+		errs = append(errs, errors.New("backup.dir: is required for backups: a directory on another disk than the hub's"))
+	}
+	if b.every() < time.Minute {
+		errs = append(errs, fmt.Errorf("backup.every: %s: must be at least 1m", b.Every))
+	}
+	if b.Keep < 0 {
+		errs = append(errs, fmt.Errorf("backup.keep: %d: must be at least 1", b.Keep))
+	}
+
+	return errors.Join(errs...)
 }
 
 // Image names a container image. An empty part is left to the chart.
@@ -163,7 +190,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	return errors.Join(errs...)
+	return errors.Join(append(errs, c.Backup.validate())...)
 }
 
 // AdminAddr is the host:port that admins are told to dial. Of a port 0 only a running hub knows more: see Hub.AdminAddr.

@@ -80,8 +80,10 @@ func missing(name string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// openMAC is the func that proves rows.
-func openMAC(dir string) (func(store.FeedRow) []byte, error) {
+// macKey signs what agents keep for the hub, so that a restored hub can trust it.
+type macKey []byte
+
+func openMAC(dir string) (macKey, error) {
 	text, err := os.ReadFile(filepath.Join(dir, macFile))
 	if err != nil {
 		return nil, fmt.Errorf("reading the key that signs rows: %w: %s", err, remedy(err, macFile))
@@ -91,11 +93,11 @@ func openMAC(dir string) (func(store.FeedRow) []byte, error) {
 		return nil, fmt.Errorf("reading the key that signs rows: %s does not hold %d hex digits: restore it from a backup of this hub", macFile, 2*macBytes)
 	}
 
-	return func(r store.FeedRow) []byte { return rowMAC(key, r) }, nil
+	return key, nil
 }
 
-// rowMAC is HMAC-SHA256 over every field of a row but itself, each with its length, so that no two rows read alike.
-func rowMAC(key []byte, r store.FeedRow) []byte {
+// row is HMAC-SHA256 over every field of a row but itself, each with its length, so that no two rows read alike.
+func (key macKey) row(r store.FeedRow) []byte {
 	h := hmac.New(sha256.New, key)
 	for _, s := range []string{
 		r.ClusterUID, r.UID, string(r.Policy), string(r.Hash), string(r.Body),
@@ -103,6 +105,17 @@ func rowMAC(key []byte, r store.FeedRow) []byte {
 	} {
 		fmt.Fprintf(h, "%d:%s", len(s), s)
 	}
+
+	return h.Sum(nil)
+}
+
+// signed reports whether a row has the MAC of this key.
+func (key macKey) signed(r store.FeedRow) bool { return hmac.Equal(r.MAC, key.row(r)) }
+
+// receipt is the MAC of a cluster's receipt. What is signed of a row begins with a digit, so neither can stand for the other.
+func (key macKey) receipt(text []byte) []byte {
+	h := hmac.New(sha256.New, key)
+	fmt.Fprintf(h, "receipt:%s", text)
 
 	return h.Sum(nil)
 }

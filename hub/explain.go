@@ -3,7 +3,9 @@ package hub
 import (
 	"errors"
 
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
+	"github.com/waterwheel-io/waterwheel/hub/backup"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
@@ -23,6 +25,9 @@ func explain(err error) admin.Refusal {
 
 		return admin.Refusal{Kind: kind, Text: e.Error()}
 	}
+	if e, ok := errors.AsType[recovery.Refusal](err); ok {
+		return admin.Refusal{Kind: admin.State, Text: e.Error()}
+	}
 	for _, known := range []struct {
 		err  error
 		kind admin.Kind
@@ -37,6 +42,8 @@ func explain(err error) admin.Refusal {
 		{identity.ErrID, admin.Invalid},
 		{ca.ErrJoined, admin.State},
 		{ca.ErrInUse, admin.State},
+		{backup.ErrBusy, admin.State},
+		{backup.ErrFailed, admin.State},
 	} {
 		if errors.Is(err, known.err) {
 			return admin.Refusal{Kind: known.kind, Text: err.Error()}

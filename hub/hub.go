@@ -48,12 +48,14 @@ type Hub struct {
 	cfg       Config
 	log       *slog.Logger
 	authority *ca.Authority
+	mac       macKey
 	store     *store.Store
 	members   *ca.Members
 	sessions  *session.Server
 	live      func(string) session.Live   // of sessions, by cluster uid; tests play the agents
 	pins      func(context.Context) error // releases snapshots that other jobs no longer need
 	moves     func(context.Context) error // has the jobs that move between clusters go on
+	backups   func(context.Context) error // writes scheduled backups; nil: there are none
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
 
@@ -77,15 +79,14 @@ func New(ctx context.Context, cfg Config, deps Deps) (*Hub, error) {
 	if h.authority, err = openAuthority(cfg); err != nil {
 		return nil, err
 	}
-	mac, err := openMAC(cfg.Dir)
-	if err != nil {
+	if h.mac, err = openMAC(cfg.Dir); err != nil {
 		return nil, err
 	}
 	if err := h.bind(ctx, deps); err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
 	h.store, err = store.Open(ctx, store.Options{
-		Dir: filepath.Join(cfg.Dir, storeDir), Logger: h.log, MAC: mac, Registerer: deps.Registry,
+		Dir: filepath.Join(cfg.Dir, storeDir), Logger: h.log, MAC: h.mac.row, Registerer: deps.Registry,
 	})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
@@ -172,7 +173,7 @@ func (h *Hub) wire(deps Deps) error {
 		func(outcome string) { metrics.Reattests.Inc(outcome) }, h.log)
 	measured := h.newFigures(registry)
 	h.sessions, err = session.New(session.Config{
-		Figures: measured.Put,
+		Figures: measured.Put, Recovery: h.recovery(desired),
 		Heard: func(uid string) {
 			h.traces.Heard(uid)
 			desired.Heard(uid)
@@ -193,7 +194,7 @@ func (h *Hub) wire(deps Deps) error {
 		noMore()
 		h.sessions.Drain()
 	}
-	h.agents = newAgentServer(handshakes, source, domain, h.members.Check, h.log)
+	h.agents = newAgentServer(handshakes, source, domain, h.mayConnect, h.log)
 	h.members.Register(h.agents)
 	h.sessions.Register(h.agents)
 
@@ -209,6 +210,7 @@ func (h *Hub) wire(deps Deps) error {
 		},
 	})
 	desired.Choose, desired.Away, h.fleet = all.Choose, all.Away, all
+	h.backups = h.newSchedule(registry)
 	changes := traced{desired, h.traces}
 	api := admin.Handler(admin.Config{
 		Store: h.store,
@@ -219,16 +221,16 @@ func (h *Hub) wire(deps Deps) error {
 			return admin.Preview{Result: string(p.Result), Changes: p.Changes, Effects: p.Effects}, err
 		},
 		Check: desired.Check, Delete: changes.Delete, Restart: changes.Restart, RestartUnsaved: changes.RestartUnsaved,
-		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired,
+		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired, Recovery: desired,
 		TakeSnapshot: desired.TakeSnapshot, ExportSnapshot: desired.ExportSnapshot, DeleteSnapshots: desired.DeleteSnapshots, PruneSnapshots: desired.PruneSnapshots,
 		CreateTenant: desired.CreateTenant, SetTenantRules: desired.SetTenantRules,
 		Invite: h.invite,
 		Remove: func(ctx context.Context, who, name string, force bool) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
 		},
-		IssueAdmin: h.issueAdmin,
-		Session:    h.session,
-		Now:        measured.Now, Past: measured.Past,
+		IssueAdmin: h.issueAdmin, Backup: h.newDownloads().Open,
+		Session: h.session,
+		Now:     measured.Now, Past: measured.Past,
 		Explain: explain,
 		Count:   func(method, code string) { metrics.AdminRequests.Inc(method, code) },
 		Logger:  h.log,
@@ -243,6 +245,9 @@ func (h *Hub) session(clusterUID string) admin.Session {
 	l := h.live(clusterUID)
 	if l.Message == "" {
 		l.Message = h.members.Suspected(clusterUID)
+	}
+	if l.Message == "" {
+		l.Message = h.members.Namesake(clusterUID)
 	}
 
 	return admin.Session{
@@ -355,6 +360,9 @@ func (h *Hub) serve(ctx context.Context) error {
 		{Name: "fleet", Run: h.fleet.Run},
 		{Name: "garbage", Run: collect},
 		{Name: "admins", Run: func(ctx context.Context) error { return serveAdmins(ctx, h.people, h.peoplePort) }},
+	}
+	if h.backups != nil {
+		tasks = append(tasks, run.Task{Name: "backups", Run: h.backups})
 	}
 	for _, s := range h.watch {
 		tasks = append(tasks, run.Task{Name: "telemetry", Run: s.Run})

@@ -18,7 +18,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
-	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
 // A hub is made in a directory inside its own, since that may be a mounted volume, and moved out of it when it is whole.
@@ -72,7 +71,7 @@ func Exists(cfg Config) (bool, error) {
 		return false, err
 	}
 	if missing(filepath.Join(cfg.Dir, storeDir)) {
-		return false, fmt.Errorf("the hub in %s lacks its %s: restore it from a backup of this hub", cfg.Dir, storeDir)
+		return false, fmt.Errorf("the hub in %s lacks its %s: restore it from a backup of this hub with `waterwheel-hub restore`", cfg.Dir, storeDir)
 	}
 
 	return true, nil
@@ -177,28 +176,33 @@ func initStore(ctx context.Context, dir string, log *slog.Logger) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("creating the store's directory: %w", err)
 	}
-	s, err := store.Open(ctx, store.Options{Dir: dir, Init: true, Logger: log})
+
+	return withStore(ctx, store.Options{Dir: dir, Init: true, Logger: log}, func(ctx context.Context, s *store.Store) error {
+		a := store.Audit{Who: "init", Verb: "tenant.create", Object: flink.DefaultTenant}
+		_, err := s.Write(ctx, a, func(txn *store.Txn) error {
+			txn.PutTenant(store.Tenant{Name: flink.DefaultTenant})
+
+			return nil
+		})
+		if err != nil {
+			return fmt.Errorf("creating the tenant %s: %w", flink.DefaultTenant, err)
+		}
+
+		return nil
+	})
+}
+
+// withStore opens a store outside of a running hub, and runs it for as long as use takes.
+func withStore(ctx context.Context, o store.Options, use func(context.Context, *store.Store) error) error {
+	s, err := store.Open(ctx, o)
 	if err != nil {
 		return err
 	}
-	err = run.Once(ctx, run.Task{Name: "creating the tenant " + flink.DefaultTenant, Run: func(ctx context.Context) error {
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
+	running, stop := context.WithCancel(ctx)
+	ended := make(chan error, 1)
+	go func() { ended <- s.Run(running) }()
+	err = use(ctx, s)
+	stop()
 
-		return run.Once(ctx,
-			run.Task{Name: "store", Run: s.Run},
-			run.Task{Name: "write", Run: func(ctx context.Context) error {
-				defer stop()
-				a := store.Audit{Who: "init", Verb: "tenant.create", Object: flink.DefaultTenant}
-				_, err := s.Write(ctx, a, func(txn *store.Txn) error {
-					txn.PutTenant(store.Tenant{Name: flink.DefaultTenant})
-
-					return nil
-				})
-
-				return err
-			}})
-	}})
-
-	return errors.Join(err, s.Close())
+	return errors.Join(err, <-ended, s.Close())
 }

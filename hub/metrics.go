@@ -51,7 +51,7 @@ func (h *Hub) liveStatus(view store.View, uid string) (store.Cluster, flink.Stat
 		return c, flink.Status{}
 	}
 	row, _ := h.store.Status(uid)
-	if row.Term < a.Term || row.Status.State == "" {
+	if j, _ := view.Job(uid); j.Unclear != "" || row.Term < a.Term || row.Status.State == "" {
 		return c, flink.Status{State: flink.Pending}
 	}
 

@@ -16,7 +16,8 @@ import (
 // restarts without knowing that its job moves or is deleted, or that its cluster was removed.
 func (s *service) advise(view *store.View, job store.Job, holder store.Cluster, p *flinkv1.JobStatus) {
 	removed := p.GetFreshness() == Frozen
-	restarts := job.AwaitsTarget() || !job.Moving() && !job.Deleting && !removed
+	blocked := s.blocked(view, job)
+	restarts := blocked == "" && (job.AwaitsTarget() || !job.Moving() && !job.Deleting && !removed)
 	current := func(text string) string {
 		if text = withName(text, job.Name); restarts {
 			return text
@@ -38,6 +39,11 @@ func (s *service) advise(view *store.View, job store.Job, holder store.Cluster, 
 		if m != nil {
 			m.SetMessage(past(m.GetMessage()))
 		}
+	}
+	if blocked != "" {
+		showBlocked(job, blocked, p)
+
+		return
 	}
 	p.SetMessage(current(p.GetMessage()))
 	if ways := s.waysOut(view, job, holder, p.GetFreshness()); len(ways) > 0 {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -148,8 +149,10 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 	switch {
 	case c.State == store.ClusterRemoved || c.Banned:
 		return fmt.Sprintf("Removed on %s; the hub refuses its agent", c.RemovedAt.UTC().Format(time.DateOnly))
+	case c.Awaited():
+		return explainUnconfirmed(c, s)
 	case c.State == store.ClusterInvited:
-		return "Waiting for the agent to join"
+		return cmp.Or(s.Message, "Waiting for the agent to join")
 	case needsPerson(c, s, now) != "":
 		return needsPerson(c, s, now)
 	case !s.Up && !now.Before(c.CertNotAfter):

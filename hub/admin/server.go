@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"io"
 	"log/slog"
 	"net/http"
 	"time"
@@ -44,6 +45,10 @@ type Config struct {
 	Fleet Fleet
 	// Decisions answers what agents decide about jobs.
 	Decisions Decisions
+	// Recovery settles what is unclear after a restore; nil: nothing is.
+	Recovery Recovery
+	// Backup makes a checked copy of the store. The caller closes it.
+	Backup func(ctx context.Context) (copied io.ReadSeekCloser, revision store.Revision, err error)
 	// TakeSnapshot has a job's agent take a savepoint; notAfter may be zero. The name of the snapshot ends with the id.
 	TakeSnapshot func(ctx context.Context, who, tenant, name string, notAfter time.Time) (id string, err error)
 	// ExportSnapshot has a job's agent copy a savepoint.
@@ -129,6 +134,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)
 	adminv1connect.RegisterJobServiceHandler(server, s)
+	adminv1connect.RegisterRecoveryServiceHandler(server, s)
 	// A misspelt field in JSON is refused, as it is in a manifest: dropping it would do something else than was asked.
 	json := connectproto.NewJSONCodec()
 	json.UnmarshalOptions.DiscardUnknown = false
@@ -136,7 +142,7 @@ func Handler(cfg Config) http.Handler {
 	connecthttp.Mount(mux, server, connecthttp.WithReadMaxBytes(MaxRequestBytes),
 		connecthttp.WithCodecs(connectproto.NewBinaryCodec(), json))
 
-	return mux
+	return withDeadlines(mux)
 }
 
 // service implements the services.

@@ -1,0 +1,38 @@
+package hub
+
+import (
+	"context"
+	"errors"
+
+	"github.com/waterwheel-io/waterwheel/hub/ca"
+	"github.com/waterwheel-io/waterwheel/hub/jobs"
+	"github.com/waterwheel-io/waterwheel/hub/session"
+	"github.com/waterwheel-io/waterwheel/internal/identity"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
+)
+
+// recovery joins the parts that repair a hub which has lost changes.
+func (h *Hub) recovery(desired *jobs.Service) *session.Recovery {
+	desired.Signed, desired.Decode = h.mac.signed, wire.OrderFromBytes
+	h.members.SignReceipt = h.mac.receipt
+
+	return &session.Recovery{
+		Readmit: func(ctx context.Context, p session.Peer, receipt []byte) error {
+			return h.members.Readmit(ctx, p.ClusterUID, receipt, p.Serial, p.NotAfter)
+		},
+		Offered: desired.Offered,
+		Confirm: func(ctx context.Context, clusterUID string, offered func(string) bool, maxEpoch int64, cursor string) error {
+			return desired.Confirm(ctx, clusterUID, jobs.Confirmation{Offered: offered, MaxEpoch: maxEpoch, Cursor: cursor})
+		},
+	}
+}
+
+// mayConnect lets a cluster finish the handshake that has this hub's certificate and no record: it joined after the backup. No
+// method serves it before it has shown its receipt.
+func (h *Hub) mayConnect(p identity.Peer) error {
+	if err := h.members.Check(p); !errors.Is(err, ca.ErrNotFound) {
+		return err
+	}
+
+	return nil
+}
