@@ -18,7 +18,8 @@ func command() *cobra.Command {
 		RunE:              func(c *cobra.Command, _ []string) error { return serve(c.Context(), file) },
 	}
 	root.Flags().StringVar(&file, "config", "", "the hub's configuration file")
-	root.AddCommand(initCommand(), adminCommand(), contextCommand(), reachCommand(), build.Command("waterwheel-hub", build.Version(version)))
+	root.AddCommand(initCommand(), adminCommand(), contextCommand(), reachCommand(), keysCommand(), restoreCommand(), idleCommand(),
+		build.Command("waterwheel-hub", build.Version(version)))
 
 	return root
 }

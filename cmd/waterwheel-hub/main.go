@@ -5,6 +5,9 @@
 //	waterwheel-hub admin NAME --offline --dir DIR   make a further admin
 //	waterwheel-hub context --dir DIR            print a context of an admin, for waterwheel config import
 //	waterwheel-hub reach HOST:PORT              tell whether the hub answers there
+//	waterwheel-hub keys export|import --dir DIR save the hub's keys, or put them back
+//	waterwheel-hub restore FILE --dir DIR       replace a stopped hub's database by a backup
+//	waterwheel-hub idle                         do nothing, in the place of a hub that is being restored
 //	waterwheel-hub version
 package main
 
@@ -15,11 +18,6 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
-
-	"github.com/waterwheel-io/waterwheel/hub"
-	"github.com/waterwheel-io/waterwheel/hub/traces"
-	"github.com/waterwheel-io/waterwheel/internal/build"
-	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
 // version may be set by the linker; build.Version knows it else.
@@ -32,29 +30,4 @@ func main() {
 		fmt.Fprintln(os.Stderr, "error:", strings.ReplaceAll(err.Error(), "\n", "; "))
 		os.Exit(1)
 	}
-}
-
-func serve(ctx context.Context, file string) error {
-	if file == "" {
-		return fmt.Errorf("--config is required: waterwheel-hub --config DIR/hub.yaml (create the hub with waterwheel-hub init --dir DIR)")
-	}
-	cfg, err := hub.LoadConfig(file)
-	if err != nil {
-		return err
-	}
-	log, err := telemetry.NewLogger(os.Stderr, cfg.Log.Format, cfg.Log.Level)
-	if err != nil {
-		return err
-	}
-	tracer, stop, err := traces.Export(ctx, build.Version(version), log)
-	if err != nil {
-		log.Error("no traces are sent", telemetry.Err(err)) // and nothing else depends on them
-	}
-	defer stop()
-	h, err := hub.New(ctx, cfg, hub.Deps{Logger: log, Registry: telemetry.NewRegistry(build.Version(version)), Tracer: tracer})
-	if err != nil {
-		return err
-	}
-
-	return h.Run(ctx)
 }

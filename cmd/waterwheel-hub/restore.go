@@ -1,0 +1,140 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/waterwheel-io/waterwheel/hub"
+	"github.com/waterwheel-io/waterwheel/internal/shell"
+)
+
+// maxKeys bounds the file that `keys import` reads, in bytes.
+const maxKeys = 1 << 20
+
+const afterRestore = `
+Start the hub. Agents reconnect without a token and return the newest version of each job.
+Then run ` + "`waterwheel recover`" + ` to see what is still open. Drains are paused, and unused join tokens no longer work.
+
+Lost for good, if it happened after the backup:
+  - changes that had not reached an agent, and spec.placement and spec.priority: apply your manifests again
+  - moves and failovers whose target was not starting the job yet
+  - earlier versions of jobs, their moves, and the audit log
+  - labels and cordons of clusters, healing rules of tenants, and tenants without jobs
+  - removals of clusters: their agents can connect again, until you remove them again
+`
+
+// withDir adds the flag --dir, and calls run with it as an absolute path.
+func withDir(c *cobra.Command, run func(c *cobra.Command, dir string, args []string) error) *cobra.Command {
+	dir := c.Flags().String("dir", "", "directory of the hub")
+	c.MarkFlagRequired("dir") //nolint:errcheck // the flag stands above
+	c.RunE = func(c *cobra.Command, args []string) error {
+		abs, err := filepath.Abs(*dir)
+		if err != nil {
+			return err
+		}
+
+		return run(c, abs, args)
+	}
+
+	return c
+}
+
+// input opens a file, or standard input for "-".
+func input(c *cobra.Command, name string) (io.ReadCloser, error) {
+	if name == "-" {
+		return io.NopCloser(c.InOrStdin()), nil
+	}
+
+	return os.Open(name)
+}
+
+func restoreCommand() *cobra.Command {
+	return withDir(&cobra.Command{
+		Use: "restore FILE|DIRECTORY|-", Short: "Replace a stopped hub's database by a backup, or by the newest one in a directory", Args: cobra.ExactArgs(1),
+	}, func(c *cobra.Command, dir string, args []string) error {
+		name, out := args[0], c.OutOrStdout()
+		if info, err := os.Stat(name); err == nil && info.IsDir() {
+			if name, err = hub.NewestBackup(dir, name); err != nil {
+				return err
+			}
+			fmt.Fprintf(out, "The newest backup is %s.\n", name)
+		}
+		from, err := input(c, name)
+		if err != nil {
+			return err
+		}
+		defer from.Close()
+		fmt.Fprintln(out, "Copying and checking the backup.")
+		info, err := hub.Restore(c.Context(), dir, from)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "Restored revision %d, written at %s. Jobs: %d, clusters: %d.\n",
+			info.Revision, info.LastWrite.UTC().Format(time.RFC3339), info.Jobs, info.Clusters)
+		if info.PreviousDir != "" {
+			fmt.Fprintf(out, "The previous database is kept in %s.\n", info.PreviousDir)
+		}
+		fmt.Fprint(out, afterRestore)
+
+		return nil
+	})
+}
+
+func keysCommand() *cobra.Command {
+	c := &cobra.Command{Use: "keys", Short: "Save the hub's keys, or put them back before a restore", Args: cobra.NoArgs}
+	c.AddCommand(withDir(&cobra.Command{
+		Use: "export", Short: "Print the hub's private keys and its configuration. Whoever has them can act as the hub", Args: cobra.NoArgs,
+	}, exportKeys), withDir(&cobra.Command{
+		Use: "import FILE|-", Short: "Put exported keys into an empty directory", Args: cobra.ExactArgs(1),
+	}, importKeys))
+
+	return c
+}
+
+func exportKeys(c *cobra.Command, dir string, _ []string) error {
+	text, err := hub.ExportKeys(dir)
+	if err == nil {
+		_, err = c.OutOrStdout().Write(text)
+	}
+
+	return err
+}
+
+func importKeys(c *cobra.Command, dir string, args []string) error {
+	from, err := input(c, args[0])
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	text, err := io.ReadAll(io.LimitReader(from, maxKeys))
+	if err != nil {
+		return err
+	}
+	changed, err := hub.ImportKeys(dir, text)
+	if err != nil {
+		return err
+	}
+	done := "Imported the keys into " + dir
+	if !changed {
+		done = dir + " already has these keys"
+	}
+	fmt.Fprintf(c.OutOrStdout(), "%s. Next:\n  %s\n", done, shell.Line("waterwheel-hub", "restore", "FILE", "--dir", dir))
+
+	return nil
+}
+
+// idleCommand keeps a container alive whose image has no other program for that.
+func idleCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "idle", Short: "Do nothing until SIGTERM, so that `kubectl exec` can restore the hub in its pod", Args: cobra.NoArgs,
+		Run: func(c *cobra.Command, _ []string) {
+			fmt.Fprintln(c.OutOrStdout(), "The hub is not running. Restore it with `kubectl exec`, then set restoreMode=false (docs/operations/hub.md).")
+			<-c.Context().Done()
+		},
+	}
+}

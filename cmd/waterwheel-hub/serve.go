@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/waterwheel-io/waterwheel/hub"
+	"github.com/waterwheel-io/waterwheel/hub/traces"
+	"github.com/waterwheel-io/waterwheel/internal/build"
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+)
+
+func serve(ctx context.Context, file string) error {
+	if file == "" {
+		return fmt.Errorf("--config is required: waterwheel-hub --config DIR/hub.yaml (create the hub with waterwheel-hub init --dir DIR)")
+	}
+	cfg, err := hub.LoadConfig(file)
+	if err != nil {
+		return err
+	}
+	log, err := telemetry.NewLogger(os.Stderr, cfg.Log.Format, cfg.Log.Level)
+	if err != nil {
+		return err
+	}
+	tracer, stop, err := traces.Export(ctx, build.Version(version), log)
+	if err != nil {
+		log.Error("no traces are sent", telemetry.Err(err)) // and nothing else depends on them
+	}
+	defer stop()
+	h, err := hub.New(ctx, cfg, hub.Deps{Logger: log, Registry: telemetry.NewRegistry(build.Version(version)), Tracer: tracer})
+	if err != nil {
+		return err
+	}
+
+	return h.Run(ctx)
+}
