@@ -47,6 +47,18 @@ persistence:
   # Only for tests: all data is lost with the pod.
   ephemeral: false
 
+# Scheduled backups. They do not have the hub's keys: save those once with `waterwheel-hub keys export`.
+backup:
+  # Name of the claim that gets them, on other storage than the hub's. Empty: no backups.
+  existingClaim: ""
+  # At least 1m.
+  every: 1h
+  # How many of the newest stay.
+  keep: 24
+
+# true: the pod does not start the hub, so that you can restore it with `kubectl exec`.
+restoreMode: false
+
 service:
   agents:
     # ClusterIP, NodePort or LoadBalancer. TLS must reach the hub unchanged.

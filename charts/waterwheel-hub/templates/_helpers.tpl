@@ -99,6 +99,12 @@ agentImage:
   repository: {{ include "hub.agentRepository" . | quote }}
   tag: {{ include "hub.agentTag" . | quote }}
 {{- end }}
+{{- if (.Values.backup).existingClaim }}
+backup:
+  dir: /var/backups/waterwheel
+  every: {{ .Values.backup.every | default "1h" }}
+  keep: {{ .Values.backup.keep | default 24 | int }}
+{{- end }}
 log:
   level: {{ .Values.log.level }}
   format: {{ .Values.log.format }}
@@ -189,6 +195,21 @@ persistence.size: {{ quote .Values.persistence.size }}: must be a size such as 5
 {{- end }}
 {{- if and .Values.persistence.existingClaim .Values.persistence.ephemeral }}
 persistence.ephemeral: cannot be combined with persistence.existingClaim; choose one
+{{- end }}
+{{- with (.Values.backup).every }}
+{{- if not (regexMatch "^([0-9]+(\\.[0-9]+)?(s|m|h))+$" .) }}
+backup.every: {{ quote . }}: must be a duration such as 1h
+{{- else if lt (include "hub.later" .) (include "hub.later" "1m") }}
+backup.every: {{ . }}: must be at least 1m
+{{- end }}
+{{- end }}
+{{- with (.Values.backup).existingClaim }}
+{{- if eq . ($.Values.persistence.existingClaim | default "data-waterwheel-hub-0") }}
+backup.existingClaim: {{ quote . }}: must be another claim than the hub's own
+{{- end }}
+{{- end }}
+{{- if and .Values.restoreMode .Values.persistence.ephemeral }}
+restoreMode: cannot be combined with persistence.ephemeral: the restored data would be lost with the pod
 {{- end }}
 {{- range $name, $s := .Values.service }}
 {{- if and $s.nodePort (eq $s.type "ClusterIP") }}

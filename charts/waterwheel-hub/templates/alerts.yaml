@@ -74,6 +74,14 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: No agent is connected to the hub
+        {{- if ($.Values.backup).existingClaim }}
+        - alert: WaterwheelBackupOverdue
+          expr: time() - waterwheel_hub_backup_timestamp_seconds > waterwheel_hub_backup_interval_seconds
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: The hub cannot write its scheduled backup; see its log
+        {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

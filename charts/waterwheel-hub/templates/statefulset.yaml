@@ -29,6 +29,7 @@ spec:
       affinity: {{- toYaml . | nindent 8 }}
       {{- end }}
       terminationGracePeriodSeconds: 60
+      {{- if not .Values.restoreMode }}
       initContainers:
         # Makes the CA, the database and the first admin in an empty volume. Where there is a hub of this trust domain, it
         # does nothing; where there is anything else, it refuses.
@@ -51,12 +52,17 @@ spec:
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/waterwheel}
+      {{- end }}
       containers:
         - name: hub
           image: {{ include "hub.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [waterwheel-hub]
+          {{- if .Values.restoreMode }}
+          args: [idle]
+          {{- else }}
           args: [--config, /etc/waterwheel/hub.yaml]
+          {{- end }}
           {{- with .Values.tracing }}
           {{- if .endpoint }}
           env:
@@ -73,6 +79,7 @@ spec:
             - {name: metrics, containerPort: 7445}
             {{- end }}
             - {name: health, containerPort: 7446}
+          {{- if not .Values.restoreMode }}
           # A start walks every page of the database: long where it is large.
           startupProbe:
             httpGet: {path: /healthz, port: health}
@@ -87,11 +94,19 @@ spec:
             httpGet: {path: /readyz, port: health}
             periodSeconds: 5
             timeoutSeconds: 5
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: config, mountPath: /etc/waterwheel, readOnly: true}
             - {name: data, mountPath: /var/lib/waterwheel}
+            {{- if (.Values.backup).existingClaim }}
+            - {name: backups, mountPath: /var/backups/waterwheel}
+            {{- end }}
       volumes:
+        {{- with (.Values.backup).existingClaim }}
+        - name: backups
+          persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
         - name: config
           configMap: {name: {{ include "hub.name" . }}, defaultMode: 0444}
         {{- if .Values.persistence.ephemeral }}

@@ -28,3 +28,4 @@ nodeSelector: {pool: system}
 tolerations: [{key: system, operator: Exists}]
 affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: In, values: [linux]}]}]}}}
 priorityClassName: system-cluster-critical
+backup: {existingClaim: backups, every: 30m, keep: 48}
