@@ -22,12 +22,7 @@ var (
 // TestMix does all verbs and faults in random order, and checks each rule of the oracle.
 func TestMix(t *testing.T) {
 	t.Parallel()
-	bounds := strings.SplitN(*seedRange, "-", 2)
-	first, err1 := strconv.ParseUint(bounds[0], 10, 63)
-	last, err2 := strconv.ParseUint(bounds[len(bounds)-1], 10, 63)
-	if err1 != nil || err2 != nil || last < first {
-		t.Fatalf("-seeds %q: must be a number, or a range such as 1-2000", *seedRange)
-	}
+	first, last := parseSeeds(t, *seedRange)
 	failed := map[rule][]uint64{}
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -48,6 +43,17 @@ func TestMix(t *testing.T) {
 	for broken, seeds := range failed {
 		t.Errorf("%d of %d seeds break %q: %v", len(seeds), last-first+1, broken, seeds)
 	}
+}
+
+func parseSeeds(t *testing.T, text string) (first, last uint64) {
+	t.Helper()
+	bounds := strings.SplitN(text, "-", 2)
+	first, err1 := strconv.ParseUint(bounds[0], 10, 63)
+	last, err2 := strconv.ParseUint(bounds[len(bounds)-1], 10, 63)
+	if err1 != nil || err2 != nil || last < first {
+		t.Fatalf("seeds %q: must be a number, or a range such as 1-2000", text)
+	}
+	return first, last
 }
 
 func (r report) check(t *testing.T) {
@@ -111,7 +117,9 @@ func (m mix) play(t *testing.T) report {
 	}, func(s *scenario) {
 		for _, step := range m.steps {
 			s.rand = rand.New(rand.NewPCG(step.seed, 0))
-			step.verb.do(s)
+			if step.verb.do(s); s.deleted {
+				return
+			}
 			s.wait(step.pause)
 		}
 		lost := r.IntN(2 * len(clusterNames))

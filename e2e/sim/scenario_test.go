@@ -50,16 +50,14 @@ type scenario struct {
 // play starts a job, lets it settle, runs steps, and checks how things end.
 func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r report) {
 	t.Helper()
-	dir, err := os.MkdirTemp("/dev/shm", "waterwheel-sim") //nolint:usetesting // on a disk, most of the time goes into fsync
-	if err != nil {
-		dir = t.TempDir()
-	}
+	dir := memoryDir(t)
 	defer os.RemoveAll(dir)
 	synctest.Test(t, func(t *testing.T) {
 		s := &scenario{
 			t: t, storage: sim.NewStorage(), oracle: newOracle(), rand: rand.New(rand.NewPCG(0, 0)),
 			cut: map[string]bool{}, stopped: map[string]bool{}, awaySince: map[string]time.Time{},
 		}
+		var err error
 		s.world, err = sim.New(t.Context(), dir, slog.New(slog.DiscardHandler))
 		s.must(err)
 		defer closeWorld(t, s.world)
@@ -71,6 +69,17 @@ func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r repor
 		s.oracle.with(func() { r = s.oracle.report })
 	})
 	return r
+}
+
+// memoryDir is a new directory, in memory if the system has such a place.
+func memoryDir(t *testing.T) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("/dev/shm", "waterwheel-sim") //nolint:usetesting // on a disk, most of the time goes into fsync
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
 }
 
 // longPath matches what makes paths long, and differs between two plays of a seed.

@@ -106,6 +106,26 @@ func (w *World) LoseHub(ctx context.Context) error {
 	return w.newHub(ctx)
 }
 
+// RestoreHub ends the hub, loses its directory, and starts it again from its exported keys and a backup.
+func (w *World) RestoreHub(ctx context.Context, backup string) error {
+	keys, err := hub.ExportKeys(w.cfg.Dir)
+	if err := errors.Join(err, w.StopHub(), os.RemoveAll(w.cfg.Dir)); err != nil {
+		return err
+	}
+	if _, err := hub.ImportKeys(w.cfg.Dir, keys); err != nil {
+		return err
+	}
+	from, err := os.Open(backup)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	if _, err := hub.Restore(ctx, w.cfg.Dir, from); err != nil {
+		return err
+	}
+	return w.StartHub(ctx)
+}
+
 // StartHub starts the hub in its directory: a new epoch.
 func (w *World) StartHub(ctx context.Context) error {
 	w.registry = telemetry.NewRegistry("world")

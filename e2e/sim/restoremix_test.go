@@ -1,0 +1,61 @@
+package sim_test
+
+import (
+	"flag"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+var restoreSeeds = flag.String("restore-seeds", "1-12", "seeds of TestRestoreInAMix: N, or FIRST-LAST")
+
+// TestRestoreInAMix is TestMix with a backup before a random step, and a restore after the last one. The clusters return in random order.
+func TestRestoreInAMix(t *testing.T) {
+	t.Parallel()
+	first, last := parseSeeds(t, *restoreSeeds)
+	for seed := first; seed <= last; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			m, file := newMix(seed), filepath.Join(memoryDir(t), "hub.backup")
+			at := int(seed % uint64(len(m.steps)))
+			next := m.steps[at].verb
+			m.steps[at].verb.do = func(s *scenario) {
+				next.do(s)
+				s.waitAMoment()
+				s.run("backup %s", file)
+			}
+			m.steps = append(m.steps, step{verb{do: func(s *scenario) { s.restore(file) }}, seed, 0})
+			m.play(t).check(t)
+		})
+	}
+}
+
+// restore loses the hub once all agents have their orders, and accepts the job if it is unclear.
+func (s *scenario) restore(file string) {
+	s.needMemory(0) // or healing waits for longer than the end of the scenario does
+	for _, name := range clusterNames {
+		s.repair(name)
+	}
+	s.wait(2 * time.Minute)
+	failsOver := s.isLost()
+	for _, name := range clusterNames {
+		s.cutOff(name)
+	}
+	s.log("! the hub is restored")
+	s.must(s.world.RestoreHub(s.t.Context(), file))
+	for _, i := range s.rand.Perm(len(clusterNames)) {
+		s.repair(clusterNames[i])
+		sleep(2 * time.Minute)
+	}
+	switch out, _ := s.world.Command(s.t.Context(), "", "recover"); {
+	case strings.Contains(out, "StoppedForMove"):
+		s.obey("recover accept clicks", out)
+	case strings.Contains(out, "Missing") && failsOver: // nothing runs it, and a person has to find its state
+		s.obey("recover accept clicks", out)
+		s.deleteJob()
+		s.leavesNothing()
+	case !strings.Contains(out, "Nothing to settle"):
+		s.breaks(wayOut, "%s", out)
+	}
+}
