@@ -106,7 +106,7 @@ func (c *conversion) options() {
 }
 
 // mounted are the settings by which a program gets files or variables, with what a job has in their place.
-var mounted = map[string]string{
+var mounted = map[string]string{ //nolint:gosec // names of settings
 	"kubernetes.secrets":                     "mount these Secrets with spec.podTemplate",
 	"kubernetes.env.secretKeyRef":            "add these variables to spec.env, from their Secrets",
 	"kubernetes.hadoop.conf.config-map.name": "mount this ConfigMap with spec.podTemplate, and name its path in HADOOP_CONF_DIR of spec.env",
