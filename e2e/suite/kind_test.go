@@ -5,6 +5,7 @@ package suite
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +37,7 @@ func setup(t *testing.T) *framework.Env {
 }
 
 // watchWorkloads returns a check, by the audit log, that the agent has changed no object in the jobs' namespace since.
+// It may release the lease of a JobManager that has ended.
 func watchWorkloads(t *testing.T, job *framework.Job) (checkUntouched func()) {
 	t.Helper()
 	var mark int64
@@ -44,7 +46,8 @@ func watchWorkloads(t *testing.T, job *framework.Job) (checkUntouched func()) {
 		framework.Must(t, err)
 		mark = end
 		return slices.DeleteFunc(events, func(e cluster.AuditEvent) bool {
-			return e.User.Username != agentUser || e.ObjectRef.Namespace != fleet.JobNamespace || e.ObjectRef.Resource == "events"
+			lease := e.Verb == "patch" && e.ObjectRef.Resource == "configmaps" && strings.HasSuffix(e.ObjectRef.Name, "-cluster-config-map")
+			return e.User.Username != agentUser || e.ObjectRef.Namespace != fleet.JobNamespace || e.ObjectRef.Resource == "events" || lease
 		})
 	}
 	if len(writes()) == 0 {
