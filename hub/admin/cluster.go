@@ -140,7 +140,7 @@ func (s *service) showCluster(view *store.View, c store.Cluster) *adminv1.Cluste
 		Message:     explainCluster(c, session, now),
 		MemoryTotal: session.MemoryTotal, MemoryUsed: session.MemoryUsed, FlinkVersions: session.FlinkVersions,
 		Resumes: clamp(session.Resumes), Labels: c.Labels, Cordoned: c.Cordoned, Drain: showDrain(c.Drain),
-		LargestProcess: session.Largest, StateRoot: session.StateRoot,
+		LargestProcess: session.Largest, StateRoot: session.StateRoot, Tenants: c.Tenants,
 	}.Build()
 }
 

@@ -77,6 +77,8 @@ type Cluster struct {
 	Drain        *Drain            `json:",omitempty"` // nil: its jobs stay
 	Replaced     bool              `json:",omitzero"`  // its agent joined with a new token after another one had joined
 	Recovery     Recovery          `json:",omitzero"`
+	Tenants      []string          `json:",omitempty"` // that own it, sorted; none: it is open to all
+	TenantsAt    time.Time         `json:",omitzero"`  // when Tenants last changed
 }
 
 // Recovery is how far a cluster has repaired a hub that lost changes.

@@ -1550,6 +1550,7 @@ type Cluster struct {
 	xxx_hidden_Drain                *Drain                 `protobuf:"bytes,19,opt,name=drain"`
 	xxx_hidden_LargestProcess       int64                  `protobuf:"varint,20,opt,name=largest_process,json=largestProcess"`
 	xxx_hidden_StateRoot            string                 `protobuf:"bytes,21,opt,name=state_root,json=stateRoot"`
+	xxx_hidden_Tenants              []string               `protobuf:"bytes,22,rep,name=tenants"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -1726,6 +1727,13 @@ func (x *Cluster) GetStateRoot() string {
 	return ""
 }
 
+func (x *Cluster) GetTenants() []string {
+	if x != nil {
+		return x.xxx_hidden_Tenants
+	}
+	return nil
+}
+
 func (x *Cluster) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -1808,6 +1816,10 @@ func (x *Cluster) SetLargestProcess(v int64) {
 
 func (x *Cluster) SetStateRoot(v string) {
 	x.xxx_hidden_StateRoot = v
+}
+
+func (x *Cluster) SetTenants(v []string) {
+	x.xxx_hidden_Tenants = v
 }
 
 func (x *Cluster) HasCreatedAt() bool {
@@ -1898,6 +1910,8 @@ type Cluster_builder struct {
 	LargestProcess int64
 	// Where its jobs keep their state, unless their spec says otherwise.
 	StateRoot string
+	// The tenants that own it. It gets no job of another tenant. Empty: it is open to all tenants.
+	Tenants []string
 }
 
 func (b0 Cluster_builder) Build() *Cluster {
@@ -1925,6 +1939,7 @@ func (b0 Cluster_builder) Build() *Cluster {
 	x.xxx_hidden_Drain = b.Drain
 	x.xxx_hidden_LargestProcess = b.LargestProcess
 	x.xxx_hidden_StateRoot = b.StateRoot
+	x.xxx_hidden_Tenants = b.Tenants
 	return m0
 }
 
@@ -7218,7 +7233,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
 	"\x12SkipClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
-	"\x13SkipClusterResponse\"\xf0\x06\n" +
+	"\x13SkipClusterResponse\"\x8a\a\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -7244,7 +7259,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x05drain\x18\x13 \x01(\v2\x1a.waterwheel.admin.v1.DrainR\x05drain\x12'\n" +
 	"\x0flargest_process\x18\x14 \x01(\x03R\x0elargestProcess\x12\x1d\n" +
 	"\n" +
-	"state_root\x18\x15 \x01(\tR\tstateRoot\x1a9\n" +
+	"state_root\x18\x15 \x01(\tR\tstateRoot\x12\x18\n" +
+	"\atenants\x18\x16 \x03(\tR\atenants\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8a\x01\n" +
