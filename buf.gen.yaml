@@ -28,3 +28,4 @@ plugins:
       - waterwheel.admin.v1.TenantService
       - waterwheel.admin.v1.AdminService
       - waterwheel.admin.v1.RecoveryService
+      - waterwheel.admin.v1.AccessService

@@ -13,6 +13,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -40,6 +41,8 @@ type Config struct {
 	AgentImage Image  `yaml:"agentImage,omitempty"`
 	Log        Log    `yaml:"log,omitempty"`
 	Backup     Backup `yaml:"backup,omitempty"`
+	// Access is how callers without an admin's certificate reach the admin API.
+	Access auth.Config `yaml:"access,omitempty"`
 }
 
 // Backup is the schedule of backups. Without Dir there are none.
@@ -190,7 +193,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	return errors.Join(append(errs, c.Backup.validate())...)
+	return errors.Join(append(errs, c.Backup.validate(), c.Access.Validate())...)
 }
 
 // AdminAddr is the host:port that admins are told to dial. Of a port 0 only a running hub knows more: see Hub.AdminAddr.

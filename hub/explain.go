@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
+	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/backup"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
@@ -36,6 +37,8 @@ func explain(err error) admin.Refusal {
 		{jobs.ErrNoTenant, admin.NotFound},
 		{ca.ErrNotFound, admin.NotFound},
 		{fleet.ErrNoCluster, admin.NotFound},
+		{auth.ErrNotFound, admin.NotFound},
+		{auth.ErrConflict, admin.State},
 		{ca.ErrName, admin.Invalid},
 		{ca.ErrAdminName, admin.Invalid},
 		{ca.ErrRequest, admin.Invalid},

@@ -19,6 +19,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
+	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
@@ -212,8 +213,12 @@ func (h *Hub) wire(deps Deps) error {
 	desired.Choose, desired.Away, h.fleet = all.Choose, all.Away, all
 	h.backups = h.newSchedule(registry)
 	changes := traced{desired, h.traces}
+	callers, err := auth.New(h.cfg.Access, h.store, h.log)
+	if err != nil {
+		return err
+	}
 	api := admin.Handler(admin.Config{
-		Store: h.store,
+		Store: h.store, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
 		Apply: changes.Apply, Notes: desired.Notes,
 		Preview: func(ctx context.Context, who string, want flink.Job, expect *int32) (admin.Preview, error) {
 			p, err := desired.Preview(ctx, who, want, expect)
@@ -237,7 +242,7 @@ func (h *Hub) wire(deps Deps) error {
 	})
 	h.people = newAdminServer(source, domain, api, h.log)
 
-	return nil
+	return h.cfg.Access.ShowPublicCertificate(h.people.TLSConfig, h.log)
 }
 
 // session is what the admin API shows of a cluster's session.

@@ -178,7 +178,6 @@ func TestPortsAreForTheirRolesOnly(t *testing.T) {
 		port, method string
 		cert         *tls.Certificate
 	}{
-		"admins: no certificate":       {adminPort, listTenants, nil},
 		"admins: of another authority": {adminPort, listTenants, stranger},
 		"agents: an admin":             {agentsPort, enrolMethod, cert},
 		"agents: of another authority": {agentsPort, enrolMethod, stranger},
@@ -186,6 +185,9 @@ func TestPortsAreForTheirRolesOnly(t *testing.T) {
 		if got, err := p.call(c.port, c.method, roots, c.cert); err == nil {
 			t.Errorf("%s: was let in and told %q", name, got)
 		}
+	}
+	if got, err := p.call(adminPort, listTenants, roots, nil); err != nil || !strings.Contains(got, `"unauthenticated"`) {
+		t.Errorf("anonymous on the admins' port: %q, %v", got, err)
 	}
 	// Without a certificate the agents' port lets a caller in as far as the table: it speaks gRPC only, so this is no 200.
 	if got, err := p.call(agentsPort, "/waterwheel.agent.v1.SyncService/Sync", roots, nil); err == nil && strings.Contains(got, "{") {

@@ -30,12 +30,13 @@ func roleAdmin(p identity.Peer) error {
 	return nil
 }
 
-// newAdminServer serves the admin API to those who hold an admin's certificate.
+// newAdminServer serves the admin API to those who hold an admin's certificate, and to those without any: they need a token.
 func newAdminServer(src identity.Source, trustDomain string, api http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler: api,
 		TLSConfig: identity.ServerTLS(identity.Server{
 			Source: src, TrustDomain: trustDomain, Check: roleAdmin, NextProtos: []string{"h2", "http/1.1"},
+			AllowAnonymous: true,
 		}),
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       requestTimeout,
@@ -45,6 +46,15 @@ func newAdminServer(src identity.Source, trustDomain string, api http.Handler, l
 		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: maxAdminStream},
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelInfo),
 	}
+}
+
+// tokenAddress is where callers with a token reach the hub, and the roots that they need there.
+func (h *Hub) tokenAddress() (address, roots string) {
+	if public := h.cfg.Access.PublicAddress; public != "" {
+		return public, ""
+	}
+
+	return h.AdminAddr(), string(identity.EncodeCertificates(h.authority.Roots()...))
 }
 
 // serveAdmins serves until ctx ends, then lets running calls finish for a moment.

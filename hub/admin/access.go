@@ -3,8 +3,12 @@ package admin
 import (
 	"errors"
 	"fmt"
+	"path"
 
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 // Caller is whom a method is for.
@@ -20,54 +24,134 @@ const (
 // ErrDenied is wrapped by every refusal of Authorize.
 var ErrDenied = errors.New("not allowed")
 
-// access is who may call what, on both ports. A method that is missing here cannot be called.
-var access = map[string]Caller{
-	"/waterwheel.agent.v1.EnrolService/Enrol":    Nobody,
-	"/waterwheel.agent.v1.EnrolService/Reattest": Nobody,
-	"/waterwheel.agent.v1.EnrolService/Renew":    Cluster,
-	"/waterwheel.agent.v1.SyncService/Sync":      Cluster,
+// rule is who may call a method.
+type rule struct {
+	caller Caller
+	role   access.Role          // that a caller of the admin API needs; empty: none
+	scope  func(req any) string // where it needs the role: a tenant or access.Hub; empty: anywhere, and the handler filters
+	people bool                 // tokens are refused: the call would outlast them, or lock people out
+}
 
-	"/waterwheel.admin.v1.AdminService/IssueAdmin":          Admin,
-	"/waterwheel.admin.v1.RecoveryService/CreateBackup":     Admin,
-	"/waterwheel.admin.v1.RecoveryService/GetRecovery":      Admin,
-	"/waterwheel.admin.v1.RecoveryService/SettleJob":        Admin,
-	"/waterwheel.admin.v1.RecoveryService/SkipCluster":      Admin,
-	"/waterwheel.admin.v1.TenantService/CreateTenant":       Admin,
-	"/waterwheel.admin.v1.TenantService/ListTenants":        Admin,
-	"/waterwheel.admin.v1.TenantService/SetTenantRules":     Admin,
-	"/waterwheel.admin.v1.ClusterService/InviteCluster":     Admin,
-	"/waterwheel.admin.v1.ClusterService/ListClusters":      Admin,
-	"/waterwheel.admin.v1.ClusterService/GetCluster":        Admin,
-	"/waterwheel.admin.v1.ClusterService/RemoveCluster":     Admin,
-	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     Admin,
-	"/waterwheel.admin.v1.ClusterService/DrainCluster":      Admin,
-	"/waterwheel.admin.v1.ClusterService/FailOverCluster":   Admin,
-	"/waterwheel.admin.v1.ClusterService/RebalanceClusters": Admin,
-	"/waterwheel.admin.v1.JobService/GetJobFigures":         Admin,
-	"/waterwheel.admin.v1.JobService/ExplainPlacement":      Admin,
-	"/waterwheel.admin.v1.JobService/ApplyJob":              Admin,
-	"/waterwheel.admin.v1.JobService/ApplyJobs":             Admin,
-	"/waterwheel.admin.v1.JobService/PreviewJob":            Admin,
-	"/waterwheel.admin.v1.JobService/GetJob":                Admin,
-	"/waterwheel.admin.v1.JobService/ListJobs":              Admin,
-	"/waterwheel.admin.v1.JobService/ListJobVersions":       Admin,
-	"/waterwheel.admin.v1.JobService/DeleteJob":             Admin,
-	"/waterwheel.admin.v1.JobService/RestartJob":            Admin,
-	"/waterwheel.admin.v1.JobService/CheckJob":              Admin,
-	"/waterwheel.admin.v1.JobService/AnswerDecision":        Admin,
-	"/waterwheel.admin.v1.JobService/MoveJob":               Admin,
-	"/waterwheel.admin.v1.JobService/ListSnapshots":         Admin,
-	"/waterwheel.admin.v1.JobService/CreateSnapshot":        Admin,
-	"/waterwheel.admin.v1.JobService/ExportSnapshot":        Admin,
-	"/waterwheel.admin.v1.JobService/DeleteSnapshots":       Admin,
-	"/waterwheel.admin.v1.JobService/PruneSnapshots":        Admin,
+func in(scope func(any) string, role access.Role) rule {
+	return rule{caller: Admin, role: role, scope: scope}
+}
+func hub(role access.Role) rule    { return rule{caller: Admin, role: role} }
+func person(role access.Role) rule { return rule{caller: Admin, role: role, people: true} }
+
+// rules is who may call what, on both ports. A method that is missing here cannot be called.
+var rules = map[string]rule{
+	"/waterwheel.agent.v1.EnrolService/Enrol":    {caller: Nobody},
+	"/waterwheel.agent.v1.EnrolService/Reattest": {caller: Nobody},
+	"/waterwheel.agent.v1.EnrolService/Renew":    {caller: Cluster},
+	"/waterwheel.agent.v1.SyncService/Sync":      {caller: Cluster},
+
+	"/waterwheel.admin.v1.AdminService/IssueAdmin":   person(access.Admin),
+	"/waterwheel.admin.v1.AccessService/ListAdmins":  hub(access.Admin),
+	"/waterwheel.admin.v1.AccessService/RevokeAdmin": person(access.Admin),
+	"/waterwheel.admin.v1.AccessService/SignOutUser": person(access.Admin),
+	"/waterwheel.admin.v1.AccessService/GetLogin":    {caller: Nobody},
+	"/waterwheel.admin.v1.AccessService/WhoAmI":      {caller: Admin, scope: anyTenant},
+	"/waterwheel.admin.v1.AccessService/CreateToken": in(grantScope, access.Admin),
+	"/waterwheel.admin.v1.AccessService/ListTokens":  in(tenantFilter, access.Admin),
+	"/waterwheel.admin.v1.AccessService/RevokeToken": in(tenantOrHub, access.Admin),
+
+	"/waterwheel.admin.v1.RecoveryService/CreateBackup": hub(access.Admin),
+	"/waterwheel.admin.v1.RecoveryService/GetRecovery":  hub(access.Viewer),
+	"/waterwheel.admin.v1.RecoveryService/SettleJob":    hub(access.Admin),
+	"/waterwheel.admin.v1.RecoveryService/SkipCluster":  hub(access.Admin),
+
+	"/waterwheel.admin.v1.TenantService/CreateTenant":   hub(access.Admin),
+	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),
+	"/waterwheel.admin.v1.TenantService/SetTenantRules": in(tenantName, access.Admin),
+
+	"/waterwheel.admin.v1.ClusterService/ListClusters":      in(anyTenant, access.Viewer),
+	"/waterwheel.admin.v1.ClusterService/GetCluster":        in(anyTenant, access.Viewer),
+	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     hub(access.Operator),
+	"/waterwheel.admin.v1.ClusterService/DrainCluster":      hub(access.Operator),
+	"/waterwheel.admin.v1.ClusterService/FailOverCluster":   hub(access.Operator),
+	"/waterwheel.admin.v1.ClusterService/RebalanceClusters": hub(access.Operator),
+	"/waterwheel.admin.v1.ClusterService/InviteCluster":     hub(access.Admin),
+	"/waterwheel.admin.v1.ClusterService/RemoveCluster":     hub(access.Admin),
+
+	"/waterwheel.admin.v1.JobService/GetJob":           in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ListJobs":         in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ListJobVersions":  in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/GetJobFigures":    in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ListSnapshots":    in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ExplainPlacement": in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/PreviewJob":       in(manifest, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ApplyJob":         in(manifest, access.Operator),
+	"/waterwheel.admin.v1.JobService/ApplyJobs":        in(anyTenant, access.Operator), // and the rule of ApplyJob for each job
+	"/waterwheel.admin.v1.JobService/CheckJob":         in(manifest, access.Operator),
+	"/waterwheel.admin.v1.JobService/DeleteJob":        in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/RestartJob":       in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/AnswerDecision":   in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/MoveJob":          in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/CreateSnapshot":   in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/ExportSnapshot":   in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/DeleteSnapshots":  in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobService/PruneSnapshots":   in(tenantField, access.Operator),
+}
+
+// The scopes of requests. A rule without one is for the hub.
+
+func anyTenant(any) string        { return "" }
+func tenantFilter(req any) string { return req.(interface{ GetTenant() string }).GetTenant() }
+func tenantField(req any) string  { return orDefault(tenantFilter(req)) }
+func tenantName(req any) string   { return orDefault(req.(interface{ GetName() string }).GetName()) }
+func grantScope(req any) string   { return tenantOrHub(req.(*adminv1.CreateTokenRequest).GetGrant()) }
+
+func manifest(req any) string {
+	return orDefault(req.(interface{ GetJob() *flinkv1.Job }).GetJob().GetMetadata().GetTenant())
+}
+
+func tenantOrHub(req any) string {
+	if m := req.(scoped); !m.GetHub() && m.GetTenant() != "" {
+		return m.GetTenant()
+	}
+
+	return access.Hub
+}
+
+// mayCall refuses a caller of the admin API for whom no request to a method is allowed.
+func mayCall(method string, p access.Principal) error {
+	switch r := rules[method]; {
+	case r.caller != Admin:
+		return fmt.Errorf("%w: %s is not an allowed method", ErrDenied, method)
+	case r.scope == nil && !p.Holds(r.role, access.Hub):
+		return denied(method, p, access.Grant{Role: r.role, Scope: access.Hub}.String())
+	case r.role != "" && !p.HoldsAnywhere(r.role):
+		return denied(method, p, string(r.role))
+	case r.people && p.Kind == access.ByToken:
+		return fmt.Errorf("%w: a token cannot call %s; use a certificate or a login", ErrDenied, path.Base(method))
+	}
+
+	return nil
+}
+
+// mayRequest refuses a request in a scope where its caller lacks the role. It reads no store, so a refusal cannot tell what exists.
+func mayRequest(method string, p access.Principal, req any) (scope string, err error) {
+	r := rules[method]
+	if r.scope == nil {
+		return access.Hub, mayCall(method, p)
+	}
+	if scope = r.scope(req); scope != "" && !p.Holds(r.role, scope) {
+		return scope, denied(method, p, fmt.Sprintf("%.80s", access.Grant{Role: r.role, Scope: scope}))
+	}
+
+	return scope, mayCall(method, p)
+}
+
+func denied(method string, p access.Principal, needs string) error {
+	return fmt.Errorf("%w: %s needs the role %s, and %s has: %s", ErrDenied, path.Base(method), needs, p.Name, p.Roles())
 }
 
 // Authorize says whether a caller may call a method, named /package.Service/Method as it was registered. The zero ID is
 // a caller without a certificate. A caller with one may also call what is for nobody: an agent with an old certificate
 // joins again.
 func Authorize(method string, caller identity.ID) error {
-	want, known := access[method]
+	r, known := rules[method]
+	want := r.caller
 	switch {
 	case !known:
 		return fmt.Errorf("%w: %s is not an allowed method", ErrDenied, method)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
+	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -25,7 +26,7 @@ func (s *service) ApplyJobs(ctx context.Context, req *adminv1.ApplyJobsRequest) 
 	var all sync.WaitGroup
 	for i, job := range req.GetJobs() {
 		all.Go(func() {
-			applied, err := s.ApplyJob(ctx, adminv1.ApplyJobRequest_builder{Job: job}.Build())
+			applied, err := s.applyIfPermitted(ctx, adminv1.ApplyJobRequest_builder{Job: job}.Build())
 			answer := adminv1.ApplyJobsAnswer_builder{Applied: applied}
 			if err != nil {
 				wire := s.wireError(err)
@@ -38,6 +39,14 @@ func (s *service) ApplyJobs(ctx context.Context, req *adminv1.ApplyJobsRequest) 
 	all.Wait()
 
 	return adminv1.ApplyJobsResponse_builder{Answers: answers}.Build(), nil
+}
+
+func (s *service) applyIfPermitted(ctx context.Context, req *adminv1.ApplyJobRequest) (*adminv1.ApplyJobResponse, error) {
+	if err := s.permit(adminv1connect.JobServiceApplyJobProcedure, callerIn(ctx), req); err != nil {
+		return nil, err
+	}
+
+	return s.ApplyJob(ctx, req)
 }
 
 // checkTogether is what is wrong with jobs only because they are applied together.

@@ -45,7 +45,7 @@ func (s *service) CreateBackup(ctx context.Context, _ *adminv1.CreateBackupReque
 
 		return stream.Send(m.Build())
 	}
-	stop := heartbeat(func() error { return send(adminv1.CreateBackupResponse_builder{}) })
+	stop := every(backupHeartbeat, func() error { return send(adminv1.CreateBackupResponse_builder{}) })
 	copied, revision, err := s.cfg.Backup(ctx)
 	if err != nil {
 		stop()
@@ -75,12 +75,12 @@ func (s *service) CreateBackup(ctx context.Context, _ *adminv1.CreateBackupReque
 	}
 }
 
-// heartbeat calls beat at intervals, until it fails or stop is called. stop waits for the last call.
-func heartbeat(beat func() error) (stop func()) {
+// every calls beat at intervals, until it fails or stop is called. stop waits for the last call.
+func every(interval time.Duration, beat func() error) (stop func()) {
 	var beating sync.WaitGroup
 	done := make(chan struct{})
 	beating.Go(func() {
-		tick := time.NewTicker(backupHeartbeat)
+		tick := time.NewTicker(interval)
 		defer tick.Stop()
 		for {
 			select {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -23,10 +24,13 @@ func (s *service) CreateTenant(ctx context.Context, req *adminv1.CreateTenantReq
 }
 
 // ListTenants implements TenantService.
-func (s *service) ListTenants(context.Context, *adminv1.ListTenantsRequest) (*adminv1.ListTenantsResponse, error) {
+func (s *service) ListTenants(ctx context.Context, _ *adminv1.ListTenantsRequest) (*adminv1.ListTenantsResponse, error) {
 	view := s.cfg.Store.View()
 	var items []*adminv1.Tenant
 	for _, t := range view.Tenants() {
+		if !callerIn(ctx).Holds(access.Viewer, t.Name) {
+			continue
+		}
 		items = append(items, adminv1.Tenant_builder{Name: t.Name, HealingRules: wire.RulesToProto(t.HealingRules)}.Build())
 	}
 
@@ -76,28 +80,28 @@ func (s *service) InviteCluster(ctx context.Context, req *adminv1.InviteClusterR
 }
 
 // ListClusters implements ClusterService. A removed cluster is among them as long as jobs of it have last words.
-func (s *service) ListClusters(context.Context, *adminv1.ListClustersRequest) (*adminv1.ListClustersResponse, error) {
+func (s *service) ListClusters(ctx context.Context, _ *adminv1.ListClustersRequest) (*adminv1.ListClustersResponse, error) {
 	view := s.cfg.Store.View()
 	var items []*adminv1.Cluster
 	for _, c := range view.Clusters() {
-		if c.State == store.ClusterRemoved && view.CountJobsOf(c.UID) == 0 {
+		if c.State == store.ClusterRemoved && view.CountJobsOf(c.UID) == 0 || !sees(callerIn(ctx), c) {
 			continue
 		}
-		items = append(items, s.showCluster(&view, c))
+		items = append(items, s.showClusterTo(callerIn(ctx), &view, c))
 	}
 
 	return adminv1.ListClustersResponse_builder{Items: items}.Build(), nil
 }
 
 // GetCluster implements ClusterService.
-func (s *service) GetCluster(_ context.Context, req *adminv1.GetClusterRequest) (*adminv1.GetClusterResponse, error) {
+func (s *service) GetCluster(ctx context.Context, req *adminv1.GetClusterRequest) (*adminv1.GetClusterResponse, error) {
 	view := s.cfg.Store.View()
 	c, ok := view.ClusterByName(req.GetName())
-	if !ok {
-		return nil, noCluster(&view, req.GetName())
+	if !ok || !sees(callerIn(ctx), c) {
+		return nil, noClusterFor(callerIn(ctx), &view, req.GetName())
 	}
 
-	return adminv1.GetClusterResponse_builder{Cluster: s.showCluster(&view, c)}.Build(), nil
+	return adminv1.GetClusterResponse_builder{Cluster: s.showClusterTo(callerIn(ctx), &view, c)}.Build(), nil
 }
 
 // RemoveCluster implements ClusterService.

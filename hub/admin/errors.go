@@ -11,7 +11,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
-	"github.com/waterwheel-io/waterwheel/internal/identity"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -46,6 +46,12 @@ func (s *service) wireError(err error) *connect.Error {
 	switch {
 	case errors.Is(err, ErrDenied):
 		return connect.NewError(connect.CodePermissionDenied, err.Error())
+	case errors.Is(err, access.ErrUnauthenticated):
+		return connect.NewError(connect.CodeUnauthenticated, err.Error())
+	case errors.Is(err, access.ErrProviderDown):
+		return connect.NewError(connect.CodeUnavailable, err.Error())
+	case errors.Is(err, access.ErrTooManyCalls):
+		return connect.NewError(connect.CodeResourceExhausted, err.Error())
 	case errors.Is(err, store.ErrUnknown):
 		return connect.NewError(connect.CodeUnknown, "the change may or may not have been saved: check before you repeat it")
 	case errors.Is(err, store.ErrNoSpace):
@@ -96,20 +102,27 @@ func invalid(r Refusal) *connect.Error {
 
 // logRefusal writes down who was refused, and what went wrong at the hub. What a caller got wrong is for the caller: it
 // is counted, and not logged, since it may quote what was sent.
-func (s *service) logRefusal(ctx context.Context, method string, caller identity.ID, wire *connect.Error, cause error) {
+func (s *service) logRefusal(ctx context.Context, method string, caller access.Principal, wire *connect.Error, cause error) {
 	var level slog.Level
 	switch wire.Code() {
 	case connect.CodeInternal, connect.CodeUnknown:
 		level = slog.LevelError
-	case connect.CodePermissionDenied, connect.CodeResourceExhausted:
+	case connect.CodePermissionDenied, connect.CodeUnauthenticated, connect.CodeResourceExhausted:
 		level = slog.LevelWarn
 	case connect.CodeAborted, connect.CodeFailedPrecondition, connect.CodeUnavailable:
 		level = slog.LevelInfo
 	default:
 		return
 	}
-	s.cfg.Logger.Log(ctx, level, "call refused", telemetry.KeyMethod, method, telemetry.KeyPeer, caller.String(),
-		telemetry.KeyCode, wire.Code().String(), telemetry.Err(cause))
+	log := func() {
+		s.cfg.Logger.Log(ctx, level, "call refused", telemetry.KeyMethod, method, telemetry.KeyPeer, caller.Name,
+			telemetry.KeyCode, wire.Code().String(), telemetry.Err(cause))
+	}
+	if caller.Name == "" || errors.Is(cause, access.ErrUnauthenticated) || errors.Is(cause, access.ErrTooManyCalls) {
+		s.noisy.Do(log)
+	} else {
+		log()
+	}
 }
 
 func notFound(what, name string, known []string) error {

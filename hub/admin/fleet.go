@@ -98,7 +98,7 @@ func (s *service) RebalanceClusters(ctx context.Context, req *adminv1.RebalanceC
 }
 
 // ExplainPlacement implements JobService.
-func (s *service) ExplainPlacement(_ context.Context, req *adminv1.ExplainPlacementRequest) (*adminv1.ExplainPlacementResponse, error) {
+func (s *service) ExplainPlacement(ctx context.Context, req *adminv1.ExplainPlacementRequest) (*adminv1.ExplainPlacementResponse, error) {
 	view := s.cfg.Store.View()
 	job, err := s.namedJob(&view, req.GetTenant(), req.GetName())
 	if err != nil {
@@ -106,6 +106,13 @@ func (s *service) ExplainPlacement(_ context.Context, req *adminv1.ExplainPlacem
 	}
 	var items []*adminv1.Candidate
 	for _, v := range s.cfg.Fleet.Explain(job) {
+		c, _ := view.ClusterByName(v.Cluster)
+		if !sees(callerIn(ctx), c) && !v.Current {
+			continue
+		}
+		if !seesAll(callerIn(ctx), c) {
+			v.Facts = nil // they count the jobs of other tenants
+		}
 		items = append(items, adminv1.Candidate_builder{Cluster: v.Cluster, Current: v.Current, Against: v.Against, Facts: v.Facts}.Build())
 	}
 

@@ -10,20 +10,26 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"connectrpc.com/connect/v2/connectproto"
+	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
-	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 )
 
 // MaxRequestBytes bounds a request, a compressed one after decompression.
 const MaxRequestBytes = 512 << 10
 
-// Config is what the handlers translate to. Every field is required but Count. The funcs may be called from many
-// goroutines at once; who is a SPIFFE ID.
+// Config is what the handlers translate to. Every field is required but Count and Callers. The funcs may be called from many
+// goroutines at once; who is the caller's name for audit records.
 type Config struct {
 	Store *store.Store
+
+	// Callers finds out who calls; nil: admins by their certificates, and nobody else.
+	Callers     Callers
+	Credentials Credentials
+	// TokenAddress is where callers with a token reach the hub, and the roots (PEM) that they need for it.
+	TokenAddress func() (address, roots string)
 
 	// Apply creates or changes a job; result is created, configured or unchanged.
 	Apply func(ctx context.Context, who string, want flink.Job, expect *int32) (job store.Job, result string, err error)
@@ -123,15 +129,19 @@ type Session struct {
 	StateRoot     string // of its state storage
 }
 
-// Handler is the admin API, to be served behind TLS that has verified the client's certificate.
+// Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.
 func Handler(cfg Config) http.Handler {
 	if cfg.Count == nil {
 		cfg.Count = func(string, string) {}
 	}
-	s := &service{cfg: cfg}
+	if cfg.Callers == nil {
+		cfg.Callers = certificatesOnly{}
+	}
+	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}}
 	server := connect.NewServer(s.guard)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterAdminServiceHandler(server, s)
+	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)
 	adminv1connect.RegisterJobServiceHandler(server, s)
 	adminv1connect.RegisterRecoveryServiceHandler(server, s)
@@ -146,7 +156,10 @@ func Handler(cfg Config) http.Handler {
 }
 
 // service implements the services.
-type service struct{ cfg Config }
+type service struct {
+	cfg   Config
+	noisy *rate.Sometimes // bounds the log of refusals that anybody can cause
+}
 
 // once is the service for one request: it looks at each cluster's session once, however many jobs are shown.
 func (s *service) once() *service {
@@ -161,51 +174,5 @@ func (s *service) once() *service {
 		return known
 	}
 
-	return &service{cfg: cfg}
-}
-
-type callerKey struct{}
-
-// whoIs is the caller that guard let in.
-func whoIs(ctx context.Context) string { return callerIn(ctx).String() }
-
-func callerIn(ctx context.Context) identity.ID {
-	id, _ := ctx.Value(callerKey{}).(identity.ID)
-
-	return id
-}
-
-// guard knows the caller by the connection, refuses by the table, turns errors into Connect's and counts.
-func (s *service) guard(next connect.ServerFunc) connect.ServerFunc {
-	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
-		caller := callerOf(ctx)
-		err := Authorize(spec.Procedure, caller)
-		if err == nil {
-			err = next(context.WithValue(ctx, callerKey{}, caller), spec, stream)
-		}
-		if err == nil {
-			s.cfg.Count(spec.Procedure, "ok")
-
-			return nil
-		}
-		wire := s.wireError(err)
-		s.cfg.Count(spec.Procedure, wire.Code().String())
-		s.logRefusal(ctx, spec.Procedure, caller, wire, err)
-
-		return wire
-	}
-}
-
-// callerOf is the zero ID if there is no client certificate.
-func callerOf(ctx context.Context) identity.ID {
-	info, ok := connecthttp.ServerInfoForContext(ctx)
-	if !ok || info.TLS() == nil {
-		return identity.ID{}
-	}
-	peer, err := identity.PeerOf(info.TLS())
-	if err != nil {
-		return identity.ID{}
-	}
-
-	return peer.ID
+	return &service{cfg: cfg, noisy: s.noisy}
 }

@@ -39,7 +39,10 @@ func (m *Members) IssueAdmin(ctx context.Context, who, name string, csr []byte) 
 	}
 	serial := identity.SerialOf(chain[0])
 	_, err = m.store.Write(ctx, audit(who, "admin.issue", name, serial), func(txn *store.Txn) error {
-		txn.PutAdmin(store.Admin{Name: name, Serial: serial, IssuedAt: txn.Now(), NotAfter: chain[0].NotAfter, By: who})
+		old, _ := txn.Admin(name)
+		txn.PutAdmin(store.Admin{
+			Name: name, Serial: serial, IssuedAt: txn.Now(), NotAfter: chain[0].NotAfter, By: who, Revoked: old.Revoked.Excepting(serial),
+		})
 
 		return nil
 	})

@@ -48,7 +48,8 @@ type Admin struct {
 	Serial   string
 	IssuedAt time.Time
 	NotAfter time.Time
-	By       string // SPIFFE ID of the one who asked
+	By       string      // who asked
+	Revoked  *Revocation `json:",omitempty"`
 }
 
 // Values of Cluster.State.

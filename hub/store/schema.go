@@ -28,6 +28,9 @@ const (
 	tableJobs        = "jobs"        // uid
 	tableAssignments = "assignments" // job uid
 	tableOrders      = "orders"      // cluster uid, job uid
+
+	tableServiceTokens = "servicetokens" // hash
+	tableSignOuts      = "signouts"      // name
 )
 
 // Tables that are in the backend only.
@@ -79,6 +82,8 @@ var savedTables = map[string]map[string]indexer{
 		indexPinned:   only(flagPinned, byKey),
 		indexSnapshot: only(flagNamesSnapshot, byKey),
 	},
+	tableServiceTokens: {indexName: byJobName},
+	tableSignOuts:      nil,
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.
@@ -114,6 +119,8 @@ func indexedOf(value any) indexed {
 	switch v := value.(type) {
 	case Cluster:
 		return indexed{name: v.Name, flags: flagRemoved.when(v.State == ClusterRemoved)}
+	case ServiceToken:
+		return indexed{owner: v.Grant.Scope, name: v.Name}
 	case Token:
 		return indexed{owner: v.ClusterUID}
 	case flink.Assignment:

@@ -35,7 +35,7 @@ func New(version string, extra ...*cobra.Command) *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		c, err := cfg.Find(name)
+		c, err := cfg.chosen(name)
 		if err != nil {
 			return nil, err
 		}
@@ -76,6 +76,7 @@ func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
 	root.AddCommand(a.applyCmd(), a.diffCmd(), a.convertCmd(), a.importJobCmd(), a.getCmd(), a.describeCmd(), a.whyCmd(), a.topCmd(), a.waitCmd(), a.restartCmd(), a.historyCmd(),
 		a.rollbackCmd(), a.decisionsCmd(), a.snapshotCmd(), a.moveCmd(), a.explainCmd(), a.cordonCmd(true), a.cordonCmd(false), a.drainCmd(), a.rebalanceCmd(),
 		a.failoverCmd(), a.drCmd(), a.deleteCmd(), a.clusterCmd(), a.tenantCmd(), a.adminCmd(), a.backupCmd(), a.recoverCmd(), configCmd(a), schemaCmd(), completionCmd())
+	root.AddCommand(a.loginCmd(), a.logoutCmd(), a.whoamiCmd(), a.tokenCmd())
 	extra = append(extra, build.Command("waterwheel", a.version))
 	for _, c := range extra {
 		adopt(c)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -130,6 +131,8 @@ func (a *app) flag(f *pflag.Flag) cobra.CompletionFunc {
 		return a.live(clusterNames)
 	case f.Name == "from" && strings.Contains(f.Usage, "savepoint"):
 		return a.live(snapshotPaths)
+	case f.Name == "role":
+		return choice(access.Roles()...)
 	case f.Name == "policy":
 		return choice(string(flink.DeleteSavepoint), string(flink.DeleteCancel), string(flink.DeleteOrphan))
 	case f.Name == "output":

@@ -19,7 +19,7 @@ func loadConfig() (*Config, error) {
 }
 
 func configCmd(a *app) *cobra.Command {
-	return group("config", "Manage contexts: which hub to call, with which certificate",
+	return group("config", "Manage contexts: which hub to call, and as whom",
 		a.getContextsCmd(), useContextCmd(), currentContextCmd(), setContextCmd(), deleteContextCmd(), importCmd())
 }
 
@@ -127,7 +127,7 @@ func setContextCmd() *cobra.Command {
 				return err
 			}
 			if !c.complete() {
-				return usagef("context %q needs --hub, and --identity or --ca, --cert and --key", c.Name)
+				return usagef("context %q needs --hub, and --token-file, --identity or --ca, --cert and --key", c.Name)
 			}
 			cfg.Set(c)
 			if use {
@@ -147,6 +147,7 @@ func setContextCmd() *cobra.Command {
 	f.StringVar(&set.CAData, "ca-data", "", "the hub's root certificates as PEM text")
 	f.StringVar(&set.CertFile, "cert", "", "file with your certificate (PEM)")
 	f.StringVar(&set.KeyFile, "key", "", "file with your private key (PEM)")
+	f.StringVar(&set.TokenFile, "token-file", "", "file with a token, instead of a certificate")
 	f.StringVar(&set.Tenant, "with-tenant", "", "default tenant")
 	f.BoolVar(&use, "use", false, "make it the current context")
 	return cmd
@@ -154,7 +155,13 @@ func setContextCmd() *cobra.Command {
 
 // change takes over what is set; files become absolute and must exist.
 func (c *Context) change(set Context) error {
-	for _, f := range []struct{ to, from *string }{{&c.CAFile, &set.CAFile}, {&c.CertFile, &set.CertFile}, {&c.KeyFile, &set.KeyFile}} {
+	if set.hasBearer() || set.CertFile != "" && c.hasBearer() {
+		c.dropCredentials()
+		c.Token = set.Token
+	}
+	for _, f := range []struct{ to, from *string }{
+		{&c.CAFile, &set.CAFile}, {&c.CertFile, &set.CertFile}, {&c.KeyFile, &set.KeyFile}, {&c.TokenFile, &set.TokenFile},
+	} {
 		if *f.from == "" {
 			continue
 		}

@@ -38,10 +38,18 @@ type Context struct {
 	CertData string `yaml:"certData,omitempty"`
 	KeyFile  string `yaml:"keyFile,omitempty"` // its key, PEM
 	KeyData  string `yaml:"keyData,omitempty"`
+
+	// One of these replaces the certificate. The roots are then optional: without them the system's count.
+	Token       string `yaml:"token,omitempty"`
+	TokenFile   string `yaml:"tokenFile,omitempty"`
+	SessionFile string `yaml:"sessionFile,omitempty"` // written by waterwheel login
 }
 
 // complete tells that nothing is missing that is needed to call the hub.
 func (c Context) complete() bool {
+	if c.hasBearer() {
+		return c.Hub != ""
+	}
 	return c.Hub != "" && (c.CertFile != "" || c.CertData != "") && (c.KeyFile != "" || c.KeyData != "") && (c.CAFile != "" || c.CAData != "")
 }
 

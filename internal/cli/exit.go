@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -114,7 +115,7 @@ func (h *hub) explain(ctx context.Context, err error) error {
 	case connect.CodeUnavailable:
 		code = ExitUnreachable
 	case connect.CodePermissionDenied, connect.CodeUnauthenticated:
-		text += fmt.Sprintf(": context %q is not allowed to do this", h.name)
+		text += fmt.Sprintf(" (context %q)", h.name)
 	default: // its text is all there is to say
 	}
 	if text == "" {
@@ -138,7 +139,15 @@ func (h *hub) knocked(ctx context.Context, err error) error {
 }
 
 // distrust reports whether one end did not take the other for who it should be: that does not pass by itself.
-func distrust(err error) bool { return errors.Is(err, identity.ErrUntrusted) || refused(err) }
+func distrust(err error) bool {
+	return errors.Is(err, identity.ErrUntrusted) || unverified(err) || refused(err)
+}
+
+// unverified reports whether a server that is known by its host name has no good certificate for it.
+func unverified(err error) bool {
+	_, ok := errors.AsType[*tls.CertificateVerificationError](err)
+	return ok
+}
 
 // refused reports whether the hub, or what stands before it, ended TLS for a reason of its own.
 func refused(err error) bool { return strings.Contains(err.Error(), "remote error: tls") }
@@ -146,6 +155,9 @@ func refused(err error) bool { return strings.Contains(err.Error(), "remote erro
 // explainLocal is for calls that the hub did not answer. One that was sent may have been carried out.
 func (h *hub) explainLocal(err error, sent bool) error {
 	switch {
+	case unverified(err):
+		return &exitError{code: ExitError, err: err, text: fmt.Sprintf(
+			"cannot verify the server at %s: %s; if the hub has no public certificate there, give its root certificate with --ca, caFile or %s", h.server, root(err), caVariable)}
 	case errors.Is(err, identity.ErrUntrusted):
 		return &exitError{code: ExitError, err: err, text: fmt.Sprintf(
 			"the server at %s is not the hub of context %q: %s; check hub and caFile of the context (waterwheel config get-contexts)", h.server, h.name, root(err))}

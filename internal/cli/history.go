@@ -109,9 +109,10 @@ func shown(value string) string {
 	return orNone(value)
 }
 
-// caller is a SPIFFE ID without its trust domain, such as admin/ann.
+// caller is a SPIFFE ID without its trust domain, such as admin/ann. Names of tokens and people stay as they are.
 func caller(id string) string {
-	if _, path, ok := strings.Cut(strings.TrimPrefix(id, "spiffe://"), "/"); ok {
+	rest, spiffe := strings.CutPrefix(id, "spiffe://")
+	if _, path, ok := strings.Cut(rest, "/"); ok && spiffe {
 		return path
 	}
 	return id

@@ -33,6 +33,7 @@ type hub struct {
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
 	admins   adminv1connect.AdminServiceClient
+	access   adminv1connect.AccessServiceClient
 	recovery adminv1connect.RecoveryServiceClient
 	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
 	name     string                               // of the context
@@ -46,28 +47,23 @@ func dial(cfg *Config, c Context, now time.Time) (*hub, error) {
 	if _, _, err := net.SplitHostPort(c.Hub); err != nil {
 		return nil, usagef("context %q: hub %q must be host:port", c.Name, c.Hub)
 	}
-	source, err := c.source(cfg)
+	proof, err := c.credentials(cfg, now)
 	if err != nil {
 		return nil, err
 	}
-	leaf := source.Certificate().Leaf
-	me, err := identity.IDOf(leaf)
-	if err != nil {
-		return nil, fmt.Errorf("context %q: %w", c.Name, err)
-	}
-	if now.After(leaf.NotAfter) {
-		return nil, exitf(ExitError, "the certificate of context %q expired %s: get a new one from the hub's operator (waterwheel admin create NAME)",
-			c.Name, leaf.NotAfter.Format(time.RFC3339))
-	}
-	config := identity.ClientTLS(identity.Client{Source: source, TrustDomain: me.TrustDomain(), NextProtos: []string{"h2", "http/1.1"}})
-	transport := &http.Transport{
+	return connectTo(c, proof), nil
+}
+
+func connectTo(c Context, proof credentials) *hub {
+	config := proof.tls
+	transport := withBearer{host: c.Hub, bearer: proof.bearer, next: &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: dialLimit}).DialContext,
 		TLSClientConfig:       config,
 		TLSHandshakeTimeout:   dialLimit,
 		ResponseHeaderTimeout: answerLimit,
 		ForceAttemptHTTP2:     true,
 		Proxy:                 http.ProxyFromEnvironment,
-	}
+	}}
 	client := connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: transport, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
 	h := newHub(client)
@@ -75,7 +71,7 @@ func dial(cfg *Config, c Context, now time.Time) (*hub, error) {
 		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
-	return h, nil
+	return h
 }
 
 // knock connects and waits for the first byte, which a server of HTTP/2 sends unasked.
@@ -101,6 +97,7 @@ func newHub(client *connect.Client) *hub {
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		admins:   adminv1connect.NewAdminServiceClient(client),
+		access:   adminv1connect.NewAccessServiceClient(client),
 		recovery: adminv1connect.NewRecoveryServiceClient(client),
 		backups:  adminv1connect.NewRecoveryServiceClient(client),
 		tenant:   flink.DefaultTenant,
@@ -110,7 +107,7 @@ func newHub(client *connect.Client) *hub {
 // source reads the files of a context, or what stands in their place.
 func (c Context) source(cfg *Config) (identity.Source, error) {
 	if !c.complete() {
-		return nil, usagef("context %q: set certFile, keyFile and caFile, or certData, keyData and caData (waterwheel config set-context)", c.Name)
+		return nil, usagef("context %q: set token or tokenFile; or certFile, keyFile and caFile; or certData, keyData and caData (waterwheel config set-context)", c.Name)
 	}
 	certPEM, err := cfg.text(c.CertFile, c.CertData)
 	if err != nil {

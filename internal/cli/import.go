@@ -93,9 +93,9 @@ func readContexts(in io.Reader, path string) (*Config, error) {
 	}
 	for i, c := range cfg.Contexts {
 		if c.Name == "" || !c.complete() {
-			return nil, usagef("context %q of %s is incomplete: it needs a name, a hub, a certificate, a key and the hub's root certificates", c.Name, cfg.path)
+			return nil, usagef("context %q of %s is incomplete: it needs a name, a hub, and a token or else a certificate, a key and the hub's root certificates", c.Name, cfg.path)
 		}
-		if path == "-" && c.CAFile+c.CertFile+c.KeyFile != "" {
+		if path == "-" && c.CAFile+c.CertFile+c.KeyFile+c.TokenFile+c.SessionFile != "" {
 			return nil, usagef("context %q names certificate files by relative paths, which stdin does not have: import the file by its name", c.Name)
 		}
 		if err := cfg.Contexts[i].settle(cfg); err != nil {
@@ -107,7 +107,7 @@ func readContexts(in io.Reader, path string) (*Config, error) {
 
 // settle makes the paths of a context independent of its file.
 func (c *Context) settle(cfg *Config) error {
-	for _, p := range []*string{&c.CAFile, &c.CertFile, &c.KeyFile} {
+	for _, p := range []*string{&c.CAFile, &c.CertFile, &c.KeyFile, &c.TokenFile, &c.SessionFile} {
 		if *p == "" {
 			continue
 		}

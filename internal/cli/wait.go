@@ -217,7 +217,7 @@ func (h *hub) await(ctx context.Context, name string, g goal, timeout time.Durat
 func passing(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
 	if ok && !call.IsRemote() {
-		return !distrust(err)
+		return !distrust(err) && !signedOut(err)
 	}
 	return ok && (call.Code() == connect.CodeUnavailable || call.Code() == connect.CodeDeadlineExceeded)
 }

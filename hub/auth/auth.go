@@ -1,0 +1,123 @@
+package auth
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
+	"github.com/waterwheel-io/waterwheel/internal/identity"
+)
+
+// Service verifies, creates and revokes credentials. Make one with New. It is safe for concurrent use.
+type Service struct {
+	store    *store.Store
+	provider *provider // nil: people cannot sign in
+	limiter  *limiter
+}
+
+// New makes a Service. It does not call the provider, so the hub starts while that is down.
+func New(cfg Config, s *store.Store, log *slog.Logger) (*Service, error) {
+	service := &Service{store: s, limiter: newLimiter(cfg.RateLimit)}
+	if cfg.OIDC == nil {
+		return service, nil
+	}
+	var err error
+	service.provider, err = newProvider(*cfg.OIDC, log)
+
+	return service, err
+}
+
+// Authenticate finds the caller of a request, and counts the call against its rate. authorization is the header of that name;
+// cert is the client's certificate, which TLS has verified, or nil. A header counts before a certificate.
+func (s *Service) Authenticate(ctx context.Context, authorization string, cert *x509.Certificate) (access.Principal, error) {
+	p, err := s.identify(ctx, authorization, cert)
+	if err == nil {
+		err = s.Check(p)
+	}
+	if err == nil {
+		err = s.limiter.admit(ctx, p)
+	}
+
+	return p, err
+}
+
+func (s *Service) identify(ctx context.Context, authorization string, cert *x509.Certificate) (access.Principal, error) {
+	scheme, bearer, _ := strings.Cut(authorization, " ")
+	bearer = strings.TrimSpace(bearer)
+	switch {
+	case authorization == "" && cert != nil:
+		return access.OfCertificate(cert)
+	case authorization == "":
+		return access.Principal{}, refuse("the call has neither a token nor a client certificate")
+	case !strings.EqualFold(scheme, "Bearer"):
+		return access.Principal{}, refuse(`the header Authorization must be "Bearer TOKEN"`)
+	case s.provider != nil && strings.Count(bearer, ".") == 2:
+		return s.provider.verify(ctx, bearer)
+	}
+	hash, err := access.ParseToken(bearer)
+	if err != nil {
+		return access.Principal{}, refuse("%v", err)
+	}
+	t, ok := s.store.View().ServiceToken(hash)
+	if !ok {
+		return access.Principal{}, errNoToken
+	}
+
+	return access.Principal{
+		Name: access.TokenName(t.Grant.Scope, t.Name), Kind: access.ByToken, Grants: []access.Grant{t.Grant}, ID: hash, ExpiresAt: t.ExpiresAt,
+	}, nil
+}
+
+var errNoToken = refuse("the token was revoked, or belongs to another hub; an admin creates a new one with `waterwheel token create`")
+
+// Check refuses a caller whose credential has expired or was revoked.
+func (s *Service) Check(p access.Principal) error {
+	if !time.Now().Before(p.ExpiresAt) {
+		remedy := map[access.Kind]string{
+			access.ByCertificate: "an admin creates a new one with `waterwheel admin create`",
+			access.ByToken:       "an admin creates a new one with `waterwheel token create`",
+			access.ByLogin:       "run `waterwheel login`",
+		}[p.Kind]
+
+		return refuse("the %s of %s expired at %s; %s", p.Kind, p.Name, stamp(p.ExpiresAt), remedy)
+	}
+	view := s.store.View()
+	switch p.Kind {
+	case access.ByToken:
+		if _, ok := view.ServiceToken(p.ID); !ok {
+			return errNoToken
+		}
+	case access.ByCertificate:
+		if a, _ := view.Admin(adminName(p)); !a.Revoked.Allows(p.ID) {
+			return refuse("admin %s was revoked at %s; another admin can run `waterwheel admin create %[1]s`. "+
+				"If none is left, run `waterwheel-hub admin NEW-NAME --offline` on the hub's machine", a.Name, stamp(a.Revoked.At))
+		}
+	case access.ByLogin:
+		if out, ok := view.SignOut(p.Name); ok && !p.IssuedAt.After(out.At) {
+			return refuse("an admin signed %s out at %s; run `waterwheel login`", p.Name, stamp(out.At))
+		}
+	}
+
+	return nil
+}
+
+// adminName is the name in a caller's certificate; empty if the caller is no admin with a certificate.
+func adminName(p access.Principal) string {
+	id, err := identity.ParseID(p.Name)
+	if err != nil || id.Role() != identity.RoleAdmin {
+		return ""
+	}
+
+	return id.Name()
+}
+
+func refuse(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", access.ErrUnauthenticated, fmt.Sprintf(format, args...))
+}
+
+func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
