@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -106,11 +107,11 @@ func manifest(req any) string {
 }
 
 func tenantOrHub(req any) string {
-	if m := req.(scoped); !m.GetHub() && m.GetTenant() != "" {
-		return m.GetTenant()
+	if m, ok := req.(scoped); ok && m.GetHub() {
+		return access.Hub
 	}
 
-	return access.Hub
+	return cmp.Or(tenantFilter(req), access.Hub)
 }
 
 // mayCall refuses a caller of the admin API for whom no request to a method is allowed.

@@ -302,7 +302,7 @@ func TestExitCodesSayWhatWentWrong(t *testing.T) {
 		"an old sentence":       {nil, "why dark", ExitOK, "(stale, reported 20m ago: the cluster is not connected, the job may have changed since)"},
 		"is ready":              {nil, "wait job/clicks --for condition=Ready", ExitOK, "job/clicks condition=Ready"},
 		"changed":               {failing(connect.CodeAborted, "changed"), "restart clicks", ExitConflict, "error: changed"},
-		"denied":                {failing(connect.CodePermissionDenied, "not allowed"), "get jobs", ExitError, `error: not allowed: context "test"`},
+		"denied":                {failing(connect.CodePermissionDenied, "not allowed"), "get jobs", ExitError, `error: not allowed (context "test")`},
 		"going down":            {failing(connect.CodeUnavailable, "the hub is shutting down"), "get jobs", ExitUnreachable, "error: the hub is shutting down"},
 		"many lines":            {failing(connect.CodeInternal, "one\ntwo"), "get jobs", ExitError, "error: one two"},
 		"no words":              {failing(connect.CodeInternal, ""), "get jobs", ExitError, "internal"},
