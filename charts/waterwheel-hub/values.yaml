@@ -18,6 +18,38 @@ checkHomes: 24h
 # Name of the first admin.
 adminName: admin
 
+# Who may call the admin API besides admins with certificates: docs/operations/access.md.
+access:
+  # host:port with a public certificate, which new tokens name. Default: ingress.host, or adminAddress with the hub's root.
+  publicAddress: ""
+  # Secret of type kubernetes.io/tls with a public certificate for the admin port.
+  tlsSecret: ""
+  ingress:
+    # Empty: no Ingress.
+    host: ""
+    className: ""
+    # Secret with the certificate for the host. Empty: the controller's default.
+    tlsSecret: ""
+    # The controller must call the hub with HTTPS; others than ingress-nginx need their own annotation.
+    annotations: {nginx.ingress.kubernetes.io/backend-protocol: HTTPS}
+  oidc:
+    # URL of the OpenID Connect provider. Empty: people cannot sign in.
+    issuer: ""
+    clientId: ""
+    # Entries such as {group: ops, role: admin, hub: true} or {user: ann@example.org, role: viewer, tenant: acme}.
+    roles: []
+    # Default: email, profile, offline_access.
+    scopes: []
+    nameClaim: email
+    groupsClaim: groups
+    # ConfigMap with the provider's root certificates under ca.crt. Empty: public roots.
+    caConfigMap: ""
+  rateLimit:
+    # Calls in a second for each caller without a role in the hub. 0: 500.
+    tenant: 0
+    # The same for callers with one. 0: 20,000.
+    hub: 0
+
 image:
   repository: ghcr.io/waterwheel-io/waterwheel-hub
   # Default: the chart's appVersion.
@@ -127,6 +159,8 @@ networkPolicy:
   agentsFrom: []
   adminFrom: []
   metricsFrom: []
+  # Peers that the hub may call, at any port, as its OpenID Connect provider. Empty: all, at the port of access.oidc.issuer.
+  providerTo: []
   # Peers that the hub may send traces to, at the port of tracing.endpoint. Empty: all.
   tracesTo: []
 

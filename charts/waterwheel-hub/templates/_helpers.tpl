@@ -91,6 +91,7 @@ names:
   - {{ . | quote }}
   {{- end }}
 certificateLife: {{ .Values.certificateLife }}
+{{- include "hub.accessConfig" . }}
 {{- if not (kindIs "invalid" .Values.checkHomes) }}
 checkHomes: {{ .Values.checkHomes }}
 {{- end }}
@@ -162,6 +163,7 @@ trustDomain: is required, for example example.org; it is part of every certifica
 {{- else if not (regexMatch "^[a-z0-9]([a-z0-9._-]{0,253}[a-z0-9])?$" .Values.trustDomain) }}
 trustDomain: {{ quote .Values.trustDomain }}: must be lower-case letters, digits, dots and dashes, such as example.org
 {{- end }}
+{{- include "hub.accessFaults" . }}
 {{- range $key := list "agentsAddress" "adminAddress" }}
 {{- $value := index $.Values $key | default "" }}
 {{- $port := regexFind "[0-9]+$" $value | atoi }}

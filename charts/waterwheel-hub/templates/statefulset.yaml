@@ -98,11 +98,13 @@ spec:
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: config, mountPath: /etc/waterwheel, readOnly: true}
+            {{- with include "hub.accessMounts" . | trim }}{{ nindent 12 . }}{{ end }}
             - {name: data, mountPath: /var/lib/waterwheel}
             {{- if (.Values.backup).existingClaim }}
             - {name: backups, mountPath: /var/backups/waterwheel}
             {{- end }}
       volumes:
+        {{- with include "hub.accessVolumes" . | trim }}{{ nindent 8 . }}{{ end }}
         {{- with (.Values.backup).existingClaim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
