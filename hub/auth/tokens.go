@@ -118,7 +118,7 @@ func (s *Service) RevokeToken(ctx context.Context, by access.Principal, scope, n
 			}
 		}
 		if len(revoked) == 0 {
-			return fmt.Errorf("token %q %w in %s%s", name, ErrNotFound, access.ScopeText(scope), flink.Meant(name, names))
+			return fmt.Errorf("token %q %w in %s%s: see `waterwheel token list`", name, ErrNotFound, access.ScopeText(scope), flink.Meant(name, names))
 		}
 		for _, token := range revoked {
 			t.DeleteServiceToken(token.Hash)
