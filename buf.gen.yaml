@@ -26,6 +26,8 @@ plugins:
       - waterwheel.admin.v1.JobService
       - waterwheel.admin.v1.ClusterService
       - waterwheel.admin.v1.TenantService
+      - waterwheel.admin.v1.TenancyService
+      - waterwheel.admin.v1.AuditService
       - waterwheel.admin.v1.AdminService
       - waterwheel.admin.v1.RecoveryService
       - waterwheel.admin.v1.AccessService

@@ -174,7 +174,7 @@ func host(ctx context.Context, cfg Config, deps Deps) (place, error) {
 		}
 		deps.Runtime, deps.Flink, deps.Snapshots = sharing, rest, process.Snapshots{}
 	}
-	kept, err := disk.Open(filepath.Join(cfg.Dir, "agent.db"), disk.Options{Create: true, Decode: wire.OrderFromBytes, Check: check})
+	kept, err := disk.Open(filepath.Join(cfg.Dir, "agent.db"), disk.Options{Create: true, Decode: wire.OrderFromBytes, Check: check, Tenants: cfg.served()})
 	if err != nil {
 		return place{}, err
 	}
@@ -227,7 +227,7 @@ func (a *Agent) wire(p place) error {
 				p.site.Refused()
 			}
 		},
-		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt,
+		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
 		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
@@ -299,7 +299,7 @@ func (a *Agent) facts() session.Facts {
 	}
 	return session.Facts{
 		MemoryTotal: total, MemoryUsed: used, FlinkVersions: slices.Sorted(maps.Keys(versions)),
-		Largest: largest, StateRoot: a.cfg.StateStorage.Root,
+		Largest: largest, StateRoot: a.cfg.StateStorage.Root, Tenants: a.cfg.served(),
 	}
 }
 

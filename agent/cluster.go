@@ -54,7 +54,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	}
 	kept, err := store.Open(ctx, store.Options{
 		API: api, Namespace: k.Namespace, ConfigMap: k.Records, Decode: wire.OrderFromBytes, Check: check,
-		Readable: wire.SpecJSON, Logger: deps.Logger,
+		Tenants: cfg.served(), Readable: wire.SpecJSON, Logger: deps.Logger,
 	})
 	if err != nil {
 		return place{}, err

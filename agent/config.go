@@ -30,6 +30,8 @@ type Config struct {
 	// Metrics is where /metrics is served beside Listen, for what collects them. Empty: nowhere.
 	Metrics MetricsConfig `yaml:"metrics"`
 	Runtime RuntimeConfig `yaml:"runtime"`
+	// Tenants are those whose jobs an agent on a host takes; not set: all.
+	Tenants []string `yaml:"tenants,omitempty"`
 	// StateStorage.Root is where the state of jobs goes that name no root of their own; default: file://<dir>/state.
 	StateStorage StorageConfig  `yaml:"stateStorage"`
 	Capacity     CapacityConfig `yaml:"capacity"`
@@ -154,6 +156,7 @@ func (c Config) Validate() error {
 	default:
 		need(false, "runtime.kind", fmt.Sprintf("%q: must be process or kubernetes", c.Runtime.Kind))
 	}
+	errs = append(errs, c.validateTenants()...)
 	if addr := c.Health.Listen; addr != "" {
 		_, _, err := net.SplitHostPort(addr)
 		need(err == nil, "health.listen", fmt.Sprintf("%q: must be host:port", addr))

@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 )
 
@@ -35,6 +36,10 @@ func explain(err error) admin.Refusal {
 	}{
 		{jobs.ErrNotFound, admin.NotFound},
 		{jobs.ErrNoTenant, admin.NotFound},
+		{jobs.ErrNoCluster, admin.NotFound},
+		{jobs.ErrQuota, admin.State},
+		{store.ErrNotServed, admin.State},
+		{store.ErrForeignJobs, admin.State},
 		{ca.ErrNotFound, admin.NotFound},
 		{fleet.ErrNoCluster, admin.NotFound},
 		{auth.ErrNotFound, admin.NotFound},

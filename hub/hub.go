@@ -189,6 +189,11 @@ func (h *Hub) wire(deps Deps) error {
 
 	h.live = h.sessions.Live
 	desired.Features = h.sessions.Features
+	desired.Site = func(clusterUID string) (s jobs.Site) {
+		s.StateRoot, s.Tenants = h.sessions.Site(clusterUID)
+
+		return s
+	}
 	domain := h.authority.TrustDomain()
 	handshakes, noMore := context.WithCancel(context.Background())
 	h.drain = func() {
@@ -206,7 +211,7 @@ func (h *Hub) wire(deps Deps) error {
 
 			return fleet.Live{
 				Up: l.Up, LastSeen: l.LastSeen, Total: l.MemoryTotal, Used: l.MemoryUsed, Largest: l.Largest,
-				Versions: l.FlinkVersions, StateRoot: l.StateRoot,
+				Versions: l.FlinkVersions, StateRoot: l.StateRoot, Tenants: l.Tenants,
 			}
 		},
 	})
@@ -229,7 +234,7 @@ func (h *Hub) wire(deps Deps) error {
 		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired, Recovery: desired,
 		TakeSnapshot: desired.TakeSnapshot, ExportSnapshot: desired.ExportSnapshot, DeleteSnapshots: desired.DeleteSnapshots, PruneSnapshots: desired.PruneSnapshots,
 		CreateTenant: desired.CreateTenant, SetTenantRules: desired.SetTenantRules,
-		Invite: h.invite,
+		InviteFor: h.invite, Tenancy: desired,
 		Remove: func(ctx context.Context, who, name string, force bool) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
 		},
@@ -258,7 +263,7 @@ func (h *Hub) session(clusterUID string) admin.Session {
 	return admin.Session{
 		Up: l.Up, LastSeen: l.LastSeen, AgentVersion: l.AgentVersion, Pending: l.Pending, Resumes: int(l.Resumes),
 		Message: l.Message, MemoryTotal: l.MemoryTotal, MemoryUsed: l.MemoryUsed, FlinkVersions: l.FlinkVersions,
-		Largest: l.Largest, StateRoot: l.StateRoot,
+		Largest: l.Largest, StateRoot: l.StateRoot, Tenants: l.Tenants.Names,
 	}
 }
 
@@ -275,14 +280,14 @@ func (h *Hub) replaceable(c store.Cluster) error {
 }
 
 // invite adds to an invitation what else a new agent must know.
-func (h *Hub) invite(ctx context.Context, who, name string, replace bool) (admin.Invitation, error) {
+func (h *Hub) invite(ctx context.Context, who, name string, replace bool, tenants []string) (admin.Invitation, error) {
 	view := h.store.View()
 	if c, known := view.ClusterByName(name); known && replace {
 		if err := h.replaceable(c); err != nil {
 			return admin.Invitation{}, err
 		}
 	}
-	inv, err := h.members.Invite(ctx, who, name, replace)
+	inv, err := h.members.InviteFor(ctx, who, name, replace, tenants)
 	if err != nil {
 		return admin.Invitation{}, err
 	}

@@ -20,7 +20,7 @@ func (h *Hub) recovery(desired *jobs.Service) *session.Recovery {
 		Readmit: func(ctx context.Context, p session.Peer, receipt []byte) error {
 			return h.members.Readmit(ctx, p.ClusterUID, receipt, p.Serial, p.NotAfter)
 		},
-		Offered: desired.Offered,
+		Offered: desired.Offered, Receipt: h.members.Receipt,
 		Confirm: func(ctx context.Context, clusterUID string, offered func(string) bool, maxEpoch int64, cursor string) error {
 			return desired.Confirm(ctx, clusterUID, jobs.Confirmation{Offered: offered, MaxEpoch: maxEpoch, Cursor: cursor})
 		},

@@ -68,6 +68,8 @@ type Options struct {
 	// Decode reads the body of an order, and Check says whether one that comes can be carried out, as in records.Options.
 	Decode func(body []byte) (flink.Order, error)
 	Check  func(flink.Order) error
+	// Tenants are those whose orders are taken.
+	Tenants flink.Served
 }
 
 // Store is the open file. All methods may be called from any goroutine.
@@ -108,7 +110,7 @@ func Open(path string, o Options) (*Store, error) {
 	if err := db.View(check); err != nil {
 		return nil, errors.Join(damaged(path, err), db.Close())
 	}
-	kept, err := records.New(context.Background(), file{db: db, site: site}, records.Options{Decode: o.Decode, Check: o.Check})
+	kept, err := records.New(context.Background(), file{db: db, site: site}, records.Options{Decode: o.Decode, Check: o.Check, Tenants: o.Tenants})
 	if err != nil {
 		return nil, errors.Join(damaged(path, err), db.Close())
 	}

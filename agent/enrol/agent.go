@@ -91,6 +91,8 @@ type Agent struct {
 	lookAt  time.Time         // when a token is looked for though the certificate lasts
 	seenAt  time.Time         // when the identity was last seen where it is kept
 
+	saving sync.Mutex // held while an SVID is saved and put to use
+
 	mu      sync.Mutex // guards what follows
 	svid    *svid
 	cert    *tls.Certificate
@@ -378,6 +380,8 @@ func (a *Agent) renew(ctx context.Context, old *svid) error {
 // take keeps a new SVID, then uses it, then tells the session. The signal comes before the end of Wait, so that a session
 // which begins then finds it, and does not replace its first stream at once.
 func (a *Agent) take(s *svid) error {
+	a.saving.Lock()
+	defer a.saving.Unlock()
 	first := a.current() == nil
 	if err := s.save(a.cfg.Keeper); err != nil {
 		return err

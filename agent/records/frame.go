@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 )
@@ -275,7 +276,7 @@ func (s *Store) accept(old *Row, in feed.Row) (Row, *feed.Nack) {
 		Policy: in.Policy, Hash: in.Hash, MAC: in.MAC, Schema: in.Schema,
 		Active: old.Active, Lost: old.Lost,
 	}
-	if code, err := s.examine(in); err != nil {
+	if code, err := s.examine(old, in); err != nil {
 		r.Rejected = &Rejection{Code: code, Class: feed.ClassPermanent, Text: err.Error()}
 		r.Removed = old.Removed
 
@@ -292,8 +293,17 @@ func (s *Store) accept(old *Row, in feed.Row) (Row, *feed.Nack) {
 	return r, nil
 }
 
+// errUnserved is recorded, so it does not name the tenant.
+var errUnserved = errors.New("the agent does not serve the job's tenant: the cluster's owner has to add it to `tenants` in the agent's chart or configuration")
+
+// stops reports whether an order suspends a job that is here already. That stays possible when its tenant is no longer served.
+func stops(old *Row, o flink.Order) bool {
+	a := old.Active
+	return a != nil && a.HasBody && !a.Deleted && a.Term == o.Term && o.Spec.State == flink.StateSuspended
+}
+
 // examine says whether a row can be in force, and if not, under which code.
-func (s *Store) examine(in feed.Row) (code string, err error) {
+func (s *Store) examine(old *Row, in feed.Row) (code string, err error) {
 	switch {
 	case in.Kind != feed.KindJob:
 		return feed.CodeUnsupported, fmt.Errorf("row kind %d is not known to this agent", in.Kind)
@@ -307,6 +317,8 @@ func (s *Store) examine(in feed.Row) (code string, err error) {
 	}
 	o, err := s.o.Decode(in.Body)
 	switch {
+	case o.Tenant != "" && !s.o.Tenants.Has(o.Tenant) && !stops(old, o): // first: other errors may quote the order
+		return feed.CodeInvalid, errUnserved
 	case errors.Is(err, wire.ErrUnknown):
 		return feed.CodeUnsupported, err
 	case err != nil:

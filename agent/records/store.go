@@ -37,6 +37,8 @@ type Options struct {
 	// Check says whether an order that comes can be carried out; its error is a nack, too. One that is in force is not asked
 	// about again: another version of the agent took it. nil: every order can.
 	Check func(flink.Order) error
+	// Tenants are those whose orders are taken. Of other orders only uid, version and hash are recorded.
+	Tenants flink.Served
 	// Later is told of a job whose memory has only newer checkpoints in it than the one on record. Whoever is told calls
 	// Flush for the job when it suits. nil: every memory is on record when SaveMemory returns.
 	Later func(uid string)

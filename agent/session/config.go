@@ -48,8 +48,9 @@ type Facts struct {
 	MemoryTotal   int64 // bytes of declared memory; 0: unlimited
 	MemoryUsed    int64
 	FlinkVersions []string
-	Largest       int64  // bytes of the largest process that fits; 0: not known
-	StateRoot     string // of the state storage
+	Largest       int64        // bytes of the largest process that fits; 0: not known
+	StateRoot     string       // of the state storage
+	Tenants       flink.Served // the same for as long as the agent runs
 }
 
 func (f Facts) equal(o Facts) bool {
@@ -87,6 +88,8 @@ type Config struct {
 	LiveRows func(ctx context.Context) ([]feed.Row, error)
 	// Receipt is the hub's signed record of the cluster. nil: there is none.
 	Receipt func() []byte
+	// KeepReceipt saves a newer one. nil: it is dropped.
+	KeepReceipt func([]byte) error
 	// Encode brings a status to the wire.
 	Encode func(flink.Status) *flinkv1.JobStatus
 	// Facts about the place, asked at each Tick. nil: nothing is said.

@@ -245,7 +245,7 @@ func (s *stream) reportFacts() (sent bool, err error) {
 
 	place := agentv1.ClusterReport_builder{
 		MemoryTotal: facts.MemoryTotal, MemoryUsed: facts.MemoryUsed, FlinkVersions: facts.FlinkVersions,
-		LargestProcess: facts.Largest, StateRoot: facts.StateRoot,
+		LargestProcess: facts.Largest, StateRoot: facts.StateRoot, Tenants: facts.Tenants.Names, OnlyTenants: facts.Tenants.Only,
 	}.Build()
 
 	return true, s.sendReport(agentv1.Report_builder{Cluster: place}.Build())

@@ -229,6 +229,12 @@ func (s *stream) tock(t *agentv1.Tock) error {
 		return fmt.Errorf("tock of epoch %d in a session of epoch %d: %w", n, s.epoch.Number, feed.ErrFenced)
 	}
 	s.silence.Reset(feed.DeadAfter*feed.TickEvery + feed.TickEvery/3)
+	if receipt := t.GetReceipt(); len(receipt) > 0 && s.c.cfg.KeepReceipt != nil {
+		if err := s.c.cfg.KeepReceipt(receipt); err != nil {
+			s.c.log.Warn("the hub's record of this cluster cannot be saved yet", telemetry.Err(err))
+			signal(s.c.local) // the next stream brings it again
+		}
+	}
 	done := s.out.acked(t.GetReportAck())
 	if len(done) == 0 {
 		return nil

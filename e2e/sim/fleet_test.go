@@ -32,14 +32,14 @@ type fleet struct {
 	twice   bool // a job may work twice
 }
 
-func newFleet(t *testing.T, dir string) *fleet {
+func newFleet(t *testing.T, dir string, edits ...func(*hub.Config)) *fleet {
 	t.Helper()
 	level := slog.LevelError
 	if os.Getenv("WORLD_LOG") != "" {
 		level = slog.LevelInfo
 	}
 	w, err := sim.New(t.Context(), dir, slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: level})),
-		func(c *hub.Config) { c.CertificateLife = certificateLife })
+		append(edits, func(c *hub.Config) { c.CertificateLife = certificateLife })...)
 	f := &fleet{World: w, t: t, storage: sim.NewStorage(), working: map[flink.Run]string{}}
 	f.must(err)
 	f.storage.Watch(f.see)
@@ -87,10 +87,11 @@ func (f *fleet) must(err error) {
 	}
 }
 
-func (f *fleet) join(name string) *sim.Member {
+func (f *fleet) join(name string, tenants ...string) *sim.Member {
 	f.t.Helper()
 	m, err := f.Join(f.t.Context(), name, func(m *sim.Member) {
 		m.Place.Tools, m.Place.Storage, m.Link.Beat = true, f.storage, 5*time.Millisecond
+		m.Tenants = tenants
 	})
 	f.must(err)
 	sleep(5 * time.Second)

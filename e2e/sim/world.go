@@ -58,13 +58,14 @@ type World struct {
 
 // Member is one agent with its place and its way to the hub.
 type Member struct {
-	Name   string
-	Link   *Link
-	Place  *Place
-	Host   *site.Host     // where it says that it runs; nil: where it does
-	Jitter func() float64 // of its session; nil: random
-	cfg    agent.Config
-	stop   func() error
+	Name    string
+	Tenants []string // that it is invited for; none: it is open
+	Link    *Link
+	Place   *Place
+	Host    *site.Host     // where it says that it runs; nil: where it does
+	Jitter  func() float64 // of its session; nil: random
+	cfg     agent.Config
+	stop    func() error
 }
 
 // flink is the fake Flink at a place, with the tools of its JobManagers where they are needed.
@@ -208,13 +209,16 @@ func (w *World) Join(ctx context.Context, name string, edits ...func(*Member)) (
 
 // Invite gives a member a join token, and what else of the invitation goes into its file: read at its next start.
 func (w *World) Invite(ctx context.Context, m *Member, replace bool) error {
-	inv, err := w.Clusters.InviteCluster(ctx, adminv1.InviteClusterRequest_builder{Name: m.Name, Replace: replace}.Build())
+	inv, err := w.Clusters.InviteCluster(ctx, adminv1.InviteClusterRequest_builder{Name: m.Name, Replace: replace, Tenants: m.Tenants}.Build())
 	if err != nil {
 		return fmt.Errorf("invite %s: %w", m.Name, err)
 	}
 	m.cfg.Hub.Address, m.cfg.Hub.CAPin = inv.GetHubAddress(), inv.GetCaPin()
 	return os.WriteFile(m.cfg.Hub.TokenFile, []byte(inv.GetToken()), 0o600)
 }
+
+// Serve has the agent take the jobs of these tenants only, from its next start on.
+func (m *Member) Serve(tenants ...string) { m.cfg.Tenants = tenants }
 
 // Forget has a member that does not run lose what it keeps of its identity, or of its place and orders.
 func (m *Member) Forget(what string) error {

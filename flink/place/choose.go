@@ -35,7 +35,10 @@ type against int
 
 const (
 	nothing against = iota
+	closed
 	notNamed
+	notOwn
+	unserved
 	selector
 	away
 	cordoned
@@ -49,8 +52,14 @@ func (w *World) judge(j *Job, i int, among []string) against {
 	c := &w.clusters[i]
 	here := c.UID == j.At
 	switch {
+	case len(c.Tenants) > 0 && !slices.Contains(c.Tenants, j.Tenant):
+		return closed
 	case len(among) > 0 && !slices.Contains(among, c.Name), len(among) == 0 && j.Pinned && !here:
 		return notNamed
+	case !here && len(among) == 0 && len(c.Tenants) == 0 && w.owners[j.Tenant]:
+		return notOwn
+	case !here && !c.Agent.Has(j.Tenant):
+		return unserved
 	case !c.has(j.Placement.Selector):
 		return selector
 	case c.Away != "":
@@ -153,7 +162,8 @@ type Verdict struct {
 	Facts   []string
 }
 
-// Explain says of each cluster whether the job could run there, and why; the best first. among is as in Choose.
+// Explain says of each cluster whether the job could run there, and why; the best first. among is as in Choose. Clusters
+// that are closed to the job's tenant are left out.
 func (w *World) Explain(j Job, among ...string) []Verdict {
 	type ranked struct {
 		Verdict
@@ -162,10 +172,11 @@ func (w *World) Explain(j Job, among ...string) []Verdict {
 	var all []ranked
 	for i := range w.clusters {
 		c := &w.clusters[i]
-		r := ranked{Verdict{Cluster: c.Name, Current: c.UID == j.At}, w.fitOf(&j, i)}
-		if why := w.judge(&j, i, among); why != nothing {
-			r.Against = w.words(&j, i, why)
+		why := w.judge(&j, i, among)
+		if why == closed {
+			continue
 		}
+		r := ranked{Verdict{Cluster: c.Name, Current: c.UID == j.At, Against: w.words(&j, i, why)}, w.fitOf(&j, i)}
 		r.Facts = w.factsOf(&j, i, r.fit)
 		all = append(all, r)
 	}
@@ -188,6 +199,10 @@ func (w *World) words(j *Job, i int, why against) string {
 			return "spec.cluster names another cluster"
 		}
 		return "it is not one of the named clusters"
+	case notOwn:
+		return "it is open to all tenants, and tenant " + j.Tenant + " has clusters of its own"
+	case unserved:
+		return "its agent does not serve tenant " + j.Tenant
 	case selector:
 		return "it does not have " + missing(j.Placement.Selector, c)
 	case away:
@@ -197,10 +212,10 @@ func (w *World) words(j *Job, i int, why against) string {
 	case version:
 		return fmt.Sprintf("it runs Flink %s, not %s", strings.Join(c.Versions, " and "), j.Version)
 	case memory:
-		return fmt.Sprintf("the job needs %s, and %s of %s are free", size(j.Memory), size(max(c.Total-c.Used, 0)), size(c.Total))
+		return fmt.Sprintf("the job needs %s, and %s of %s are free", Size(j.Memory), Size(max(c.Total-c.Used, 0)), Size(c.Total))
 	case process:
-		return fmt.Sprintf("a process of the job needs %s, and the largest that fits has %s", size(j.Process), size(c.Largest))
-	case nothing:
+		return fmt.Sprintf("a process of the job needs %s, and the largest that fits has %s", Size(j.Process), Size(c.Largest))
+	case nothing, closed:
 	}
 	return ""
 }
@@ -224,9 +239,9 @@ func (w *World) factsOf(j *Job, i int, f fit) []string {
 	c := &w.clusters[i]
 	facts := []string{counted(c.jobs, "job")}
 	if c.Total > 0 {
-		facts = append(facts, fmt.Sprintf("%s of %s memory used", size(c.Used), size(c.Total)))
+		facts = append(facts, fmt.Sprintf("%s of %s memory used", Size(c.Used), Size(c.Total)))
 	} else {
-		facts = append(facts, size(c.Used)+" memory used, no limit")
+		facts = append(facts, Size(c.Used)+" memory used, no limit")
 	}
 	if n := len(j.Placement.Prefer); n > 0 {
 		facts = append(facts, fmt.Sprintf("%d of %d preferred labels", f.preferred, n))
@@ -248,8 +263,8 @@ func counted(n int, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// size is an amount of memory for people.
-func size(n int64) string {
+// Size is an amount of memory for people.
+func Size(n int64) string {
 	switch {
 	case n == 0:
 		return "0"

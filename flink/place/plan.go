@@ -49,12 +49,16 @@ func (w *World) homeless(j *Job, from string, among []string) string {
 	var reasons []string
 	for i := range w.clusters {
 		why := w.judge(j, i, among)
-		if w.clusters[i].UID != from && why != notNamed && len(reasons) < 3 {
+		if w.clusters[i].UID != from && why != notNamed && why != closed && len(reasons) < 3 {
 			reasons = append(reasons, w.clusters[i].Name+": "+w.words(j, i, why))
 		}
 	}
-	if len(reasons) == 0 {
-		return "there is no other cluster"
+	switch {
+	case len(reasons) > 0:
+	case len(among) > 0:
+		return "none of the named clusters serves tenant " + j.Tenant
+	default:
+		return "there is no other cluster for tenant " + j.Tenant
 	}
 	return strings.Join(reasons, "; ")
 }

@@ -19,6 +19,9 @@ type Cluster struct {
 	Used      int64    // of them
 	Largest   int64    // bytes of the largest process that fits; 0: not known
 	Storage   string   // root of its state storage
+
+	Tenants []string     // that own it; none: it is open to all
+	Agent   flink.Served // the tenants that its agent takes
 }
 
 // Job is what matters of a job.
@@ -56,9 +59,10 @@ func JobOf(j flink.Job, at string) Job {
 // World is all clusters, and how the jobs are divided among them.
 type World struct {
 	clusters []cluster
-	at       map[string]int // index of each cluster, by uid
-	crowd    map[group]int  // jobs of a tenant with the same spread, by value of its label
-	largest  int64          // the largest limit that is known, which stands for those that are not; without any, all that is used
+	at       map[string]int  // index of each cluster, by uid
+	crowd    map[group]int   // jobs of a tenant with the same spread, by value of its label
+	largest  int64           // the largest limit that is known, which stands for those that are not; without any, all that is used
+	owners   map[string]bool // tenants with clusters of their own
 }
 
 type cluster struct {
@@ -70,11 +74,14 @@ type group struct{ tenant, label, value string }
 
 // New is the world with these clusters, and the jobs where they are.
 func New(clusters []Cluster, jobs []Job) *World {
-	w := &World{at: map[string]int{}, crowd: map[group]int{}}
+	w := &World{at: map[string]int{}, crowd: map[group]int{}, owners: map[string]bool{}}
 	var used int64
 	for _, c := range clusters {
 		w.clusters = append(w.clusters, cluster{Cluster: c})
 		w.largest, used = max(w.largest, c.Total), used+c.Used
+		for _, tenant := range c.Tenants {
+			w.owners[tenant] = true
+		}
 	}
 	w.largest = cmp.Or(w.largest, used, 1) // whoever goes where, it stays the same
 	slices.SortFunc(w.clusters, func(a, b cluster) int { return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.UID, b.UID)) })

@@ -28,6 +28,7 @@ type Job struct {
 type Offer struct {
 	Signed  bool // the hub signed it for this cluster, and can read it
 	StandBy bool // it only prepares a move to this cluster
+	Closed  bool // the cluster does not serve the job's tenant
 	Term    int32
 
 	Overruled   bool // the hub has a later order for this cluster, of at least this term
@@ -39,6 +40,14 @@ type Offer struct {
 
 // JudgeOffer decides about an offered order.
 func JudgeOffer(o Offer) Step {
+	step := judgeOffer(o)
+	if o.Closed && step != Keep && step != Stop {
+		return Flag // the others would send the job to that cluster again
+	}
+	return step
+}
+
+func judgeOffer(o Offer) Step {
 	j := o.Job
 	switch {
 	case o.Overruled:
@@ -70,6 +79,7 @@ func JudgeOffer(o Offer) Step {
 // Order is a live order that the hub has for a cluster whose offer is complete.
 type Order struct {
 	Offered bool // the agent has the job
+	Closed  bool // the cluster no longer serves the job's tenant
 	Unseen  bool // the agent cannot have had it: it is of a later epoch than any the agent saw, and never ran there
 
 	Job       *Job // nil: the order is queued for its name
@@ -80,7 +90,9 @@ type Order struct {
 // JudgeOrder decides about an order of the hub.
 func JudgeOrder(o Order) Step {
 	here := o.Job != nil && o.Job.Here
-	switch missing := !o.Offered && !o.Unseen; {
+	switch missing := !o.Offered && (!o.Unseen || o.Closed); {
+	case o.Closed && o.Offered: // it had a tombstone when the tenant was taken off
+		return Stop
 	case missing && here && o.Namesakes:
 		return Forget
 	case missing && here:

@@ -65,6 +65,10 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.TenantService/SetTenantRules": in(tenantName, access.Admin),
 
+	"/waterwheel.admin.v1.TenancyService/SetClusterTenants": hub(access.Admin),
+	"/waterwheel.admin.v1.TenancyService/SetTenantQuota":    hub(access.Admin),
+	"/waterwheel.admin.v1.AuditService/ListAuditRecords":    in(tenantOrHub, access.Admin),
+
 	"/waterwheel.admin.v1.ClusterService/ListClusters":      in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.ClusterService/GetCluster":        in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     hub(access.Operator),

@@ -31,7 +31,7 @@ func (s *service) ListTenants(ctx context.Context, _ *adminv1.ListTenantsRequest
 		if !callerIn(ctx).Holds(access.Viewer, t.Name) {
 			continue
 		}
-		items = append(items, adminv1.Tenant_builder{Name: t.Name, HealingRules: wire.RulesToProto(t.HealingRules)}.Build())
+		items = append(items, s.showTenant(&view, t))
 	}
 
 	return adminv1.ListTenantsResponse_builder{Items: items}.Build(), nil
@@ -66,7 +66,7 @@ func (s *service) IssueAdmin(ctx context.Context, req *adminv1.IssueAdminRequest
 
 // InviteCluster implements ClusterService.
 func (s *service) InviteCluster(ctx context.Context, req *adminv1.InviteClusterRequest) (*adminv1.InviteClusterResponse, error) {
-	inv, err := s.cfg.Invite(ctx, whoIs(ctx), req.GetName(), req.GetReplace())
+	inv, err := s.invite(ctx, req)
 	if err != nil {
 		return nil, err
 	}
@@ -145,6 +145,7 @@ func (s *service) showCluster(view *store.View, c store.Cluster) *adminv1.Cluste
 		MemoryTotal: session.MemoryTotal, MemoryUsed: session.MemoryUsed, FlinkVersions: session.FlinkVersions,
 		Resumes: clamp(session.Resumes), Labels: c.Labels, Cordoned: c.Cordoned, Drain: showDrain(c.Drain),
 		LargestProcess: session.Largest, StateRoot: session.StateRoot, Tenants: c.Tenants,
+		AgentTenants: session.Tenants, Warning: openWarning(view, c),
 	}.Build()
 }
 

@@ -172,7 +172,7 @@ func TestEachProtocolOfConnectIsServed(t *testing.T) {
 			t.Errorf("%s: %v %v", name, resp, err)
 		}
 	}
-	if code, got := d.post(d.admin(), "TenantService/ListTenants", "{}"); code != 200 || fmt.Sprint(got) != "map[items:[map[name:default]]]" {
+	if code, got := d.post(d.admin(), "TenantService/ListTenants", "{}"); code != 200 || fmt.Sprint(got) != "map[items:[map[jobs:1 name:default]]]" {
 		t.Errorf("curl: %d %v", code, got)
 	}
 }

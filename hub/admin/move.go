@@ -64,7 +64,7 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	}
 	var homes []*flinkv1.Home
 	for _, h := range job.Homes {
-		if c, ok := view.Cluster(h.ClusterUID); ok && c.State != store.ClusterRemoved {
+		if c, ok := view.Cluster(h.ClusterUID); ok && c.State != store.ClusterRemoved && c.Serves(job.Tenant) {
 			homes = append(homes, flinkv1.Home_builder{
 				Cluster: c.Name, CheckedAt: stamp(h.At), Ready: h.Ready, Message: h.Why, Took: durationpb.New(h.Took),
 			}.Build())

@@ -71,7 +71,10 @@ type Config struct {
 
 	// Invite makes a token for a cluster; replace: also for one whose agent has joined and cannot come back.
 	Invite func(ctx context.Context, who, name string, replace bool) (Invitation, error)
-	Remove func(ctx context.Context, who, name string, force bool) error
+	// InviteFor is Invite with the tenants that own the cluster. If it is set, Invite is not used.
+	InviteFor func(ctx context.Context, who, name string, replace bool, tenants []string) (Invitation, error)
+	Tenancy   Tenancy
+	Remove    func(ctx context.Context, who, name string, force bool) error
 
 	// IssueAdmin gives an admin a certificate over the key of a request.
 	IssueAdmin func(ctx context.Context, who, name string, csr []byte) (AdminCertificate, error)
@@ -125,8 +128,9 @@ type Session struct {
 	MemoryTotal   int64
 	MemoryUsed    int64
 	FlinkVersions []string
-	Largest       int64  // bytes of the largest process that fits; 0: not known
-	StateRoot     string // of its state storage
+	Largest       int64    // bytes of the largest process that fits; 0: not known
+	StateRoot     string   // of its state storage
+	Tenants       []string // that its agent serves; none: all
 }
 
 // Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.
@@ -140,6 +144,8 @@ func Handler(cfg Config) http.Handler {
 	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}}
 	server := connect.NewServer(s.guard)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
+	adminv1connect.RegisterTenancyServiceHandler(server, s)
+	adminv1connect.RegisterAuditServiceHandler(server, s)
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)

@@ -70,7 +70,12 @@ func (s *Service) CreateToken(ctx context.Context, by access.Principal, name str
 }
 
 func auditOf(by access.Principal, verb, scope, name string) store.Audit {
-	return store.Audit{Who: by.Name, Verb: verb, Object: access.TokenName(scope, name)}
+	a := store.Audit{Who: by.Name, Verb: verb, Object: access.TokenName(scope, name)}
+	if scope != access.Hub {
+		a.Tenant = scope
+	}
+
+	return a
 }
 
 func checkToken(name string, role access.Role, lifetime time.Duration) (faults []flink.Fault) {

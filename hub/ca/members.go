@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -67,6 +68,11 @@ var clusterName = regexp.MustCompile(`^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$`)
 // whose agent's certificate has ended, gets a new token, and the older ones are void; one that has joined otherwise is
 // refused with ErrJoined, unless somebody says that the agent is to be replaced.
 func (m *Members) Invite(ctx context.Context, who, name string, replace bool) (Invitation, error) {
+	return m.InviteFor(ctx, who, name, replace, nil)
+}
+
+// InviteFor is Invite for a cluster that these tenants own. Without any, a new cluster is open, and a known one keeps its tenants.
+func (m *Members) InviteFor(ctx context.Context, who, name string, replace bool, tenants []string) (Invitation, error) {
 	if !clusterName.MatchString(name) {
 		return Invitation{}, fmt.Errorf("inviting %q: %w", name, ErrName)
 	}
@@ -86,6 +92,13 @@ func (m *Members) Invite(ctx context.Context, who, name string, replace bool) (I
 		case c.State != store.ClusterInvited && now.Before(c.CertNotAfter) && !replace:
 			return fmt.Errorf("cluster %q %w on %s; if its agent is lost, invite it with --replace: the new agent takes over its jobs",
 				name, ErrJoined, c.JoinedAt.Format(time.DateOnly))
+		}
+		if len(tenants) > 0 {
+			var err error
+			if c, err = txn.ChangeTenants(c, tenants); err != nil {
+				return fmt.Errorf("cluster %s: %w", name, err)
+			}
+			txn.Note(strings.TrimSpace(fmt.Sprintf("%s tenants %v", detail, c.Tenants)))
 		}
 		voidTokens(txn, c.UID)
 		inv.Cluster, inv.ExpiresAt = c, now.Add(TokenLife)

@@ -19,12 +19,17 @@ type receipt struct {
 	SiteUID             string // empty: not known yet
 	EnrolmentKey        string // its hash
 	CreatedAt, JoinedAt time.Time
+	Tenants             []string  `json:",omitempty"`
+	TenantsAt           time.Time `json:",omitzero"`
 }
+
+// Receipt is the signed receipt of a cluster as it is now.
+func (m *Members) Receipt(clusterUID string) []byte { return m.receiptFor(clusterUID) }
 
 // receiptFor is the signed receipt of a cluster.
 func (m *Members) receiptFor(clusterUID string) []byte {
 	c, _ := m.store.View().Cluster(clusterUID)
-	text, err := json.Marshal(receipt{c.UID, c.Name, c.SiteUID, c.EnrolmentKey, c.CreatedAt, c.JoinedAt})
+	text, err := json.Marshal(receipt{c.UID, c.Name, c.SiteUID, c.EnrolmentKey, c.CreatedAt, c.JoinedAt, c.Tenants, c.TenantsAt})
 	if err != nil || m.SignReceipt == nil {
 		return nil
 	}
@@ -50,8 +55,26 @@ func (r receipt) lostFrom(hub reader) bool {
 	return !known || standing(c) == nil && c.JoinedAt.Before(r.JoinedAt)
 }
 
+// hasNewerTenants reports whether the hub has lost a change of the cluster's tenants that a receipt records.
+func (r receipt) hasNewerTenants(hub reader) bool {
+	c, known := hub.Cluster(r.UID)
+
+	return known && standing(c) == nil && c.TenantsAt.Before(r.TenantsAt)
+}
+
+// restoreTenants takes the tenants of a receipt, if they are newer. The cluster then has to confirm its jobs.
+func (r receipt) restoreTenants(txn *store.Txn) {
+	if r.hasNewerTenants(txn) {
+		c, _ := txn.Cluster(r.UID)
+		c.Tenants, c.TenantsAt, c.Recovery.Unconfirmed = r.Tenants, r.TenantsAt, true
+		txn.PutTenantsOf(c)
+		txn.Note(fmt.Sprintf("%s, tenants %v", r.Name, r.Tenants))
+	}
+}
+
 // Readmit restores the record of a cluster that joined, or got a new agent, after the backup which the hub was restored from. The
-// caller has seen a certificate of the cluster, with this serial number and end. Any other receipt changes nothing.
+// caller has seen a certificate of the cluster, with this serial number and end. It also restores a later change of the
+// cluster's tenants. Any other receipt changes nothing.
 func (m *Members) Readmit(ctx context.Context, clusterUID string, signed []byte, serial string, notAfter time.Time) error {
 	r, ok := m.readReceipt(clusterUID, signed)
 	if !ok {
@@ -62,10 +85,11 @@ func (m *Members) Readmit(ctx context.Context, clusterUID string, signed []byte,
 }
 
 func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfter time.Time) error {
-	if view := m.store.View(); !r.lostFrom(&view) {
+	if view := m.store.View(); !r.lostFrom(&view) && !r.hasNewerTenants(&view) {
 		return nil
 	}
 	_, err := m.store.Write(ctx, audit("cluster/"+r.UID, "cluster.readmit", r.UID, r.Name), func(txn *store.Txn) error {
+		defer r.restoreTenants(txn) // in the same write, so that the cluster is never open in between
 		if !r.lostFrom(txn) {
 			return nil
 		}

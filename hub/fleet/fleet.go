@@ -23,6 +23,7 @@ type Live struct {
 	Largest   int64 // bytes of the largest process that fits; 0: not known
 	Versions  []string
 	StateRoot string
+	Tenants   flink.Served
 }
 
 // Jobs is how jobs are moved: see jobs.Service.
@@ -101,6 +102,7 @@ type reader interface {
 	ClusterByName(name string) (store.Cluster, bool)
 	JobsOf(clusterUID string) []string
 	Job(uid string) (store.Job, bool)
+	OwnsClusters(tenant string) bool
 }
 
 // clusters are those that are not removed, as they are now.
@@ -114,6 +116,7 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 		p := place.Cluster{
 			UID: c.UID, Name: c.Name, Labels: c.Labels, Cordoned: c.Cordoned,
 			Versions: l.Versions, Total: l.Total, Used: l.Used, Largest: l.Largest, Storage: l.StateRoot,
+			Tenants: c.Tenants, Agent: l.Tenants,
 		}
 		switch {
 		case c.State == store.ClusterInvited:
@@ -196,6 +199,9 @@ func (f *Fleet) Choose(t *store.Txn, want flink.Job, at string) (store.Cluster, 
 		if len(against) <= 3 {
 			against = append(against, v.Cluster+": "+v.Against)
 		}
+	}
+	if len(against) == 1 {
+		against[0] += ": tenant " + j.Tenant + " has none"
 	}
 	return store.Cluster{}, strings.Join(against, "; ")
 }

@@ -118,8 +118,18 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		if j.Deleting || j.Unclear != "" || j.Moving() || again || !unknown || row.LastWords().State == flink.Finished {
 			continue
 		}
+		if had != now.UID && !inherits(r, now, had, j.Tenant) {
+			continue
+		}
 		if _, err := f.Jobs.Rescue(ctx, "hub", j.Tenant, j.Name, now.Name); err != nil {
 			f.failed("replaced cluster", j, err)
 		}
 	}
+}
+
+// inherits reports whether a tenant's jobs go by themselves from a removed cluster to the new one with its name. A name is no proof
+// of the owner: an open cluster gets nothing from one that had tenants.
+func inherits(r reader, now store.Cluster, had, tenant string) bool {
+	old, _ := r.Cluster(had)
+	return now.OwnedBy(tenant) || now.Open() && old.Open() && !r.OwnsClusters(tenant)
 }

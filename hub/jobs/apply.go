@@ -34,7 +34,7 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 			job, result = did.have, Unchanged
 		case did.have.AwaitsTarget():
 			result = Configured
-			job, err = s.correct(t, did, c.want)
+			job, err = s.correct(t, did, c.want, who)
 		case did.moves:
 			result = Configured
 			if err := s.free(did.have); err != nil {
@@ -83,7 +83,7 @@ type outcome struct {
 func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	o.have, o.exists = t.JobByName(c.want.Tenant, c.want.Name)
 	have := o.have
-	if err := applicable(t, have, c.want.Spec); err != nil {
+	if err := applicable(t, have, c.want); err != nil {
 		return o, err
 	}
 	if have.AwaitsTarget() {
@@ -129,13 +129,14 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 		}
 		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
 	}
-	if faults := slices.Concat(c.faults, place); len(faults) > 0 {
+	foreign := s.border(t, c.want.Tenant, o.home.UID).Spec(c.want.Spec, have.Spec)
+	if faults := slices.Concat(c.faults, place, foreign); len(faults) > 0 {
 		return &Invalid{Faults: faults}
 	}
 	if c.expect != nil && *c.expect != have.Generation {
 		return generationConflict(*c.expect, have.Generation)
 	}
-	return nil
+	return s.withinQuota(t, have, c.want)
 }
 
 // sameNotes reports whether two jobs have the same labels and annotations.

@@ -47,6 +47,9 @@ func (s *Service) Accept(ctx context.Context, who, tenant, name string, decision
 		if faults := flink.ValidateTaken(j.Tenant, j.Name, j.Labels, want.Spec); len(faults) > 0 {
 			return &Invalid{Faults: faults}
 		}
+		if err := s.withinQuota(t, j, want); err != nil {
+			return err
+		}
 		job, err = s.configure(t, j, want, heard)
 		t.Note(fmt.Sprintf("accepted %s as generation %d: %v", decisionText(decision), job.Generation, flink.Diff(j.Spec, want.Spec)))
 		return err

@@ -27,6 +27,7 @@ func (s *Service) displaced(r clusterReader, have store.Job, want flink.Spec) st
 	if holder.Name == want.Cluster || holder.State != store.ClusterJoined || holder.Banned {
 		return ""
 	}
+	r = seenBy(r, have.Tenant)
 	named, ok := r.ClusterByName(want.Cluster)
 	if ok && have.Moving() && have.Move.To == named.UID {
 		return ""

@@ -32,7 +32,7 @@ func (s *Service) checkCorrection(t *store.Txn, c *change, have store.Job) (outc
 			faults = []flink.Fault{{Field: "spec.placement", Remedy: against}}
 		}
 	case name == "": // Validate says that it is required
-	case name == o.home.Name, name == have.Spec.Cluster, name == clusterName(t, have.Move.From), s.unavailable(t, name) != "":
+	case name == o.home.Name, name == have.Spec.Cluster, name == clusterName(t, have.Move.From), s.unavailable(seenBy(t, have.Tenant), name) != "":
 		want.Cluster = o.home.Name
 	default:
 		o.home, faults = s.home(t, c.want, have)
@@ -48,10 +48,10 @@ func (s *Service) checkCorrection(t *store.Txn, c *change, have store.Job) (outc
 }
 
 // correct gives a failover another spec. As in any move, the job has it once it starts at the target.
-func (s *Service) correct(t *store.Txn, o outcome, want flink.Job) (store.Job, error) {
+func (s *Service) correct(t *store.Txn, o outcome, want flink.Job, who string) (store.Job, error) {
 	j := o.have
 	j.Labels, j.Annotations, j.Move = want.Labels, want.Annotations, new(*j.Move)
-	j.Move.Spec = &want.Spec
+	j.Move.Spec, j.Move.By = &want.Spec, who // the history shows the spec under this name
 	t.Note(fmt.Sprintf("corrected for its failover: %v", flink.Diff(j.Spec, want.Spec)))
 	err := s.retarget(t, &j, o.home)
 	return j, err
@@ -97,17 +97,19 @@ func (s *Service) toRepeat(j store.Job, a flink.Assignment) (move.Move, bool) {
 }
 
 // redirect sends a failover to the cluster that a person named.
-func (s *Service) redirect(t *store.Txn, j *store.Job, a flink.Assignment, name string) error {
+func (s *Service) redirect(t *store.Txn, j *store.Job, a flink.Assignment, who, name string) error {
 	to, ok := t.ClusterByName(name)
 	if !ok || to.UID != j.Move.To {
 		var faults []flink.Fault
-		if to, faults = movesTo(t, *j, a, name); len(faults) > 0 {
+		if to, faults = s.movesTo(t, *j, a, name); len(faults) > 0 {
 			return &Invalid{Faults: faults}
 		}
 		if err := cleanedUp(t, *j, to); err != nil {
 			return err
 		}
 	}
+	j.Move = new(*j.Move)
+	j.Move.By = who
 	t.Note("to " + to.Name)
 	return s.retarget(t, j, to)
 }

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,7 @@ func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store
 			if err := s.targetIdle(t, *j); err != nil {
 				return err
 			}
-			return s.redirect(t, j, a, to)
+			return s.redirect(t, j, a, who, to)
 		case removed(holderOf(t, *j)): // neither its hold nor its part in a move can end
 			return s.rescue(t, j, a, who, to)
 		}
@@ -45,7 +46,7 @@ func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store
 func (s *Service) Rescue(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
 	return s.changeMove(ctx, store.Audit{Who: who, Verb: "job.rescue", Object: object(tenant, name)}, tenant, name, func(t *store.Txn, j *store.Job, a flink.Assignment) error {
 		if j.AwaitsTarget() {
-			return s.redirect(t, j, a, to)
+			return s.redirect(t, j, a, who, to)
 		}
 		return s.rescue(t, j, a, who, to)
 	})
@@ -58,7 +59,7 @@ func (s *Service) rescue(t *store.Txn, j *store.Job, a flink.Assignment, who, to
 	target, ok := t.ClusterByName(to)
 	if !ok || target.UID != a.ClusterUID {
 		var faults []flink.Fault
-		if target, faults = movesTo(t, *j, a, to); len(faults) > 0 {
+		if target, faults = s.movesTo(t, *j, a, to); len(faults) > 0 {
 			return &Invalid{Faults: faults}
 		}
 	}
@@ -106,7 +107,7 @@ func (s *Service) target(t *store.Txn, j store.Job, a flink.Assignment, to strin
 	case j.Moving():
 		return store.Cluster{}, movingConflict(j)
 	}
-	c, faults := movesTo(t, j, a, to)
+	c, faults := s.movesTo(t, j, a, to)
 	if len(faults) > 0 {
 		return store.Cluster{}, &Invalid{Faults: faults}
 	}
@@ -124,18 +125,19 @@ func (s *Service) free(j store.Job) error {
 }
 
 // movesTo is the cluster that a job can move to, or what stands against it.
-func movesTo(t *store.Txn, j store.Job, a flink.Assignment, to string) (c store.Cluster, faults []flink.Fault) {
-	c, ok := t.ClusterByName(to)
+func (s *Service) movesTo(t *store.Txn, j store.Job, a flink.Assignment, to string) (c store.Cluster, faults []flink.Fault) {
+	clusters := seenBy(t, j.Tenant)
+	c, ok := clusters.ClusterByName(to)
 	var remedy string
 	switch {
 	case to == "":
 		remedy = "is required: the name of a cluster"
 	case !ok:
-		remedy = clusterRemedy(t, to)
+		remedy = clusterRemedy(clusters, to)
 	case a.ClusterUID == c.UID:
 		remedy = "the job is there already"
 	default:
-		remedy = takesNone(c, j.Spec.Placement)
+		remedy = cmp.Or(takesNone(c, j.Spec.Placement), s.unserved(c, j.Tenant))
 	}
 	if remedy == "" && stillThere(t, j, c) {
 		remedy = cleansUp

@@ -98,6 +98,9 @@ func (s *Service) step(ctx context.Context, uid string, of func(*store.Job) **mo
 	view := s.store.View()
 	j, _ := view.Job(uid)
 	audit := store.Audit{Who: "hub", Verb: "job.move", Object: object(j.Tenant, j.Name)}
+	if m := *of(&j); m != nil && m.By != "" {
+		audit.Who = m.By
+	}
 	var moved store.Job // written in the committer's turn: read only after a nil error
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
 		j, ok := t.Job(uid)

@@ -33,6 +33,9 @@ func (s *Service) Offered(ctx context.Context, clusterUID string, rows []store.F
 			own, told := t.Order(clusterUID, row.UID)
 			overruled := told && !own.Version.Before(row.Version) && own.Term >= row.Term
 			step := s.takeOffer(t, row, order, recovery.Offer{Signed: signed, Overruled: overruled})
+			if signed && c.Serves(order.Tenant) {
+				t.About(object(order.Tenant, order.Name))
+			}
 			t.Note(fmt.Sprintf("%s: %s in %s, generation %d, term %d", step, object(order.Tenant, order.Name), c.Name, row.Generation, row.Term))
 			return nil
 		})
@@ -64,7 +67,9 @@ func (s *Service) verified(row store.FeedRow) (flink.Order, bool) {
 
 // takeOffer adds to the facts about a lost order what the hub has, and does what follows.
 func (s *Service) takeOffer(t *store.Txn, row store.FeedRow, order flink.Order, facts recovery.Offer) recovery.Step {
+	row.Tenant = order.Tenant
 	named, taken := t.JobByName(order.Tenant, order.Name)
+	facts.Closed = !t.MayHave(row)
 	facts.Term, facts.StandBy, facts.Job = row.Term, recovery.StandsBy(order), knownJob(t, row)
 	facts.NameTaken, facts.NameMissing = taken, named.Unclear == recovery.Missing
 	j, _ := t.Job(row.UID)
@@ -250,6 +255,7 @@ func (s *Service) refreshOrders(ctx context.Context, clusterUID string) error {
 	for _, uid := range view.JobsOf(clusterUID) {
 		_, err := s.store.Write(ctx, store.Audit{Who: "restore", Verb: "job.refresh", Object: uid}, func(t *store.Txn) error {
 			j, _ := t.Job(uid)
+			t.About(object(j.Tenant, j.Name))
 			_, err := s.refreshOrder(t, j)
 			return err
 		})
@@ -265,6 +271,10 @@ func (s *Service) settleOrder(t *store.Txn, row store.FeedRow, facts recovery.Or
 	j, known := t.Job(row.UID)
 	a, _ := t.Assignment(row.UID)
 	facts.Job, facts.InMove, facts.Namesakes = knownJob(t, row), slices.Contains(moveEnds(j), row.ClusterUID), len(j.Namesakes) > 0
+	facts.Closed = !t.MayHave(row)
+	if known && !facts.Closed {
+		t.About(object(j.Tenant, j.Name))
+	}
 	step := recovery.JudgeOrder(facts)
 	t.Note(fmt.Sprintf("%s: %s in %s, term %d", step, object(j.Tenant, j.Name), clusterName(t, row.ClusterUID), row.Term))
 	switch step {

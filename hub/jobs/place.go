@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -41,12 +42,13 @@ func (s *Service) home(t *store.Txn, want flink.Job, have store.Job) (c store.Cl
 	case holder.UID != "" && holder.Name == name && !gone:
 		return holder, faults // also where another cluster took the name since
 	}
-	c, ok := t.ClusterByName(name)
-	switch remedy := takesNone(c, flink.Placement{}); {
+	clusters := seenBy(t, want.Tenant)
+	c, ok := clusters.ClusterByName(name)
+	switch remedy := cmp.Or(takesNone(c, flink.Placement{}), s.unserved(c, want.Tenant)); {
 	case !ok && gone && holder.Name == name:
 		add("spec.cluster", name, "the job's cluster was removed: name another one, and the job continues there from its newest snapshot")
 	case !ok:
-		add("spec.cluster", name, clusterRemedy(t, name))
+		add("spec.cluster", name, clusterRemedy(clusters, name))
 	case c.Banned:
 		add("spec.cluster", name, "the cluster is banned: use another")
 	case c.State == store.ClusterInvited && holder.UID == "": // the job waits for it
@@ -80,17 +82,24 @@ func placedAt(c store.Cluster, p flink.Placement) bool {
 	return c.State == store.ClusterInvited || takesNone(c, p) == ""
 }
 
-func clusterRemedy(t *store.Txn, name string) string {
+// clusterRemedy says the same of a cluster that is closed to the tenant as of one that does not exist.
+func clusterRemedy(v tenantView, name string) string {
 	var names []string
-	for _, c := range t.Clusters() {
+	owned := false
+	for _, c := range v.clusterReader.Clusters() {
+		owned = owned || !c.Open()
 		switch {
+		case !c.Serves(v.tenant):
 		case c.State != store.ClusterRemoved:
 			names = append(names, c.Name)
 		case c.Name == name:
 			return "the cluster was removed: invite it again, or use another"
 		}
 	}
-	if len(names) == 0 {
+	switch {
+	case owned:
+		return "tenant " + v.tenant + " has no such cluster" + flink.Meant(name, names) + ": see `waterwheel get clusters`"
+	case len(names) == 0:
 		return "no such cluster: there are none; add one with `waterwheel cluster invite NAME`"
 	}
 	return "no such cluster" + flink.Meant(name, names)

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -31,7 +32,7 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 	audit := store.Audit{Who: who, Verb: "job.restart", Object: object(tenant, name)}
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) (err error) {
 		j, ok := t.JobByName(tenant, name)
-		switch err = changeable(t, j, ""); {
+		switch err = cmp.Or(changeable(t, j, ""), s.ownPath(t, j, "from", from)); {
 		case !ok:
 			return ErrNotFound
 		case err != nil:

@@ -25,6 +25,12 @@ func (s *Service) SetTenantRules(ctx context.Context, who, name string, rules []
 		if !ok {
 			return ErrNoTenant
 		}
+		if faults := s.border(t, name, "").Rules("rules", rules, tenant.HealingRules); len(faults) > 0 {
+			return &Invalid{Faults: faults}
+		}
+		if err := s.rulesWithinQuota(t, tenant, rules); err != nil {
+			return err
+		}
 		if changed = !flink.RulesEqual(tenant.HealingRules, rules); changed {
 			t.Note(fmt.Sprintf("%d healing rules, had %d", len(rules), len(tenant.HealingRules)))
 			tenant.HealingRules, tenant.Untold = flink.CloneRules(rules), t.Revision()

@@ -45,6 +45,8 @@ type Service struct {
 	Moved func(store.Job)
 	// Features tells what the agent of a cluster offers; nil: everything. Set it before the first call.
 	Features func(clusterUID string) (features uint64, known bool)
+	// Site tells what the agent of a cluster last said about it; nil: nothing. Set it before the first call.
+	Site func(clusterUID string) Site
 	// Signed reports whether this hub signed a row, and Decode reads its body. Set both before the first offer.
 	Signed func(store.FeedRow) bool
 	Decode func(body []byte) (flink.Order, error)
@@ -171,6 +173,7 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 			}
 			return nil // said before, and the answer was lost
 		}
+		t.About(object(j.Tenant, j.Name))
 		a, _ := t.Assignment(jobUID)
 		if row, ok := t.Order(clusterUID, jobUID); ok && (a.ClusterUID != clusterUID || j.Unclear != "") && row.Deleted && row.Term == term {
 			t.Note(object(j.Tenant, j.Name) + " has left the cluster")

@@ -75,6 +75,9 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 	err = s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		row, _ := s.store.Status(j.UID)
 		i := slices.IndexFunc(row.Status.Inventory.Stored, func(p flink.Stored) bool { return p.Name == snapshot })
+		if err := s.ownPath(t, j, "to", to); err != nil {
+			return nil, err
+		}
 		uid, _, _ := flink.PartOf(to)
 		if _, managed := t.Job(uid); managed {
 			return nil, &Invalid{Faults: []flink.Fault{{Field: "to", Value: to, Remedy: "must be outside the state directory of any job: old snapshots are deleted there"}}}

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -38,22 +39,38 @@ func changeable(r clusterReader, j store.Job, to string) error {
 	return nil
 }
 
-// applicable is changeable for a spec that is applied; have is zero for a new job. Any cluster that the hub waits for may have a job
-// with that name, so the hub chooses no cluster for a new one.
-func applicable(r clusterReader, have store.Job, want flink.Spec) error {
-	if have.UID != "" {
-		return changeable(r, have, "")
-	}
-	named, _ := r.ClusterByName(want.Cluster)
-	concerned := []store.Cluster{named}
-	if want.Placed() {
-		concerned = r.Clusters()
-	}
-	if i := slices.IndexFunc(concerned, store.Cluster.Awaited); i >= 0 {
-		return recovery.Refusal(recovery.Awaited(concerned[i].Name))
+// notAwaited refuses a change of a cluster that the hub waits for.
+func notAwaited(c store.Cluster) error {
+	if c.Awaited() {
+		return recovery.Refusal(recovery.Awaited(c.Name))
 	}
 	return nil
 }
+
+// applicable is changeable for a spec that is applied; have is zero for a new job. Any cluster that the hub waits for may have a job
+// with that name, so the hub chooses no cluster for a new one.
+func applicable(r clusterReader, have store.Job, want flink.Job) error {
+	if have.UID != "" {
+		return changeable(r, have, "")
+	}
+	visible := seenBy(r, want.Tenant)
+	if !want.Spec.Placed() {
+		named, _ := visible.ClusterByName(want.Spec.Cluster)
+		return notAwaited(named)
+	}
+	if !slices.ContainsFunc(r.Clusters(), store.Cluster.Awaited) {
+		return nil
+	}
+	for _, c := range visible.Clusters() {
+		if err := notAwaited(c); err != nil {
+			return err
+		}
+	}
+	return recovery.Refusal(othersAwaited)
+}
+
+// othersAwaited stands for a cluster that is closed to a job's tenant by the backup. It may have served the tenant since.
+const othersAwaited = "The hub was restored, and not all clusters have confirmed their jobs yet; an admin of the hub sees them in `waterwheel recover`"
 
 // Blocked says why a job cannot be changed after a restore, and what to do; empty: it can.
 func (s *Service) Blocked(view *store.View, j store.Job) string {
@@ -73,11 +90,16 @@ func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) rec
 	holder, _ := r.Cluster(a.ClusterUID)
 	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, Reason: j.Unclear}
 	for _, c := range clusters {
+		_, has := c.Recovery.Unverified[j.UID]
+		if has = has && !removed(c); !c.Serves(j.Tenant) && (has || c.Awaited()) {
+			u.Obstacle = cmp.Or(u.Obstacle, othersAwaited)
+			continue
+		}
 		if c.Awaited() {
 			u.Obstacle = recovery.MayRunIn(c.Name)
 			break
 		}
-		if _, has := c.Recovery.Unverified[j.UID]; has && !removed(c) {
+		if has {
 			u.Obstacle = fmt.Sprintf("It may run in cluster %s, under an order that the hub cannot verify: see `waterwheel recover`", c.Name)
 		}
 	}
@@ -199,6 +221,7 @@ func (s *Service) DiscardUnclear(ctx context.Context, who, tenant, id string) (s
 		if next == "" {
 			return notUnclear(id)
 		}
+		t.About(id) // the order may be of any tenant
 		t.Note(next)
 		return nil
 	})

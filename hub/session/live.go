@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
@@ -39,6 +40,7 @@ type Live struct {
 	FlinkVersions []string
 	Largest       int64  // bytes of the largest process that fits; 0: not known
 	StateRoot     string // of its state storage
+	Tenants       flink.Served
 }
 
 // NotKnown stands for a number that nobody can tell.

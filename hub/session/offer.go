@@ -17,6 +17,8 @@ import (
 type Recovery struct {
 	// Readmit restores the record of a cluster from the receipt that its agent shows, if the hub lost that record.
 	Readmit func(ctx context.Context, p Peer, receipt []byte) error
+	// Receipt is the signed record of a cluster as it is now; nil: agents get theirs only with a certificate.
+	Receipt func(clusterUID string) []byte
 	// Offered takes some of the live rows of an agent. Nothing in them is checked yet but their size.
 	Offered func(ctx context.Context, clusterUID string, rows []store.FeedRow) error
 	// Confirm ends an offer. offered tells whether the agent has a job; maxEpoch and cursor are those of its Hello.

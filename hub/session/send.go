@@ -115,13 +115,14 @@ func (sn *session) sendTock() error {
 	t := sn.tock
 	sn.tock.due = false
 	sn.mu.Unlock()
-	if !t.due {
+	receipt := sn.newReceipt()
+	if !t.due && receipt == nil {
 		return nil
 	}
 	view := sn.srv.cfg.Store.View()
 
 	return sn.rpc.Send(agentv1.SyncResponse_builder{Tock: agentv1.Tock_builder{
-		N: t.n, Head: int64(view.Head()), Root: t.root, ReportAck: t.reportAck, Epoch: epochToProto(view.Epoch()),
+		N: t.n, Head: int64(view.Head()), Root: t.root, ReportAck: t.reportAck, Epoch: epochToProto(view.Epoch()), Receipt: receipt,
 	}.Build()}.Build())
 }
 

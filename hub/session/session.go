@@ -39,7 +39,8 @@ type session struct {
 	gone      map[string]int32 // jobs that are to be dropped before that, and the term that ended
 	repaired  bool             // all rows were sent in this stream, or that is known not to help
 
-	told string // the branch that the agent's cursor names; owned by the sender
+	told      string    // the branch that the agent's cursor names; owned by the sender
+	tenantsAt time.Time // of the newest receipt that the agent has; owned by the sender
 
 	mu     sync.Mutex  // guards what follows
 	cursor feed.Cursor // acked, or from the Hello

@@ -40,6 +40,7 @@ type Tenant struct {
 	Name         string
 	HealingRules []flink.HealingRule `json:",omitempty"` // for all of its jobs
 	Untold       Revision            `json:",omitzero"`  // that changed the rules, until the orders of all its jobs have them
+	Quota        flink.Quota         `json:",omitzero"`
 }
 
 // Admin is the newest SVID that was given to an admin over the network.
@@ -174,8 +175,9 @@ type FeedRow struct {
 	Hash       []byte // SHA-256 of Body
 	Body       []byte `json:"-"`
 	MAC        []byte
-	Schema     int32 // of Body
-	MayHaveRun bool  `json:",omitzero"` // see Job.MayHaveRun
+	Schema     int32  // of Body
+	MayHaveRun bool   `json:",omitzero"`  // see Job.MayHaveRun
+	Tenant     string `json:",omitempty"` // of an order that an agent offered, whose job the hub may not have
 }
 
 // Audit says who did what. Every write has one; it is a row of the write.
@@ -185,6 +187,7 @@ type Audit struct {
 	Verb   string
 	Object string
 	Detail string
+	Tenant string `json:",omitempty"` // that the change concerns, where Verb and Object do not tell: see Subject
 }
 
 // AuditRecord is an Audit as kept: Prev is the hash of the record before it, so that none can be changed or taken out unseen.

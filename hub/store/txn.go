@@ -31,6 +31,7 @@ type Txn struct {
 	rowBytes int
 	size     map[string]int
 	detail   string // for the audit record
+	object   string // the same
 	err      error
 }
 
@@ -61,6 +62,9 @@ func (t *Txn) Revision() Revision { return t.revision }
 
 // Note says in the audit record what this write came to, for a Detail that is not known before.
 func (t *Txn) Note(detail string) { t.detail = detail }
+
+// About says in the audit record what this write concerns, for an Object that is not known before.
+func (t *Txn) About(object string) { t.object = object }
 
 // PutAdmin adds or replaces an admin.
 func (t *Txn) PutAdmin(v Admin) { t.put(tableAdmins, v.Name, v, nil) }
@@ -93,8 +97,12 @@ func (t *Txn) PutAssignment(v flink.Assignment) { t.put(tableAssignments, v.JobU
 // DeleteAssignment drops a job's assignment; an unknown one is no change.
 func (t *Txn) DeleteAssignment(jobUID string) { t.delete(tableAssignments, jobUID) }
 
-// PutOrder writes what a cluster is told about a job. Version, Hash and MAC are filled in here.
+// PutOrder writes what a cluster is told about a job. Version, Hash and MAC are filled in here. If the cluster does not serve
+// the job's tenant, the write fails with ErrNotServed.
 func (t *Txn) PutOrder(v FeedRow) {
+	if !t.admit(&v) {
+		return
+	}
 	v.Version = Version{EpochNumber: t.epoch.Number, Revision: t.revision}
 	v.Body = slices.Clone(v.Body)
 	sum := sha256.Sum256(v.Body)
@@ -176,7 +184,7 @@ func (t *Txn) finish(a Audit, prev []byte) (auditHash []byte, err error) {
 	if a.At.IsZero() {
 		a.At = t.now
 	}
-	a.Detail = cmp.Or(t.detail, a.Detail)
+	a.Object, a.Detail = cmp.Or(t.object, a.Object), cmp.Or(t.detail, a.Detail)
 	header := t.write(Row{Table: tableAudit}, AuditRecord{Audit: a, Revision: t.revision, Prev: prev})
 	return link(header), t.err
 }

@@ -325,7 +325,7 @@ func TestExitCodesSayWhatWentWrong(t *testing.T) {
 		"name of another kind":  {nil, "why cluster/x", ExitUsage, "is not the name of a job"},
 		"tenant made":           {nil, "tenant create team-b", ExitOK, "tenant/team-b created"},
 		"tenant there":          {nil, "tenant create tenant/default", ExitOK, "tenant/default unchanged"},
-		"tenants":               {nil, "get tenants --tenant team-a", ExitOK, "NAME      CURRENT\ndefault   -\nteam-a    *\n"},
+		"tenants":               {nil, "get tenants --tenant team-a", ExitOK, "NAME      CURRENT   JOBS   MEMORY\ndefault   -         0      -\nteam-a    *         0      -\n"},
 		"one tenant":            {nil, "get tenant team-a -o json", ExitOK, "{\n  \"name\": \"team-a\"\n}\n"},
 		"no such tenant":        {nil, "get tenant/team-b", ExitNotFound, `no tenant "team-b" (did you mean "team-a"?)`},
 		"describe tenant":       {nil, "describe tenant team-a", ExitUsage, `"tenant" is not a kind: use jobs or clusters`},

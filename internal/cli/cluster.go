@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +14,7 @@ import (
 )
 
 func (a *app) clusterCmd() *cobra.Command {
-	return group("cluster", "Invite, list, show and remove clusters", a.inviteCmd(), a.clusterGetCmd("list"), a.clusterGetCmd("get"), a.labelCmd(), a.removeCmd())
+	return group("cluster", "Invite, list, show and remove clusters", a.inviteCmd(), a.clusterGetCmd("list"), a.clusterGetCmd("get"), a.labelCmd(), a.clusterTenantsCmd(), a.removeCmd())
 }
 
 // clusterGetCmd is get clusters under the name that lies near.
@@ -30,7 +31,7 @@ func (a *app) clusterGetCmd(verb string) *cobra.Command {
 				return err
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, args []string) error {
-				g := getter{app: a, hub: h, out: cmd.OutOrStdout(), form: form, kind: "clusters"}
+				g := getter{app: a, hub: h, out: cmd.OutOrStdout(), errs: cmd.ErrOrStderr(), form: form, kind: "clusters"}
 				if most > 0 {
 					var err error
 					if g.name, err = named("cluster", args[0]); err != nil {
@@ -100,6 +101,10 @@ func (h *hub) deletedJobs(ctx context.Context, cluster string) []string {
 
 func (a *app) clusterTable(clusters []*adminv1.Cluster, wide bool) *table {
 	header := []string{"NAME", "STATE", "CONNECTED", "LAST-SEEN", "VERSION", "CERT-EXPIRY", "PENDING", "JOBS"}
+	owned := slices.ContainsFunc(clusters, func(c *adminv1.Cluster) bool { return len(c.GetTenants()) > 0 })
+	if owned {
+		header = append(header, "TENANTS")
+	}
 	if wide {
 		header = append(header, "MEMORY", "FLINK", "UID", "MESSAGE")
 	}
@@ -108,6 +113,9 @@ func (a *app) clusterTable(clusters []*adminv1.Cluster, wide bool) *table {
 		row := []cell{
 			plain(c.GetName()), stateOfCluster(c), connectedCell(c), aging(age(a.now(), c.GetLastSeen())), plain(agentVersion(c, wide)),
 			aging(until(a.now(), c.GetCertificateExpiresAt())), plain(pending(c)), number(c.GetRows()),
+		}
+		if owned {
+			row = append(row, plain(tenantsText(c)))
 		}
 		if wide {
 			row = append(row, plain(memory(c)), plain(strings.Join(c.GetFlinkVersions(), ",")), plain(c.GetUid()), plain(c.GetMessage()))

@@ -125,7 +125,7 @@ func (a *app) flag(f *pflag.Flag) cobra.CompletionFunc {
 	switch {
 	case f.Name == "context":
 		return contextNames
-	case f.Name == "tenant":
+	case f.Name == "tenant", strings.HasPrefix(f.Usage, "tenants "):
 		return a.live(tenantNames)
 	case f.Name == "cluster", f.Name == "to" && strings.HasPrefix(f.Usage, "cluster"):
 		return a.live(clusterNames)

@@ -133,6 +133,7 @@ func (g *getter) once(ctx context.Context) error {
 	for _, note := range clusterNotes(of[*flinkv1.Job](items)...) {
 		fmt.Fprintln(g.errs, note)
 	}
+	warnOfClusters(g.errs, of[*adminv1.Cluster](items)...)
 	return nil
 }
 

@@ -32,6 +32,8 @@ type hub struct {
 	jobs     adminv1connect.JobServiceClient
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
+	tenancy  adminv1connect.TenancyServiceClient
+	audit    adminv1connect.AuditServiceClient
 	admins   adminv1connect.AdminServiceClient
 	access   adminv1connect.AccessServiceClient
 	recovery adminv1connect.RecoveryServiceClient
@@ -96,6 +98,8 @@ func newHub(client *connect.Client) *hub {
 		jobs:     adminv1connect.NewJobServiceClient(client),
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
+		tenancy:  adminv1connect.NewTenancyServiceClient(client),
+		audit:    adminv1connect.NewAuditServiceClient(client),
 		admins:   adminv1connect.NewAdminServiceClient(client),
 		access:   adminv1connect.NewAccessServiceClient(client),
 		recovery: adminv1connect.NewRecoveryServiceClient(client),

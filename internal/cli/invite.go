@@ -27,13 +27,17 @@ func (a *app) inviteCmd() *cobra.Command {
 	var form output
 	var address string
 	var replace bool
+	var tenants []string
 	inv := invitation{windows: a.os == "windows"}
 	cmd := &cobra.Command{
 		Use: "invite NAME", Short: "Add a cluster: prints the command that installs its agent, with a one-time token", Args: args(1, 1),
-		Example: "  waterwheel cluster invite eu-1\n  waterwheel cluster invite eu-1 --hub-address hub.example.org:7443 --chart ./waterwheel-agent-0.2.0.tgz",
+		Example: "  waterwheel cluster invite eu-1 --tenants acme\n  waterwheel cluster invite eu-1 --hub-address hub.example.org:7443 --chart ./waterwheel-agent-0.2.0.tgz",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := form.check(); err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("tenants") && len(tenants) == 0 {
+				return usagef("--tenants is empty: name the tenants that own the cluster, or leave the flag out")
 			}
 			if _, _, err := net.SplitHostPort(address); address != "" && err != nil {
 				return usagef("--hub-address %q: must be host:port", address)
@@ -43,10 +47,14 @@ func (a *app) inviteCmd() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				inv.InviteClusterResponse, err = h.clusters.InviteCluster(cmd.Context(), adminv1.InviteClusterRequest_builder{Name: name, Replace: replace}.Build())
+				inv.InviteClusterResponse, err = h.clusters.InviteCluster(cmd.Context(), adminv1.InviteClusterRequest_builder{Name: name, Replace: replace, Tenants: tenants}.Build())
 				if err != nil {
 					return err
 				}
+				if len(tenants) > 0 && len(inv.GetCluster().GetTenants()) == 0 {
+					return exitf(ExitError, "the hub at %s is too old for --tenants, and has invited cluster %s for all tenants: upgrade the hub, and invite again", h.server, name)
+				}
+				defer warnOfClusters(cmd.ErrOrStderr(), inv.GetCluster())
 				if address != "" {
 					inv.SetHubAddress(address)
 				}
@@ -61,6 +69,7 @@ func (a *app) inviteCmd() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVarP((*string)(&form), "output", "o", "", "json or yaml; includes the hub's root certificates")
 	f.StringVar(&address, "hub-address", "", "host:port at which this cluster reaches the hub (default: the hub's agentsAddress)")
+	f.StringSliceVar(&tenants, "tenants", nil, "tenants that own the cluster: it gets no jobs of others (default: a new cluster is open to all)")
 	f.BoolVar(&replace, "replace", false, "new token for a cluster that already joined; the agent that uses it takes over the running jobs")
 	f.StringVar(&inv.chart, "chart", "charts/waterwheel-agent", "the agent's Helm chart: a directory, a file or a URL")
 	f.StringVar(&inv.namespace, "namespace", "waterwheel-agent", "namespace for the agent")
@@ -107,7 +116,7 @@ func (v invitation) helm() string {
 		"helm upgrade --install waterwheel-agent " + shell.Word(v.chart),
 		"--namespace " + shell.Word(v.namespace) + " --create-namespace --reset-then-reuse-values", // typed again, it forgets no value that was given beside it
 	}
-	for _, s := range [][2]string{
+	for _, s := range append([][2]string{
 		{"image.repository", v.GetAgentImageRepository()},
 		{"image.tag", v.GetAgentImageTag()},
 		{"hub.address", v.GetHubAddress()},
@@ -115,7 +124,7 @@ func (v invitation) helm() string {
 		{"hub.caPin", v.GetCaPin()},
 		{"clusterName", v.GetCluster().GetName()},
 		{"join.token", v.GetToken()},
-	} {
+	}, chartTenants(v.GetCluster())...) {
 		if s[1] != "" {
 			parts = append(parts, "--set-string "+shell.Word(s[0]+"="+helmValue(s[1])))
 		}

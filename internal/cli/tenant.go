@@ -17,7 +17,7 @@ import (
 )
 
 func (a *app) tenantCmd() *cobra.Command {
-	return group("tenant", "Create tenants and set their healing rules", a.tenantCreateCmd(), a.tenantRulesCmd())
+	return group("tenant", "Create tenants, and set their quotas and healing rules", a.tenantCreateCmd(), a.tenantQuotaCmd(), a.tenantRulesCmd())
 }
 
 func (a *app) tenantRulesCmd() *cobra.Command {
@@ -100,6 +100,7 @@ func (a *app) tenantCreateCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "create NAME", Short: "Create a tenant (no change if it exists)", Args: args(1, 1),
 		Long: `Create a tenant (no change if it exists). Jobs name their tenant in metadata.tenant or with --tenant.
+Give it clusters with "cluster invite --tenants" or "cluster tenants".
 In Kubernetes a tenant's jobs run only in clusters that list the tenant in tenants[] of the agent chart's values.`,
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("tenant", args[0])
@@ -115,6 +116,7 @@ In Kubernetes a tenant's jobs run only in clusters that list the tenant in tenan
 				result = "created"
 			}
 			say(cmd, "tenant/%s %s", name, result)
+			h.warnOfOpenClusters(cmd)
 			return nil
 		}),
 	}
@@ -138,13 +140,13 @@ func (h *hub) allTenants(ctx context.Context, name string) ([]proto.Message, err
 
 // tenantTable marks the tenant that commands are for when they name none.
 func (h *hub) tenantTable(tenants []*adminv1.Tenant) *table {
-	t := newTable("NAME", "CURRENT")
+	t := newTable("NAME", "CURRENT", "JOBS", "MEMORY")
 	for _, x := range tenants {
 		current := ""
 		if x.GetName() == orDefault(h.tenant) {
 			current = "*"
 		}
-		t.add(plain(x.GetName()), plain(current))
+		t.add(plain(x.GetName()), plain(current), plain(jobsUsed(x, "")), plain(memoryUsed(x)))
 	}
 	return t
 }

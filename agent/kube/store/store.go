@@ -42,6 +42,8 @@ type Options struct {
 	// Decode reads the body of an order, and Check says whether one that comes can be carried out, as in records.Options.
 	Decode func(body []byte) (flink.Order, error)
 	Check  func(flink.Order) error
+	// Tenants are those whose orders are taken.
+	Tenants flink.Served
 	// Readable is a spec as JSON in the form in which people write it; nil: none is shown.
 	Readable func(flink.Spec) ([]byte, error)
 	Lazy     time.Duration // default: Lazy
@@ -107,7 +109,7 @@ func open(ctx context.Context, o Options, objects dynamic.Interface, writes rest
 		held: map[string]*held{}, parked: map[string]string{}, due: map[string]time.Time{}, fenced: make(chan struct{}),
 	}
 	s := &Store{b: b}
-	kept, err := records.New(ctx, b, records.Options{Decode: o.Decode, Check: o.Check, Later: b.later, Wake: s.woken})
+	kept, err := records.New(ctx, b, records.Options{Decode: o.Decode, Check: o.Check, Tenants: o.Tenants, Later: b.later, Wake: s.woken})
 	if err != nil {
 		return nil, err
 	}

@@ -272,6 +272,10 @@ type Tenant struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         string                 `protobuf:"bytes,1,opt,name=name"`
 	xxx_hidden_HealingRules *[]*v1.HealingRule     `protobuf:"bytes,2,rep,name=healing_rules,json=healingRules"`
+	xxx_hidden_Jobs         int32                  `protobuf:"varint,3,opt,name=jobs"`
+	xxx_hidden_JobsQuota    int32                  `protobuf:"varint,4,opt,name=jobs_quota,json=jobsQuota"`
+	xxx_hidden_Memory       int64                  `protobuf:"varint,5,opt,name=memory"`
+	xxx_hidden_MemoryQuota  int64                  `protobuf:"varint,6,opt,name=memory_quota,json=memoryQuota"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -317,6 +321,34 @@ func (x *Tenant) GetHealingRules() []*v1.HealingRule {
 	return nil
 }
 
+func (x *Tenant) GetJobs() int32 {
+	if x != nil {
+		return x.xxx_hidden_Jobs
+	}
+	return 0
+}
+
+func (x *Tenant) GetJobsQuota() int32 {
+	if x != nil {
+		return x.xxx_hidden_JobsQuota
+	}
+	return 0
+}
+
+func (x *Tenant) GetMemory() int64 {
+	if x != nil {
+		return x.xxx_hidden_Memory
+	}
+	return 0
+}
+
+func (x *Tenant) GetMemoryQuota() int64 {
+	if x != nil {
+		return x.xxx_hidden_MemoryQuota
+	}
+	return 0
+}
+
 func (x *Tenant) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -325,12 +357,34 @@ func (x *Tenant) SetHealingRules(v []*v1.HealingRule) {
 	x.xxx_hidden_HealingRules = &v
 }
 
+func (x *Tenant) SetJobs(v int32) {
+	x.xxx_hidden_Jobs = v
+}
+
+func (x *Tenant) SetJobsQuota(v int32) {
+	x.xxx_hidden_JobsQuota = v
+}
+
+func (x *Tenant) SetMemory(v int64) {
+	x.xxx_hidden_Memory = v
+}
+
+func (x *Tenant) SetMemoryQuota(v int64) {
+	x.xxx_hidden_MemoryQuota = v
+}
+
 type Tenant_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Name string
 	// Healing rules for all of its jobs.
 	HealingRules []*v1.HealingRule
+	// How many jobs it has, and how many it may have; 0: no limit.
+	Jobs      int32
+	JobsQuota int32
+	// Bytes of memory that its jobs take of the quota, and the quota. Both are 0 without a quota.
+	Memory      int64
+	MemoryQuota int64
 }
 
 func (b0 Tenant_builder) Build() *Tenant {
@@ -339,6 +393,10 @@ func (b0 Tenant_builder) Build() *Tenant {
 	_, _ = b, x
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_HealingRules = &b.HealingRules
+	x.xxx_hidden_Jobs = b.Jobs
+	x.xxx_hidden_JobsQuota = b.JobsQuota
+	x.xxx_hidden_Memory = b.Memory
+	x.xxx_hidden_MemoryQuota = b.MemoryQuota
 	return m0
 }
 
@@ -1551,6 +1609,8 @@ type Cluster struct {
 	xxx_hidden_LargestProcess       int64                  `protobuf:"varint,20,opt,name=largest_process,json=largestProcess"`
 	xxx_hidden_StateRoot            string                 `protobuf:"bytes,21,opt,name=state_root,json=stateRoot"`
 	xxx_hidden_Tenants              []string               `protobuf:"bytes,22,rep,name=tenants"`
+	xxx_hidden_AgentTenants         []string               `protobuf:"bytes,23,rep,name=agent_tenants,json=agentTenants"`
+	xxx_hidden_Warning              string                 `protobuf:"bytes,24,opt,name=warning"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -1734,6 +1794,20 @@ func (x *Cluster) GetTenants() []string {
 	return nil
 }
 
+func (x *Cluster) GetAgentTenants() []string {
+	if x != nil {
+		return x.xxx_hidden_AgentTenants
+	}
+	return nil
+}
+
+func (x *Cluster) GetWarning() string {
+	if x != nil {
+		return x.xxx_hidden_Warning
+	}
+	return ""
+}
+
 func (x *Cluster) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -1820,6 +1894,14 @@ func (x *Cluster) SetStateRoot(v string) {
 
 func (x *Cluster) SetTenants(v []string) {
 	x.xxx_hidden_Tenants = v
+}
+
+func (x *Cluster) SetAgentTenants(v []string) {
+	x.xxx_hidden_AgentTenants = v
+}
+
+func (x *Cluster) SetWarning(v string) {
+	x.xxx_hidden_Warning = v
 }
 
 func (x *Cluster) HasCreatedAt() bool {
@@ -1912,6 +1994,10 @@ type Cluster_builder struct {
 	StateRoot string
 	// The tenants that own it. It gets no job of another tenant. Empty: it is open to all tenants.
 	Tenants []string
+	// The tenants whose jobs its agent takes. Empty: all, or it is not known.
+	AgentTenants []string
+	// Says that the cluster is open, if the hub has several tenants.
+	Warning string
 }
 
 func (b0 Cluster_builder) Build() *Cluster {
@@ -1940,6 +2026,8 @@ func (b0 Cluster_builder) Build() *Cluster {
 	x.xxx_hidden_LargestProcess = b.LargestProcess
 	x.xxx_hidden_StateRoot = b.StateRoot
 	x.xxx_hidden_Tenants = b.Tenants
+	x.xxx_hidden_AgentTenants = b.AgentTenants
+	x.xxx_hidden_Warning = b.Warning
 	return m0
 }
 
@@ -2979,6 +3067,7 @@ type InviteClusterRequest struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name    string                 `protobuf:"bytes,1,opt,name=name"`
 	xxx_hidden_Replace bool                   `protobuf:"varint,2,opt,name=replace"`
+	xxx_hidden_Tenants []string               `protobuf:"bytes,3,rep,name=tenants"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -3022,12 +3111,23 @@ func (x *InviteClusterRequest) GetReplace() bool {
 	return false
 }
 
+func (x *InviteClusterRequest) GetTenants() []string {
+	if x != nil {
+		return x.xxx_hidden_Tenants
+	}
+	return nil
+}
+
 func (x *InviteClusterRequest) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
 
 func (x *InviteClusterRequest) SetReplace(v bool) {
 	x.xxx_hidden_Replace = v
+}
+
+func (x *InviteClusterRequest) SetTenants(v []string) {
+	x.xxx_hidden_Tenants = v
 }
 
 type InviteClusterRequest_builder struct {
@@ -3037,6 +3137,8 @@ type InviteClusterRequest_builder struct {
 	// The cluster has joined, and its agent cannot come back: the one that uses
 	// the token takes its place, with its jobs.
 	Replace bool
+	// The tenants that own the cluster. None: a new cluster is open to all, and a known one keeps its tenants.
+	Tenants []string
 }
 
 func (b0 InviteClusterRequest_builder) Build() *InviteClusterRequest {
@@ -3045,6 +3147,7 @@ func (b0 InviteClusterRequest_builder) Build() *InviteClusterRequest {
 	_, _ = b, x
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Replace = b.Replace
+	x.xxx_hidden_Tenants = b.Tenants
 	return m0
 }
 
@@ -7179,10 +7282,15 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\acreated\x18\x02 \x01(\bR\acreated\"\x14\n" +
 	"\x12ListTenantsRequest\"H\n" +
 	"\x13ListTenantsResponse\x121\n" +
-	"\x05items\x18\x01 \x03(\v2\x1b.waterwheel.admin.v1.TenantR\x05items\"c\n" +
+	"\x05items\x18\x01 \x03(\v2\x1b.waterwheel.admin.v1.TenantR\x05items\"\xd1\x01\n" +
 	"\x06Tenant\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12E\n" +
-	"\rhealing_rules\x18\x02 \x03(\v2 .waterwheel.flink.v1.HealingRuleR\fhealingRules\"c\n" +
+	"\rhealing_rules\x18\x02 \x03(\v2 .waterwheel.flink.v1.HealingRuleR\fhealingRules\x12\x12\n" +
+	"\x04jobs\x18\x03 \x01(\x05R\x04jobs\x12\x1d\n" +
+	"\n" +
+	"jobs_quota\x18\x04 \x01(\x05R\tjobsQuota\x12\x16\n" +
+	"\x06memory\x18\x05 \x01(\x03R\x06memory\x12!\n" +
+	"\fmemory_quota\x18\x06 \x01(\x03R\vmemoryQuota\"c\n" +
 	"\x15SetTenantRulesRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x126\n" +
 	"\x05rules\x18\x02 \x03(\v2 .waterwheel.flink.v1.HealingRuleR\x05rules\"F\n" +
@@ -7233,7 +7341,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
 	"\x12SkipClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
-	"\x13SkipClusterResponse\"\x8a\a\n" +
+	"\x13SkipClusterResponse\"\xc9\a\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -7260,7 +7368,9 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x0flargest_process\x18\x14 \x01(\x03R\x0elargestProcess\x12\x1d\n" +
 	"\n" +
 	"state_root\x18\x15 \x01(\tR\tstateRoot\x12\x18\n" +
-	"\atenants\x18\x16 \x03(\tR\atenants\x1a9\n" +
+	"\atenants\x18\x16 \x03(\tR\atenants\x12#\n" +
+	"\ragent_tenants\x18\x17 \x03(\tR\fagentTenants\x12\x18\n" +
+	"\awarning\x18\x18 \x01(\tR\awarning\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8a\x01\n" +
@@ -7315,10 +7425,11 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\adry_run\x18\x01 \x01(\bR\x06dryRun\x12\x17\n" +
 	"\aat_most\x18\x02 \x01(\x05R\x06atMost\"Q\n" +
 	"\x19RebalanceClustersResponse\x124\n" +
-	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"D\n" +
+	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"^\n" +
 	"\x14InviteClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\areplace\x18\x02 \x01(\bR\areplace\"\xf6\x02\n" +
+	"\areplace\x18\x02 \x01(\bR\areplace\x12\x18\n" +
+	"\atenants\x18\x03 \x03(\tR\atenants\"\xf6\x02\n" +
 	"\x15InviteClusterResponse\x126\n" +
 	"\acluster\x18\x01 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x129\n" +

@@ -3058,6 +3058,8 @@ type ClusterReport struct {
 	xxx_hidden_FlinkVersions  []string               `protobuf:"bytes,3,rep,name=flink_versions,json=flinkVersions"`
 	xxx_hidden_LargestProcess int64                  `protobuf:"varint,4,opt,name=largest_process,json=largestProcess"`
 	xxx_hidden_StateRoot      string                 `protobuf:"bytes,5,opt,name=state_root,json=stateRoot"`
+	xxx_hidden_Tenants        []string               `protobuf:"bytes,6,rep,name=tenants"`
+	xxx_hidden_OnlyTenants    bool                   `protobuf:"varint,7,opt,name=only_tenants,json=onlyTenants"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -3122,6 +3124,20 @@ func (x *ClusterReport) GetStateRoot() string {
 	return ""
 }
 
+func (x *ClusterReport) GetTenants() []string {
+	if x != nil {
+		return x.xxx_hidden_Tenants
+	}
+	return nil
+}
+
+func (x *ClusterReport) GetOnlyTenants() bool {
+	if x != nil {
+		return x.xxx_hidden_OnlyTenants
+	}
+	return false
+}
+
 func (x *ClusterReport) SetMemoryTotal(v int64) {
 	x.xxx_hidden_MemoryTotal = v
 }
@@ -3142,6 +3158,14 @@ func (x *ClusterReport) SetStateRoot(v string) {
 	x.xxx_hidden_StateRoot = v
 }
 
+func (x *ClusterReport) SetTenants(v []string) {
+	x.xxx_hidden_Tenants = v
+}
+
+func (x *ClusterReport) SetOnlyTenants(v bool) {
+	x.xxx_hidden_OnlyTenants = v
+}
+
 type ClusterReport_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3152,6 +3176,9 @@ type ClusterReport_builder struct {
 	LargestProcess int64
 	// Root of the state storage.
 	StateRoot string
+	// The agent takes jobs of these tenants only, if only_tenants is set.
+	Tenants     []string
+	OnlyTenants bool
 }
 
 func (b0 ClusterReport_builder) Build() *ClusterReport {
@@ -3163,6 +3190,8 @@ func (b0 ClusterReport_builder) Build() *ClusterReport {
 	x.xxx_hidden_FlinkVersions = b.FlinkVersions
 	x.xxx_hidden_LargestProcess = b.LargestProcess
 	x.xxx_hidden_StateRoot = b.StateRoot
+	x.xxx_hidden_Tenants = b.Tenants
+	x.xxx_hidden_OnlyTenants = b.OnlyTenants
 	return m0
 }
 
@@ -4054,6 +4083,7 @@ type Tock struct {
 	xxx_hidden_Leases    *[]*Lease              `protobuf:"bytes,4,rep,name=leases"`
 	xxx_hidden_ReportAck int64                  `protobuf:"varint,5,opt,name=report_ack,json=reportAck"`
 	xxx_hidden_Epoch     *Epoch                 `protobuf:"bytes,6,opt,name=epoch"`
+	xxx_hidden_Receipt   []byte                 `protobuf:"bytes,7,opt,name=receipt"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -4127,6 +4157,13 @@ func (x *Tock) GetEpoch() *Epoch {
 	return nil
 }
 
+func (x *Tock) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *Tock) SetN(v int64) {
 	x.xxx_hidden_N = v
 }
@@ -4154,6 +4191,13 @@ func (x *Tock) SetEpoch(v *Epoch) {
 	x.xxx_hidden_Epoch = v
 }
 
+func (x *Tock) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
+}
+
 func (x *Tock) HasEpoch() bool {
 	if x == nil {
 		return false
@@ -4176,6 +4220,8 @@ type Tock_builder struct {
 	// Reports up to it are taken, the durable ones on disk.
 	ReportAck int64
 	Epoch     *Epoch
+	// Replaces the agent's receipt, after a change of the cluster's tenants. Empty: it stays.
+	Receipt []byte
 }
 
 func (b0 Tock_builder) Build() *Tock {
@@ -4188,6 +4234,7 @@ func (b0 Tock_builder) Build() *Tock {
 	x.xxx_hidden_Leases = &b.Leases
 	x.xxx_hidden_ReportAck = b.ReportAck
 	x.xxx_hidden_Epoch = b.Epoch
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -4591,7 +4638,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\bDecision\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
-	"\x04text\x18\x03 \x01(\tR\x04text\"\xc2\x01\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"\xff\x01\n" +
 	"\rClusterReport\x12!\n" +
 	"\fmemory_total\x18\x01 \x01(\x03R\vmemoryTotal\x12\x1f\n" +
 	"\vmemory_used\x18\x02 \x01(\x03R\n" +
@@ -4599,7 +4646,9 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x0eflink_versions\x18\x03 \x03(\tR\rflinkVersions\x12'\n" +
 	"\x0flargest_process\x18\x04 \x01(\x03R\x0elargestProcess\x12\x1d\n" +
 	"\n" +
-	"state_root\x18\x05 \x01(\tR\tstateRoot\"0\n" +
+	"state_root\x18\x05 \x01(\tR\tstateRoot\x12\x18\n" +
+	"\atenants\x18\x06 \x03(\tR\atenants\x12!\n" +
+	"\fonly_tenants\x18\a \x01(\bR\vonlyTenants\"0\n" +
 	"\bLeaseAsk\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\"\x9b\x01\n" +
@@ -4641,7 +4690,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x05Lease\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\x12\x15\n" +
-	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\"\xc1\x01\n" +
+	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\"\xdb\x01\n" +
 	"\x04Tock\x12\f\n" +
 	"\x01n\x18\x01 \x01(\x03R\x01n\x12\x12\n" +
 	"\x04head\x18\x02 \x01(\x03R\x04head\x12\x12\n" +
@@ -4649,7 +4698,8 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x06leases\x18\x04 \x03(\v2\x1a.waterwheel.agent.v1.LeaseR\x06leases\x12\x1d\n" +
 	"\n" +
 	"report_ack\x18\x05 \x01(\x03R\treportAck\x120\n" +
-	"\x05epoch\x18\x06 \x01(\v2\x1a.waterwheel.agent.v1.EpochR\x05epoch\"#\n" +
+	"\x05epoch\x18\x06 \x01(\v2\x1a.waterwheel.agent.v1.EpochR\x05epoch\x12\x18\n" +
+	"\areceipt\x18\a \x01(\fR\areceipt\"#\n" +
 	"\aCompare\x12\x18\n" +
 	"\abuckets\x18\x01 \x03(\x05R\abuckets\"X\n" +
 	"\fVerdictEntry\x12\x10\n" +
