@@ -113,6 +113,7 @@ func TestAnOpenClusterIsChosenOnlyForTenantsWithoutOwn(t *testing.T) {
 		f.shows("get job j --tenant acme", "north")
 		f.shows("get job j --tenant acme2", "commons")
 		f.shows("drain north --dry-run", "tenant acme has clusters of its own")
+		f.applies(sized(f, "acme/k", "", func(s *flink.Spec) { s.Placement.Selector = map[string]string{"a": "b"} }), cli.ExitUsage, "north", "!commons")
 		f.shows("move j --to commons --tenant acme")
 	})
 }
@@ -355,9 +356,9 @@ func TestTheAuditLogNamesWhoAskedForAMove(t *testing.T) {
 
 		f.shows("audit clicks --tenant acme --limit 0", "job.apply", "job.rescue", "job.gone", "!tenant.create")
 		f.shows("audit --tenant acme --limit 0", "tenant.create", "!acme2", "!orders", "!cluster.")
-		f.shows("audit --all --by test --limit 0", "acme2/orders", "cluster.drain", "tenants [acme]", "!job.gone")
-		f.shows("audit --all --since 5m", "job.delete", "!job.rescue")
-		f.shows("audit --all --until 5m --limit 0", "!job.delete", "job.rescue")
+		f.shows("audit --all-tenants --by test --limit 0", "acme2/orders", "cluster.drain", "tenants [acme]", "!job.gone")
+		f.shows("audit --all-tenants --since 5m", "job.delete", "!job.rescue")
+		f.shows("audit --all-tenants --until 5m --limit 0", "!job.delete", "job.rescue")
 		f.answers("", "audit --tenant acne", cli.ExitNotFound, "acme")
 		f.answers("", "audit --since 1h --until 2h", cli.ExitUsage, "must be before until")
 		f.answers("", "audit --page nonsense", cli.ExitUsage, "is not valid")

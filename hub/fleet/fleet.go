@@ -195,8 +195,9 @@ func (f *Fleet) Choose(t *store.Txn, want flink.Job, at string) (store.Cluster, 
 		return found, ""
 	}
 	against := []string{"no cluster can run the job"}
+	owns := t.OwnsClusters(j.Tenant)
 	for _, v := range f.world.Explain(j) {
-		if len(against) <= 3 {
+		if c, _ := t.ClusterByName(v.Cluster); len(against) <= 3 && c.OwnedBy(j.Tenant) == owns { // its callers may not see open clusters
 			against = append(against, v.Cluster+": "+v.Against)
 		}
 	}

@@ -53,23 +53,23 @@ func applicable(r clusterReader, have store.Job, want flink.Job) error {
 	if have.UID != "" {
 		return changeable(r, have, "")
 	}
-	visible := seenBy(r, want.Tenant)
 	if !want.Spec.Placed() {
-		named, _ := visible.ClusterByName(want.Spec.Cluster)
+		named, _ := seenBy(r, want.Tenant).ClusterByName(want.Spec.Cluster)
 		return notAwaited(named)
 	}
-	if !slices.ContainsFunc(r.Clusters(), store.Cluster.Awaited) {
+	clusters := r.Clusters()
+	if !slices.ContainsFunc(clusters, store.Cluster.Awaited) {
 		return nil
 	}
-	for _, c := range visible.Clusters() {
-		if err := notAwaited(c); err != nil {
-			return err
+	for _, c := range clusters {
+		if c.Awaited() && mayName(clusters, c, want.Tenant) {
+			return notAwaited(c)
 		}
 	}
 	return recovery.Refusal(othersAwaited)
 }
 
-// othersAwaited stands for a cluster that is closed to a job's tenant by the backup. It may have served the tenant since.
+// othersAwaited stands for a cluster that is not the tenant's by the backup. It may have become so since.
 const othersAwaited = "The hub was restored, and not all clusters have confirmed their jobs yet; an admin of the hub sees them in `waterwheel recover`"
 
 // Blocked says why a job cannot be changed after a restore, and what to do; empty: it can.
@@ -91,7 +91,7 @@ func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) rec
 	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, Reason: j.Unclear}
 	for _, c := range clusters {
 		_, has := c.Recovery.Unverified[j.UID]
-		if has = has && !removed(c); !c.Serves(j.Tenant) && (has || c.Awaited()) {
+		if has = has && !removed(c); (has || c.Awaited()) && !mayName(clusters, c, j.Tenant) {
 			u.Obstacle = cmp.Or(u.Obstacle, othersAwaited)
 			continue
 		}

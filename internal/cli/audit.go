@@ -31,10 +31,10 @@ func (a *app) auditCmd() *cobra.Command {
 	var f auditFlags
 	cmd := &cobra.Command{
 		Use: "audit [JOB]", Short: "Show who changed what, and when", Args: args(0, 1),
-		Long: `Show who changed what in a tenant, newest first. With --all, show the whole hub: all tenants, clusters and access.
+		Long: `Show who changed what in a tenant, newest first. With --all-tenants, show the whole hub: all tenants, clusters and access.
 
 The hub keeps its last 1,000,000 changes, also those of deleted jobs. Reads and refused requests are not in the log.`,
-		Example: "  waterwheel audit clicks\n  waterwheel audit --tenant acme --by ann --since 7d\n  waterwheel audit --all --since 2030-01-01 --limit 0 -o json > audit.jsonl",
+		Example: "  waterwheel audit clicks\n  waterwheel audit --tenant acme --by ann --since 7d\n  waterwheel audit --all-tenants --since 2030-01-01 --limit 0 -o json > audit.jsonl",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			req, err := f.request(a, args)
 			if err != nil {
@@ -49,7 +49,7 @@ The hub keeps its last 1,000,000 changes, also those of deleted jobs. Reads and 
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&f.all, "all", false, "the whole hub instead of one tenant")
+	flags.BoolVar(&f.all, "all-tenants", false, "the whole hub instead of one tenant")
 	flags.StringVar(&f.by, "by", "", "only changes by this person or token, as the column BY shows it, or by its last part")
 	flags.StringVar(&f.since, "since", "", "only changes since a time: 90m, 7d, 2030-01-31 (UTC) or 2030-01-31T08:00:00+01:00")
 	flags.StringVar(&f.until, "until", "", "only changes before a time, written as for --since")
@@ -66,7 +66,7 @@ func (f auditFlags) request(a *app, args []string) (*adminv1.ListAuditRecordsReq
 	case f.limit < 0:
 		return nil, usagef("--limit %d: must be positive, or 0 for all", f.limit)
 	case f.all && a.tenant != "":
-		return nil, usagef("use either --all or --tenant")
+		return nil, usagef("use either --all-tenants or --tenant")
 	}
 	req := adminv1.ListAuditRecordsRequest_builder{Who: f.by, PageToken: f.page}
 	var err error
