@@ -114,32 +114,37 @@ KAFKA := Kafka|Connectors
 STATUS := KafkaStatus|KafkaMetrics|KafkaScaling|Alerts
 CLUSTER := Kubectl|Outage|JobManager|Why
 INSTALL := Helm|Certificates|Pod
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|FlinkVersion)'
+REPLICAS := Replicas
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|FlinkVersion)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
 scenarios.host-kafka := -tags e2e -run '^Test($(KAFKA))' -skip '^Test($(STATUS))'
 scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
+scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
 scenarios.versions := -tags e2e -short -run '^TestFlinkVersion'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka$$'
-scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL))'
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
-PARTS := packages explore release versions host-jobs host-state host-faults host-tuning host-kafka host-status kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install
+scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
+PARTS := packages postgres explore release versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install kind-replicas
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter host-kafka,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-explore long-release
+.PHONY: long-packages long-postgres long-explore long-release
+long-postgres:
+	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
 long-explore: explore
 long-release:
@@ -202,7 +207,7 @@ check-generated: proto-plugins
 	$(BUF) breaking --against proto/waterwheel.binpb
 
 lint:
-	@$(LINT) run --build-tags apiserver,e2e,long
+	@$(LINT) run --build-tags apiserver,e2e,long,postgres
 	$(LINT) run --build-tags e2e,kind ./e2e/suite
 	$(GOFUMPT) -d $(filter-out .,$(MODULES))
 	$(BUF) lint

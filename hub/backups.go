@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"crypto/rand"
 	"os"
 	"path/filepath"
 	"time"
@@ -18,6 +19,9 @@ const downloadDir = ".download"
 // newDownloads removes what a killed hub has left of a copy.
 func (h *Hub) newDownloads() *backup.Downloads {
 	scratch := filepath.Join(h.cfg.Dir, downloadDir)
+	if h.cfg.Database.isSet() { // replicas may share their directory, and it may be small
+		scratch = filepath.Join(os.TempDir(), "waterwheel-download-"+rand.Text())
+	}
 	if err := os.RemoveAll(scratch); err != nil {
 		h.log.Warn("cannot remove an unfinished backup", telemetry.Err(err))
 	}

@@ -43,6 +43,8 @@ type Config struct {
 	Backup     Backup `yaml:"backup,omitempty"`
 	// Access is how callers without an admin's certificate reach the admin API.
 	Access auth.Config `yaml:"access,omitempty"`
+	// Database takes the place of the store in Dir, so that several replicas can run. Dir then holds only the keys.
+	Database Database `yaml:"database,omitempty"`
 }
 
 // Backup is the schedule of backups. Without Dir there are none.
@@ -193,7 +195,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	return errors.Join(append(errs, c.Backup.validate(), c.Access.Validate())...)
+	return errors.Join(append(errs, c.Backup.validate(), c.Access.Validate(), c.Database.validate())...)
 }
 
 // AdminAddr is the host:port that admins are told to dial. Of a port 0 only a running hub knows more: see Hub.AdminAddr.

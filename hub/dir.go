@@ -120,6 +120,14 @@ func (key macKey) receipt(text []byte) []byte {
 	return h.Sum(nil)
 }
 
+// fingerprint tells whether a database belongs to these keys.
+func (key macKey) fingerprint() string {
+	h := hmac.New(sha256.New, key)
+	fmt.Fprint(h, "database")
+
+	return hex.EncodeToString(h.Sum(nil))
+}
+
 // writeAdmin issues an admin's certificate and writes all that a client needs to use it.
 func writeAdmin(cfg Config, authority *ca.Authority, name string) (string, error) {
 	cert, err := authority.Admin(name, ca.AdminLife)

@@ -60,13 +60,11 @@ type Hub struct {
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
 
-	agents     *grpc.Server
-	drain      func() // of the agents' port
-	people     *http.Server
-	watch      []*telemetry.Server // metrics and probes
-	agentsPort net.Listener
-	peoplePort net.Listener
-	ready      atomic.Bool
+	ports
+	agents *grpc.Server
+	drain  func() // of the agents' port
+	people *http.Server
+	ready  atomic.Bool
 }
 
 // New binds the ports of a hub and opens its directory, which begins a new epoch. Nothing is served before Run;
@@ -75,6 +73,17 @@ func New(ctx context.Context, cfg Config, deps Deps) (*Hub, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
+	if cfg.Database.isSet() {
+		return nil, errors.New("database: a hub on PostgreSQL is made by NewReplica")
+	}
+	if err := checkNotMoved(cfg.Dir); err != nil {
+		return nil, err
+	}
+
+	return newHub(ctx, cfg, deps, store.Open)
+}
+
+func newHub(ctx context.Context, cfg Config, deps Deps, open func(context.Context, store.Options) (*store.Store, error)) (*Hub, error) {
 	h := &Hub{cfg: cfg, log: deps.Logger}
 	var err error
 	if h.authority, err = openAuthority(cfg); err != nil {
@@ -83,10 +92,10 @@ func New(ctx context.Context, cfg Config, deps Deps) (*Hub, error) {
 	if h.mac, err = openMAC(cfg.Dir); err != nil {
 		return nil, err
 	}
-	if err := h.bind(ctx, deps); err != nil {
+	if err := h.bind(ctx, cfg, deps, h.whyNotReady); err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
-	h.store, err = store.Open(ctx, store.Options{
+	h.store, err = open(ctx, store.Options{
 		Dir: filepath.Join(cfg.Dir, storeDir), Logger: h.log, MAC: h.mac.row, Registerer: deps.Registry,
 	})
 	if err != nil {
@@ -97,42 +106,6 @@ func New(ctx context.Context, cfg Config, deps Deps) (*Hub, error) {
 	}
 
 	return h, nil
-}
-
-// bind takes all ports, so that a process that cannot serve ends before it serves in part.
-func (h *Hub) bind(ctx context.Context, deps Deps) error {
-	listen := deps.Listen
-	if listen == nil {
-		listen = func(network, addr string) (net.Listener, error) {
-			return new(net.ListenConfig).Listen(ctx, network, addr)
-		}
-	}
-	var err error
-	if h.agentsPort, err = listen("tcp", h.cfg.Agents.Listen); err != nil {
-		return fmt.Errorf("listening for agents: %w", err)
-	}
-	if h.peoplePort, err = listen("tcp", h.cfg.Admin.Listen); err != nil {
-		return fmt.Errorf("listening for admins: %w", err)
-	}
-	for _, cfg := range []telemetry.Config{
-		{
-			Addr: h.cfg.Metrics.Listen, AllowExternal: h.cfg.Metrics.Public,
-			Registry: deps.Registry, Ready: h.whyNotReady, Logger: h.log,
-		},
-		telemetry.Probes(h.cfg.Health.Listen, h.whyNotReady, h.log),
-	} {
-		if cfg.Addr == "" {
-			continue
-		}
-		cfg.Listen = listen
-		s, err := telemetry.Listen(ctx, cfg)
-		if err != nil {
-			return err
-		}
-		h.watch = append(h.watch, s)
-	}
-
-	return nil
 }
 
 // wire joins the rooms, bottom up.
@@ -181,7 +154,7 @@ func (h *Hub) wire(deps Deps) error {
 		},
 		Store: h.store, Peer: sessionPeer, Gone: desired.Gone, Decode: wire.StatusFromProto,
 		Banned:  func(p session.Peer) bool { return h.members.Standing(p.ClusterUID) != nil },
-		Metrics: metrics, Logger: h.log,
+		Metrics: metrics, Logger: h.log, Replicated: h.cfg.Database.isSet(),
 	})
 	if err != nil {
 		return err
@@ -348,11 +321,11 @@ func (h *Hub) Run(ctx context.Context) error {
 		}},
 		run.Task{Name: "serving", Run: func(failed context.Context) error {
 			defer stopStore()
-			ports, stop := context.WithCancelCause(ctx)
+			serving, stop := context.WithCancelCause(ctx)
 			defer stop(nil)
 			defer context.AfterFunc(failed, func() { stop(context.Cause(failed)) })()
 
-			return h.serve(ports)
+			return h.serve(serving)
 		}},
 	)
 
@@ -387,20 +360,7 @@ func (h *Hub) serve(ctx context.Context) error {
 
 // Close gives up a hub that is not run. Run does it by itself.
 func (h *Hub) Close() error {
-	var errs []error
-	for _, lis := range []net.Listener{h.agentsPort, h.peoplePort} {
-		if lis != nil {
-			if err := lis.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
-				errs = append(errs, err)
-			}
-		}
-	}
-	for _, s := range h.watch {
-		if err := s.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
-			errs = append(errs, err)
-		}
-	}
-
+	errs := []error{h.unbind()}
 	if h.store != nil {
 		errs = append(errs, h.store.Close())
 	}

@@ -70,6 +70,9 @@ func Exists(cfg Config) (bool, error) {
 	if _, err := openMAC(cfg.Dir); err != nil {
 		return false, err
 	}
+	if err := checkNotMoved(cfg.Dir); err != nil {
+		return false, err
+	}
 	if missing(filepath.Join(cfg.Dir, storeDir)) {
 		return false, fmt.Errorf("the hub in %s lacks its %s: restore it from a backup of this hub with `waterwheel-hub restore`", cfg.Dir, storeDir)
 	}

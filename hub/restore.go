@@ -40,10 +40,15 @@ func needKeys(dir string) error {
 // Restore makes a backup the store of the hub in dir, which must have its keys and must not run. Changes then wait for each cluster
 // until its agent has offered its jobs. After an error or a kill, the hub has its previous store or the restored one.
 func Restore(ctx context.Context, dir string, from io.Reader) (store.BackupInfo, error) {
-	if err := needKeys(dir); err != nil {
+	return restoreInto(ctx, dir, dir, from)
+}
+
+// restoreInto is Restore with the keys in another directory.
+func restoreInto(ctx context.Context, keys, dir string, from io.Reader) (store.BackupInfo, error) {
+	if err := needKeys(keys); err != nil {
 		return store.BackupInfo{}, err
 	}
-	mac, err := openMAC(dir)
+	mac, err := openMAC(keys)
 	if err != nil {
 		return store.BackupInfo{}, err
 	}

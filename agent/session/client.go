@@ -48,6 +48,8 @@ type Client struct {
 	cfg      Config
 	log      *slog.Logger
 	instance string
+	takeover takeover
+	hurry    bool // the next try looks for the successor of a leader; belongs to Run
 
 	kick  chan struct{} // size 1: the sender should look again
 	local chan struct{} // size 1: something was not put on record that may be soon
@@ -107,18 +109,23 @@ func (c *Client) once(ctx context.Context, failures int) int {
 	case <-c.cfg.Rotated: // the next handshake shows the new certificate anyway
 	default:
 	}
-	s, err := c.open(ctx)
+	s, err := c.open(ctx, c.hurry)
 	if err == nil {
 		welcomed := time.Now()
-		if err = c.serve(ctx, s); time.Since(welcomed) >= settledAfter {
+		tookOver := c.takeover.welcomed(s.beats, s.epoch.ID)
+		if err = c.serve(ctx, s); tookOver || time.Since(welcomed) >= settledAfter {
 			failures = 0
 		}
+		c.takeover.ended(classify(err), time.Since(welcomed), time.Now())
 	}
 	if ctx.Err() != nil {
 		return failures
 	}
 	e := classify(err)
 	wait := e.wait(failures, c.cfg.Jitter())
+	if c.hurry = c.takeover.hurries(e, failures, time.Now()); c.hurry {
+		wait = time.Duration(c.cfg.Jitter() * float64(hurrySpread))
+	}
 	failures++
 	c.ended(err, e, failures, wait)
 	if e.reason == ReasonClone && c.cfg.Copied != nil {
@@ -152,6 +159,7 @@ func (c *Client) serve(ctx context.Context, s *stream) error {
 		s.stop(errReplaced)
 		_ = s.wait() // ended by us
 		s = next
+		c.takeover.welcomed(s.beats, s.epoch.ID)
 	}
 }
 
@@ -173,7 +181,7 @@ func (c *Client) follow(ctx context.Context, s *stream, due *time.Timer) (*strea
 		case <-c.cfg.Rotated:
 		case <-due.C:
 		}
-		next, err := c.open(ctx)
+		next, err := c.open(ctx, false)
 		if err == nil {
 			return next, nil
 		}

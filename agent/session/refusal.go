@@ -31,6 +31,9 @@ var (
 // ReasonClone is the hub's reason for refusing a copy of another agent, as State shows it.
 const ReasonClone = "CLONE"
 
+// reasonDrain is the reason of a hub that stops.
+const reasonDrain = "DRAIN"
+
 // Reasons of our own that State shows beside the hub's.
 const (
 	reasonFenced      = "FENCED"

@@ -27,6 +27,7 @@ type stream struct {
 	cancel  context.CancelCauseFunc
 	session string
 	epoch   feed.Epoch
+	beats   bool // the hub sends heartbeats
 
 	silence *time.Timer // ends the stream when no Tock comes
 	wg      sync.WaitGroup
@@ -37,15 +38,22 @@ type stream struct {
 	out  outbox
 }
 
-// open dials, greets and waits for the welcome.
-func (c *Client) open(ctx context.Context) (*stream, error) {
-	conn, err := c.dial()
-	if err != nil {
-		return nil, fmt.Errorf("dial hub: %w", err)
+// open dials, greets and waits for the welcome. In a hurry it looks for the successor of a leader.
+func (c *Client) open(ctx context.Context, hurry bool) (_ *stream, err error) {
+	var conn *grpc.ClientConn
+	within := hurryWelcome
+	if hurry {
+		conn = c.race(ctx, c.takeover.until)
+	}
+	if conn == nil {
+		within = welcomeAfter
+		if conn, err = c.dial(); err != nil {
+			return nil, fmt.Errorf("dial hub: %w", err)
+		}
 	}
 	sctx, cancel := context.WithCancelCause(ctx)
 	s := &stream{c: c, conn: conn, ctx: sctx, cancel: cancel, done: make(chan struct{})}
-	late := time.AfterFunc(welcomeAfter, func() { cancel(errNotWelcome) })
+	late := time.AfterFunc(within, func() { cancel(errNotWelcome) })
 	err = s.greet(func() { late.Reset(welcomeAfter) })
 	if !late.Stop() && err == nil {
 		err = errNotWelcome
@@ -97,7 +105,7 @@ func (s *stream) greet(progress func()) error {
 	s.rpc = rpc
 	st := s.c.cfg.Store.Standing()
 	hello := agentv1.Hello_builder{
-		Version: feed.ProtocolVersion, Features: feed.LooksAgain | feed.Fallbacks | feed.IgnoresSpelling, AgentVersion: s.c.cfg.AgentVersion, SiteUid: st.SiteUID,
+		Version: feed.ProtocolVersion, Features: feed.LooksAgain | feed.Fallbacks | feed.IgnoresSpelling | feed.Heartbeats, AgentVersion: s.c.cfg.AgentVersion, SiteUid: st.SiteUID,
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
 		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)),
 	}.Build()
@@ -129,6 +137,7 @@ func (s *stream) greet(progress func()) error {
 			s.acks.cursor = st.Cursor // a hub of before wants one; it could be that of a frame which is on its way
 		}
 	}
+	s.beats = w.GetFeatures()&feed.Heartbeats != 0
 	s.session, s.epoch = w.GetSession(), epochFromProto(w.GetEpoch())
 	if _, err := s.c.cfg.Store.Record(s.ctx, feed.Frame{Epoch: s.epoch}); err != nil {
 		return fmt.Errorf("save the hub's epoch: %w", err)
@@ -142,7 +151,8 @@ func (s *stream) start() {
 	s.c.connected(s)
 	s.out = newOutbox(s.c)
 	s.silence = time.AfterFunc(feed.DeadAfter*feed.TickEvery+feed.TickEvery/3, func() { s.cancel(errSilent) })
-	s.wg.Go(func() { s.cancel(s.receive()) })
+	patience := s.c.takeover.patience
+	s.wg.Go(func() { s.cancel(s.receive(patience)) })
 	s.wg.Go(func() { s.cancel(s.transmit()) })
 	go func() {
 		s.wg.Wait()
@@ -175,10 +185,19 @@ func (s *stream) send(m *agentv1.SyncRequest) error {
 	return err
 }
 
+// next waits for a frame. Only that wait counts as the hub's silence, not the time that recording takes.
+func (s *stream) next(patience time.Duration) (*agentv1.SyncResponse, error) {
+	if s.beats {
+		defer time.AfterFunc(patience, func() { s.cancel(errSilent) }).Stop()
+	}
+
+	return s.rpc.Recv()
+}
+
 // receive is the receiver: it records, and never sends.
-func (s *stream) receive() error {
+func (s *stream) receive(patience time.Duration) error {
 	for {
-		m, err := s.rpc.Recv()
+		m, err := s.next(patience)
 		if err != nil {
 			return err
 		}

@@ -67,7 +67,25 @@ agentImage:
   # Default: image.tag.
   tag: ""
 
-# The volume with all data of the hub.
+# More than 1 needs database.secret. One replica leads, and the others take over within seconds.
+replicas: 1
+
+# PostgreSQL in place of the volume.
+database:
+  # Name of a Secret with the database's URL. Its other keys, such as a root certificate, are files in /etc/waterwheel-database.
+  secret: ""
+  # The key of the URL in that Secret.
+  secretKey: url
+  # Name of a Secret whose key hub.keys has the output of `waterwheel-hub keys create` or `keys export`.
+  keysSecret: ""
+  # The database's port, for the NetworkPolicy.
+  port: 5432
+  # How long a leader may be silent before another replica takes over, 1s to 1m.
+  lease: 3s
+  # Name of the claim of a hub without a database, such as data-waterwheel-hub-0. A Job moves its store into the database.
+  importClaim: ""
+
+# The volume with all data of a hub without a database.
 persistence:
   size: 2Gi
   # Empty: the cluster's default.
@@ -150,7 +168,7 @@ resources:
   limits: {memory: 1Gi}
 
 podDisruptionBudget:
-  # true: a drain of the hub's node waits until you delete the pod.
+  # true: with one replica, a drain of its node waits until you delete the pod; with more, a drain ends one at a time.
   enabled: false
 
 networkPolicy:
@@ -163,6 +181,8 @@ networkPolicy:
   providerTo: []
   # Peers that the hub may send traces to, at the port of tracing.endpoint. Empty: all.
   tracesTo: []
+  # Peers that the hub may reach at database.port. Empty: all.
+  databaseTo: []
 
 # Helm detects OpenShift; set true for `helm template`.
 openshift: false

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"io/fs"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -11,14 +12,15 @@ import (
 )
 
 func command() *cobra.Command {
-	var file string
+	var file, replicaHost string
 	root := &cobra.Command{
 		Use: "waterwheel-hub", Short: "Runs the hub", Args: cobra.NoArgs, SilenceUsage: true, SilenceErrors: true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		RunE:              func(c *cobra.Command, _ []string) error { return serve(c.Context(), file) },
+		RunE:              func(c *cobra.Command, _ []string) error { return serve(c.Context(), file, replicaHost) },
 	}
 	root.Flags().StringVar(&file, "config", "", "the hub's configuration file")
-	root.AddCommand(initCommand(), adminCommand(), contextCommand(), reachCommand(), keysCommand(), restoreCommand(), idleCommand(),
+	root.Flags().StringVar(&replicaHost, "replica-host", "", "name or address at which other replicas reach this one, in place of database.replicaHost")
+	root.AddCommand(initCommand(), adminCommand(), contextCommand(), reachCommand(), keysCommand(), restoreCommand(), idleCommand(), databaseCommand(),
 		build.Command("waterwheel-hub", build.Version(version)))
 
 	return root
@@ -54,6 +56,7 @@ func adminCommand() *cobra.Command {
 
 func contextCommand() *cobra.Command {
 	var file, dir, admin, name, server string
+	var create bool
 	c := &cobra.Command{
 		Use: "context", Short: "Print an admin's context, with the private key, for: waterwheel config import -", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -68,6 +71,11 @@ func contextCommand() *cobra.Command {
 				cfg.Dir = dir
 			}
 			text, err := hub.AdminContext(cfg, admin, name, server)
+			if create && errors.Is(err, fs.ErrNotExist) {
+				if _, err = hub.IssueAdmin(cfg, admin); err == nil {
+					text, err = hub.AdminContext(cfg, admin, name, server)
+				}
+			}
 			if err == nil {
 				_, err = c.OutOrStdout().Write(text)
 			}
@@ -81,6 +89,7 @@ func contextCommand() *cobra.Command {
 	f.StringVar(&admin, "admin", "admin", "name of the admin")
 	f.StringVar(&server, "server", "", "host:port of the hub's admin API (default: the hub's adminAddress)")
 	f.StringVar(&name, "name", "", "name of the context (default: the trust domain)")
+	f.BoolVar(&create, "create", false, "create the admin's certificate if the directory has none")
 	c.MarkFlagsOneRequired("dir", "config")
 
 	return c

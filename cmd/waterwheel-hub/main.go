@@ -7,6 +7,7 @@
 //	waterwheel-hub reach HOST:PORT              tell whether the hub answers there
 //	waterwheel-hub keys export|import --dir DIR save the hub's keys, or put them back
 //	waterwheel-hub restore FILE --dir DIR       replace a stopped hub's database by a backup
+//	waterwheel-hub database init|import|restored --config FILE   prepare the database of replicas
 //	waterwheel-hub idle                         do nothing, in the place of a hub that is being restored
 //	waterwheel-hub version
 package main

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/hub"
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
 )
 
@@ -54,35 +55,71 @@ func input(c *cobra.Command, name string) (io.ReadCloser, error) {
 }
 
 func restoreCommand() *cobra.Command {
-	return withDir(&cobra.Command{
+	c := &cobra.Command{
 		Use: "restore FILE|DIRECTORY|-", Short: "Replace a stopped hub's database by a backup, or by the newest one in a directory", Args: cobra.ExactArgs(1),
-	}, func(c *cobra.Command, dir string, args []string) error {
-		name, out := args[0], c.OutOrStdout()
-		if info, err := os.Stat(name); err == nil && info.IsDir() {
-			if name, err = hub.NewestBackup(dir, name); err != nil {
-				return err
-			}
-			fmt.Fprintf(out, "The newest backup is %s.\n", name)
+	}
+	dir := c.Flags().String("dir", "", "directory of the hub")
+	file := c.Flags().String("config", "", "the hub's configuration file, in place of --dir; needed for a hub on PostgreSQL")
+	c.MarkFlagsOneRequired("dir", "config")
+	c.MarkFlagsMutuallyExclusive("dir", "config")
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		var cfg hub.Config
+		if *file != "" {
+			cfg, err = hub.LoadConfig(*file)
+		} else if cfg.Dir, err = filepath.Abs(*dir); err == nil {
+			err = checkNoDatabase(cfg.Dir)
 		}
-		from, err := input(c, name)
 		if err != nil {
 			return err
 		}
-		defer from.Close()
-		fmt.Fprintln(out, "Copying and checking the backup.")
-		info, err := hub.Restore(c.Context(), dir, from)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(out, "Restored revision %d, written at %s. Jobs: %d, clusters: %d.\n",
-			info.Revision, info.LastWrite.UTC().Format(time.RFC3339), info.Jobs, info.Clusters)
-		if info.PreviousDir != "" {
-			fmt.Fprintf(out, "The previous database is kept in %s.\n", info.PreviousDir)
-		}
-		fmt.Fprint(out, afterRestore)
 
-		return nil
-	})
+		return restore(c, cfg, args[0])
+	}
+
+	return c
+}
+
+// checkNoDatabase refuses to restore into a directory whose hub would not look there.
+func checkNoDatabase(dir string) error {
+	file := filepath.Join(dir, hub.ConfigFile)
+	if cfg, err := hub.LoadConfig(file); err == nil && cfg.Database.URLFile != "" {
+		return fmt.Errorf("%s names a database: to restore into it, use --config in place of --dir. To restore into the directory, remove `database` from that file", file)
+	}
+
+	return nil
+}
+
+func restore(c *cobra.Command, cfg hub.Config, name string) error {
+	out := c.OutOrStdout()
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		if name, err = hub.NewestBackup(cfg.Dir, name); err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "The newest backup is %s.\n", name)
+	}
+	from, err := input(c, name)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	fmt.Fprintln(out, "Copying and checking the backup.")
+	var info store.BackupInfo
+	if cfg.Database.URLFile != "" {
+		info, err = hub.RestoreDatabase(c.Context(), cfg, from)
+	} else {
+		info, err = hub.Restore(c.Context(), cfg.Dir, from)
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "Restored revision %d, written at %s. Jobs: %d, clusters: %d.\n",
+		info.Revision, info.LastWrite.UTC().Format(time.RFC3339), info.Jobs, info.Clusters)
+	if info.PreviousDir != "" {
+		fmt.Fprintf(out, "The previous database is kept in %s.\n", info.PreviousDir)
+	}
+	fmt.Fprint(out, afterRestore)
+
+	return nil
 }
 
 func keysCommand() *cobra.Command {
@@ -91,7 +128,7 @@ func keysCommand() *cobra.Command {
 		Use: "export", Short: "Print the hub's private keys and its configuration. Whoever has them can act as the hub", Args: cobra.NoArgs,
 	}, exportKeys), withDir(&cobra.Command{
 		Use: "import FILE|-", Short: "Put exported keys into an empty directory", Args: cobra.ExactArgs(1),
-	}, importKeys))
+	}, importKeys), createKeysCommand())
 
 	return c
 }
@@ -123,7 +160,7 @@ func importKeys(c *cobra.Command, dir string, args []string) error {
 	if !changed {
 		done = dir + " already has these keys"
 	}
-	fmt.Fprintf(c.OutOrStdout(), "%s. Next:\n  %s\n", done, shell.Line("waterwheel-hub", "restore", "FILE", "--dir", dir))
+	fmt.Fprintf(c.OutOrStdout(), "%s. To restore a backup there:\n  %s\n", done, shell.Line("waterwheel-hub", "restore", "FILE", "--dir", dir))
 
 	return nil
 }

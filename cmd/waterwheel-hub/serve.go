@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -11,7 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
-func serve(ctx context.Context, file string) error {
+func serve(ctx context.Context, file, replicaHost string) error {
 	if file == "" {
 		return fmt.Errorf("--config is required: waterwheel-hub --config DIR/hub.yaml (create the hub with waterwheel-hub init --dir DIR)")
 	}
@@ -28,7 +29,16 @@ func serve(ctx context.Context, file string) error {
 		log.Error("no traces are sent", telemetry.Err(err)) // and nothing else depends on them
 	}
 	defer stop()
-	h, err := hub.New(ctx, cfg, hub.Deps{Logger: log, Registry: telemetry.NewRegistry(build.Version(version)), Tracer: tracer})
+	deps := hub.Deps{Logger: log, Registry: telemetry.NewRegistry(build.Version(version)), Tracer: tracer}
+	if cfg.Database.ReplicaHost = cmp.Or(replicaHost, cfg.Database.ReplicaHost); cfg.Database != (hub.Database{}) {
+		r, err := hub.NewReplica(ctx, cfg, deps)
+		if err != nil {
+			return err
+		}
+
+		return r.Run(ctx)
+	}
+	h, err := hub.New(ctx, cfg, deps)
 	if err != nil {
 		return err
 	}

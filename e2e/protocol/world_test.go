@@ -43,6 +43,8 @@ type world struct {
 	minFree  uint64               // bytes of disk below which the hub writes nothing; 0: its default
 	recovery *hubsession.Recovery // nil: the hub takes no offers
 
+	replicated bool // from the next start on, the hub sends heartbeats
+
 	mu       sync.Mutex // guards listener, which dials read
 	listener *wires
 
@@ -103,7 +105,7 @@ func (w *world) startHub(first bool) {
 	}
 	w.store = st
 	w.server, err = hubsession.New(hubsession.Config{
-		Store: st, Metrics: metrics, Decode: wire.StatusFromProto, Logger: w.logger("hub"), Recovery: w.recovery,
+		Store: st, Metrics: metrics, Decode: wire.StatusFromProto, Logger: w.logger("hub"), Recovery: w.recovery, Replicated: w.replicated,
 		Peer: func(ctx context.Context) (hubsession.Peer, error) {
 			p, ok := peer.FromContext(ctx)
 			if !ok {

@@ -60,6 +60,8 @@ func (s *service) wireError(err error) *connect.Error {
 		return connect.NewError(connect.CodeInvalidArgument, err.Error())
 	case errors.Is(err, store.ErrClosed):
 		return connect.NewError(connect.CodeUnavailable, "the hub is shutting down: try again")
+	case errors.Is(err, store.ErrNoDatabase):
+		return connect.NewError(connect.CodeUnavailable, store.ErrNoDatabase.Error()+": try again")
 	case errors.Is(err, context.DeadlineExceeded):
 		return connect.NewError(connect.CodeDeadlineExceeded, "the deadline passed before the hub answered")
 	case errors.Is(err, context.Canceled):

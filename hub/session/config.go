@@ -43,6 +43,8 @@ type Config struct {
 	Heard func(jobUID string)
 	// Recovery is nil for a hub that refuses agents with another history.
 	Recovery *Recovery
+	// Replicated says that another replica can take over, so agents get heartbeats.
+	Replicated bool
 
 	Metrics *telemetry.Hub // nil: none
 	Logger  *slog.Logger   // nil: none

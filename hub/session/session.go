@@ -102,6 +102,9 @@ func (sn *session) welcome() error {
 			TickSeconds: int32(feed.TickEvery / time.Second),
 		}.Build(),
 	}.Build()
+	if sn.beats() {
+		welcome.SetFeatures(welcome.GetFeatures() | feed.Heartbeats)
+	}
 	if err := sn.rpc.Send(agentv1.SyncResponse_builder{Welcome: welcome}.Build()); err != nil {
 		return err
 	}
@@ -113,12 +116,21 @@ func (sn *session) welcome() error {
 	return nil
 }
 
+// beats reports whether the agent gets heartbeats.
+func (sn *session) beats() bool {
+	return sn.srv.cfg.Replicated && sn.hello.GetFeatures()&feed.Heartbeats != 0
+}
+
 // watch waits for a reason to end the stream, and has a sender look whenever there may be something to send.
 func (sn *session) watch(parts *sync.WaitGroup) error {
 	changed, cancel := sn.srv.cfg.Store.Subscribe(sn.peer.ClusterUID)
 	defer cancel()
 	late := time.NewTimer(sn.lasts())
 	defer late.Stop()
+	var beat <-chan time.Time
+	if sn.beats() {
+		beat = time.Tick(feed.HeartbeatEvery)
+	}
 	sent := make(chan error, 1)
 	sending, due := false, true
 	for check := true; ; {
@@ -141,6 +153,11 @@ func (sn *session) watch(parts *sync.WaitGroup) error {
 			}
 			sending, check = false, false
 		case <-sn.kick:
+			due, check = true, false
+		case <-beat:
+			sn.mu.Lock()
+			sn.tock.due = true
+			sn.mu.Unlock()
 			due, check = true, false
 		case <-changed:
 			due = true

@@ -7,11 +7,11 @@ import (
 
 // backend keeps tables of keys and values durably. It does not look into values.
 type backend interface {
-	// load takes the backend for this process alone, checks it, and passes every value to each: tableMeta first, then
-	// several tables at the same time, each in key order. The slices are valid during the call of each only, and count
+	// load checks the backend, and passes at least the values that memory holds to each: tableMeta first, then several
+	// tables at the same time. A file is taken for this process alone. The slices are valid during the call of each only, and count
 	// only if load returns nil. After an error the backend needs no close.
 	load(ctx context.Context, each func(table string, key, value []byte) error) error
-	// commit makes all changes durable, in order, or none. After an error it is unknown which.
+	// commit makes all changes durable, in order, or none. After an error it is unknown which, unless that is ErrClosed.
 	commit(changes []change) error
 	// read returns copies of the values in a range, in key order.
 	read(table string, keys keyRange) ([][]byte, error)
@@ -32,7 +32,7 @@ func keysUnder(part string) keyRange { return keyRange{part + sep, part + "\x01"
 type change struct {
 	table string
 	keys  keyRange
-	value []byte // for keys.from; nil deletes the range
+	value []byte // for keys.from; nil deletes the range, which must have an end
 	ifNew bool   // an existing value stays
 }
 

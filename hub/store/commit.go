@@ -135,7 +135,9 @@ func (s *Store) commit(first request) error {
 	}
 	b.txn.Abort() // does nothing after a commit
 	for i, r := range group {
-		if failed != nil {
+		if errors.Is(failed, ErrClosed) {
+			replies[i] = reply{err: failed}
+		} else if failed != nil {
 			// Also what fn said may rest on a write of this group, whose fate is unknown.
 			replies[i] = reply{err: fmt.Errorf("%w: %w", ErrUnknown, failed)}
 		}

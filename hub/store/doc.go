@@ -1,12 +1,13 @@
 // Package store keeps the hub's desired state and the statuses that agents report. Rows are in go-memdb (schema.go), and
-// readers get snapshots of it. One goroutine saves each group of writes in one transaction of a backend, a bbolt file.
+// readers get snapshots of it. One goroutine saves each group of writes in one transaction of a backend: a bbolt file,
+// or a PostgreSQL database that several processes share (replica.go).
 //
 // It promises (design L1) that a write is on disk before anybody sees it, that
 // a View never changes, that a Feed never hides a row behind a cursor that
 // passed it, and that nothing is ever read out of a damaged file: Open refuses,
 // names the file and says what helps.
 //
-// Damaged means: of any one wrong bit anywhere in the file, Open either
+// Of a database, each value is checked when it is read. Of a file, damaged means: of any one wrong bit anywhere in the file, Open either
 // refuses it or has the very rows that were written; so too of a page of the
 // past in the place of a newer one. The file has a sum over all that is in it
 // (sum.go), and both of its meta pages must be good. Larger damage is found

@@ -15,6 +15,12 @@ var (
 	ErrLocked = errors.New("another hub uses this directory")
 	// ErrEpochAhead: an epoch number more than a day ahead of the clock is not believed.
 	ErrEpochAhead = errors.New("epoch number is too far ahead of this hub's clock")
+	// ErrNoDatabase: a read failed, since the database did not answer.
+	ErrNoDatabase = errors.New("the hub cannot reach its database")
+	// ErrOtherHub: the database was filled by a hub with other keys.
+	ErrOtherHub = errors.New("belongs to a hub with other keys")
+	// ErrNewerSchema: a newer version has led, and this one would drop what it does not know.
+	ErrNewerSchema = errors.New("this replica is too old to lead")
 	// ErrDamaged: Open found a file that is missing, empty, unreadable or does not fit the log of an older version.
 	ErrDamaged = errors.New("cannot open the hub's store")
 )

@@ -2,11 +2,13 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"time"
 
@@ -30,9 +32,7 @@ func (s *Store) load(ctx context.Context) (err error) {
 	l := loader{keep: func(rev Revision, r Row) {
 		switch {
 		case r.Table != tableObserved:
-			rows <- edit{table: r.Table, row: &row{
-				indexed: r.indexed, key: r.Key, revision: rev, header: bytes.Clone(r.Header), body: bytes.Clone(r.Body),
-			}}
+			rows <- loadedEdit(rev, r)
 		case r.indexed.flags.has(flagRefused):
 			s.observed.nacks.set(r.indexed.owner, r.Key, true)
 		}
@@ -46,6 +46,10 @@ func (s *Store) load(ctx context.Context) (err error) {
 	putHead(txn, &l.head)
 	txn.Commit()
 	return nil
+}
+
+func loadedEdit(rev Revision, r Row) edit {
+	return edit{table: r.Table, row: &row{indexed: r.indexed, key: r.Key, revision: rev, header: bytes.Clone(r.Header), body: bytes.Clone(r.Body)}}
 }
 
 // insertLoaded inserts rows, and a feed for each cluster that they name.
@@ -114,8 +118,18 @@ func (l *loader) span(v []byte) error {
 	if err != nil {
 		return err
 	}
-	l.head.spans = append(l.head.spans, Span{})
-	return json.Unmarshal(payload, &l.head.spans[len(l.head.spans)-1])
+	var span Span
+	if err := json.Unmarshal(payload, &span); err != nil {
+		return err
+	}
+	spans := l.head.spans
+	if i, known := slices.BinarySearchFunc(spans, span, func(a, b Span) int { return cmp.Compare(a.Epoch.Number, b.Epoch.Number) }); known {
+		spans[i] = span
+	} else {
+		spans = slices.Insert(spans, i, span)
+	}
+	l.head.spans = spans[max(0, len(spans)-maxSpans):]
+	return nil
 }
 
 func (l *loader) lastAudit(v []byte) error {

@@ -10,7 +10,8 @@ import (
 )
 
 // Schema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
-// one stays in testdata. Forward only: a newer one is refused, and Open migrates an older one.
+// one stays in testdata. Forward only: a newer one is refused, and Open migrates an older one. Replicas of one schema lead
+// in turn, and a leader drops the fields it does not know: so a release that adds a field to a row raises it.
 //
 //	1  the first
 //	2  each file has a sum (sum.go)

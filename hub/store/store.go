@@ -46,6 +46,7 @@ type Store struct {
 
 	db       *memdb.MemDB
 	backend  backend
+	lease    *lease // nil with bbolt
 	observed *observed
 
 	turn    chan struct{} // size 1: see takeTurn
@@ -70,8 +71,8 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	return s, nil
 }
 
-// read is all of Open but the new epoch.
-func read(ctx context.Context, o Options) (*Store, error) {
+// newStore has no rows and no backend yet.
+func newStore(o Options) (*Store, error) {
 	s := &Store{
 		dir: o.Dir, logger: o.Logger, mac: o.MAC, minFree: cmp.Or(o.MinFreeBytes, defaultMinFree),
 		free: freeBytes, step: func(string) {},
@@ -90,6 +91,15 @@ func read(ctx context.Context, o Options) (*Store, error) {
 	var err error
 	if s.metrics, err = newMetrics(o.Registerer); err != nil {
 		return nil, fmt.Errorf("register metrics: %w", err)
+	}
+	return s, nil
+}
+
+// read is all of Open but the new epoch.
+func read(ctx context.Context, o Options) (*Store, error) {
+	s, err := newStore(o)
+	if err != nil {
+		return nil, err
 	}
 	if o.Init {
 		if err := create(o.Dir); err != nil {
@@ -116,6 +126,7 @@ func (s *Store) Run(ctx context.Context) error {
 		run.Task{Name: "committer", Run: s.commits},
 		run.Task{Name: "statuses", Run: s.writes},
 		run.Task{Name: "stubs", Run: s.expireStubsDaily},
+		run.Task{Name: "lease", Run: s.watchLease},
 	)
 	if err == nil {
 		err = s.flush(nil, maxLastStatuses)
@@ -126,7 +137,7 @@ func (s *Store) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close releases the file. Call it after Run returned.
+// Close releases the file or the lease. Call it after Run returned.
 func (s *Store) Close() error { return s.backend.close() }
 
 // View is the state at the newest commit.

@@ -28,9 +28,12 @@ type tester interface {
 	Fatalf(string, ...any)
 }
 
+// openUnderTest is replaced to run the same tests on another backend.
+var openUnderTest = Open
+
 func mustOpen(t tester, o Options) *Store {
 	t.Helper()
-	s, err := Open(t.Context(), o)
+	s, err := openUnderTest(t.Context(), o)
 	if err != nil {
 		t.Fatalf("open %s: %v", o.Dir, err)
 	}

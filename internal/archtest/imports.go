@@ -9,8 +9,8 @@ import (
 // shared are the parts that other parts of the same parent may see.
 var shared = []string{"hub/store", "agent/launcher", "agent/records", "agent/render"}
 
-// harnesses bring what tests of a part need and no fake can stand for: a real API server.
-var harnesses = []string{"e2e/framework/apiserver"}
+// harnesses bring what tests of a part need and no fake can stand for: a real API server, a real database.
+var harnesses = []string{"e2e/framework/apiserver", "e2e/framework/postgres"}
 
 // tools generate code and build releases. They may import any package of the module.
 const tools = "internal/tools"
@@ -25,6 +25,7 @@ var knowers = map[string][]string{
 	},
 	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
 	"github.com/hashicorp/go-memdb": {"hub/store"},
+	"github.com/jackc/pgx": {"hub/store/postgres"},
 	"github.com/google/cel-go":      {"flink/condition"}, // large: programs without conditions do not get it
 	"k8s.io/client-go":              {"agent/kube"},
 

@@ -67,7 +67,7 @@ func connectTo(c Context, proof credentials) *hub {
 		Proxy:                 http.ProxyFromEnvironment,
 	}}
 	client := connect.NewClient(connecthttp.NewTransport(
-		&http.Client{Transport: transport, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
+		&http.Client{Transport: retrying{transport}, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
 	h := newHub(client)
 	h.backups = adminv1connect.NewRecoveryServiceClient(connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))

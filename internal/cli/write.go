@@ -26,7 +26,7 @@ func isUnanswered(err error) bool {
 func writes(next connect.ClientFunc) connect.ClientFunc {
 	return func(ctx context.Context, spec connect.Spec) (connect.ClientStream, error) {
 		if spec.IdempotencyLevel == connect.IdempotencyNoSideEffects {
-			return next(ctx, spec)
+			return next(readOnly(ctx), spec)
 		}
 		if info, ok := connect.CallInfoForClientContext(ctx); ok {
 			callerTrace(info.RequestHeader().Set)

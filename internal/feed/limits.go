@@ -15,11 +15,16 @@ const (
 	IgnoresSpelling uint64 = 4
 	// Offers is the feature of an agent that offers its rows to a hub which has lost changes.
 	Offers uint64 = 8
+	// Heartbeats is the feature of a hub with replicas, which sends a Tock each HeartbeatEvery, and of an agent that then looks for
+	// the next leader within seconds.
+	Heartbeats uint64 = 64
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream
 	MaxUnacked  = 1 << 20   // bytes of Deltas that may wait for their ack
 	MaxSpec     = 256 << 10 // bytes of one spec
+
+	HeartbeatEvery = time.Second
 
 	TickEvery = 30 * time.Second
 	DeadAfter = 3 // Ticks without a sign of the other end

@@ -106,6 +106,11 @@ backup:
   every: {{ .Values.backup.every | default "1h" }}
   keep: {{ .Values.backup.keep | default 24 | int }}
 {{- end }}
+{{- if (.Values.database).secret }}
+database:
+  urlFile: /etc/waterwheel-database/{{ .Values.database.secretKey | default "url" }}
+  lease: {{ .Values.database.lease | default "3s" }}
+{{- end }}
 log:
   level: {{ .Values.log.level }}
   format: {{ .Values.log.format }}
@@ -158,6 +163,7 @@ capabilities: {drop: [ALL]}
 
 {{- /* What is wrong, a line each: what a schema cannot say, or would say as a pattern where people need a word. */ -}}
 {{- define "hub.faults" }}
+{{- include "hub.databaseFaults" . }}
 {{- if not .Values.trustDomain }}
 trustDomain: is required, for example example.org; it is part of every certificate and cannot be changed later
 {{- else if not (regexMatch "^[a-z0-9]([a-z0-9._-]{0,253}[a-z0-9])?$" .Values.trustDomain) }}
@@ -260,7 +266,7 @@ trustDomain: this hub belongs to {{ quote $before.trustDomain }} and cannot chan
 {{- $name := include "hub.name" . }}
 {{- $p := .Values.persistence }}
 {{- $delete := printf "kubectl -n %s delete statefulset %s --cascade=orphan, and upgrade again" .Release.Namespace $name }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- with and (not (.Values.database).secret) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
 {{- $claim := dig "spec" "volumeClaimTemplates" list . | first | default dict }}
 {{- $size := dig "spec" "resources" "requests" "storage" "" $claim }}
 {{- if ne (empty $claim) (not (empty (or $p.ephemeral $p.existingClaim))) }}

@@ -74,6 +74,14 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: No agent is connected to the hub
+        {{- if ($.Values.database).secret }}
+        - alert: WaterwheelNoLeader
+          expr: max by (namespace) (waterwheel_hub_leader) == 0
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: No replica of the hub leads, so nothing can be changed; see its database and its log
+        {{- end }}
         {{- if ($.Values.backup).existingClaim }}
         - alert: WaterwheelBackupOverdue
           expr: time() - waterwheel_hub_backup_timestamp_seconds > waterwheel_hub_backup_interval_seconds

@@ -6,7 +6,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "hub.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: 0
+  maxUnavailable: {{ if gt (int .Values.replicas) 1 }}1{{ else }}0{{ end }}
   selector:
     matchLabels:
       {{- include "hub.selector" . | nindent 6 }}

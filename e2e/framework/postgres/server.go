@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -26,21 +27,29 @@ const (
 // nobody runs the server if the test runs as root, which PostgreSQL refuses.
 const nobody = 65534
 
-// Server listens on loopback until the test ends.
+// Server listens until the test ends.
 type Server struct {
 	Host, Port string
 
-	bin, dir string
+	bin, dir  string
+	stop      func()
+	databases atomic.Int64
 }
 
-// Start creates an empty server and waits until it answers.
+// Start creates an empty server on loopback and waits until it answers.
 func Start(t *testing.T) *Server {
+	t.Helper()
+	return StartAt(t, "127.0.0.1")
+}
+
+// StartAt is Start at another address of this machine.
+func StartAt(t *testing.T, host string) *Server {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "waterwheel-postgres-") //nolint:usetesting // another user must reach it
 	framework.Must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	s := &Server{bin: programs(t), dir: dir}
-	s.Host, s.Port, err = net.SplitHostPort(framework.FreeAddress(t, "127.0.0.1"))
+	s.Host, s.Port, err = net.SplitHostPort(framework.FreeAddress(t, host))
 	framework.Must(t, err)
 	password := filepath.Join(dir, "password")
 	framework.Must(t, os.WriteFile(password, []byte(Password), 0o600))
@@ -52,12 +61,32 @@ func Start(t *testing.T) *Server {
 	if out, err := initdb.CombinedOutput(); err != nil {
 		t.Fatalf("initdb: %v\n%s", err, out)
 	}
+	framework.Must(t, os.WriteFile(filepath.Join(dir, "data", "pg_hba.conf"), []byte("host all all all scram-sha-256\n"), 0o600))
+	s.run(t)
+	return s
+}
 
+// Stop ends the server as a crash does, until start is called.
+func (s *Server) Stop(t *testing.T) (start func()) {
+	t.Helper()
+	s.stop()
+	return func() { s.run(t) }
+}
+
+// NewDatabase creates an empty database and returns its URL.
+func (s *Server) NewDatabase(ctx context.Context) (string, error) {
+	name := fmt.Sprintf("test%d", s.databases.Add(1))
+	_, err := s.Query(ctx, "CREATE DATABASE "+name)
+	return fmt.Sprintf("postgres://%s:%s@%s/%s", User, Password, net.JoinHostPort(s.Host, s.Port), name), err
+}
+
+func (s *Server) run(t *testing.T) {
+	t.Helper()
 	var log strings.Builder
 	running, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	server := s.command(running, "postgres", "-D", "data", "-h", s.Host, "-p", s.Port, "-k", "", "-c", "wal_level=logical", "-c", "fsync=off")
 	server.Stderr, server.Cancel = &log, func() error { return server.Process.Signal(syscall.SIGQUIT) }
-	t.Cleanup(func() {
+	s.stop = framework.Undo(t, func() {
 		stop()
 		if err := server.Wait(); t.Failed() {
 			t.Logf("postgres: %v\n%s", err, &log)
@@ -68,7 +97,6 @@ func Start(t *testing.T) *Server {
 		_, err := s.Query(ctx, "SELECT 1")
 		return err
 	})
-	return s
 }
 
 // programs finds their directory. Debian keeps it out of PATH.
@@ -96,7 +124,12 @@ func (s *Server) command(ctx context.Context, name string, args ...string) *exec
 
 // Query runs statements in one transaction, and returns the rows as CSV without a header.
 func (s *Server) Query(ctx context.Context, sql string) (string, error) {
-	out, err := s.command(ctx, "psql", "-Xqt", "--csv", "-h", s.Host, "-p", s.Port, "-U", User, "-d", Database, "-c", sql).CombinedOutput()
+	return s.QueryIn(ctx, Database, sql)
+}
+
+// QueryIn is Query in another database.
+func (s *Server) QueryIn(ctx context.Context, database, sql string) (string, error) {
+	out, err := s.command(ctx, "psql", "-Xqt", "--csv", "-h", s.Host, "-p", s.Port, "-U", User, "-d", database, "-c", sql).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("psql: %w: %s", err, out)
 	}

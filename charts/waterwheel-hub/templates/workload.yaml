@@ -1,5 +1,6 @@
+{{- $database := (.Values.database).secret -}}
 apiVersion: apps/v1
-kind: StatefulSet
+kind: {{ if $database }}Deployment{{ else }}StatefulSet{{ end }}
 metadata:
   name: {{ include "hub.name" . }}
   namespace: {{ .Release.Namespace | quote }}
@@ -7,11 +8,18 @@ metadata:
     {{- include "hub.labels" . | nindent 4 }}
     app.kubernetes.io/component: hub
 spec:
+  {{- if $database }}
+  replicas: {{ if .Values.restoreMode }}1{{ else }}{{ .Values.replicas | default 1 }}{{ end }}
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  {{- else }}
   # Its directory belongs to one hub at a time.
   replicas: 1
   serviceName: {{ include "hub.name" . }}
   # With one pod the order means nothing, but without it a pod that cannot start is replaced by the upgrade that mends it.
   podManagementPolicy: Parallel
+  {{- end }}
   revisionHistoryLimit: 3
   selector:
     matchLabels:
@@ -29,7 +37,9 @@ spec:
       affinity: {{- toYaml . | nindent 8 }}
       {{- end }}
       terminationGracePeriodSeconds: 60
-      {{- if not .Values.restoreMode }}
+      {{- if $database }}
+      {{- include "hub.replicaPod" . | nindent 6 }}
+      {{- else if not .Values.restoreMode }}
       initContainers:
         # Makes the CA, the database and the first admin in an empty volume. Where there is a hub of this trust domain, it
         # does nothing; where there is anything else, it refuses.
@@ -61,11 +71,16 @@ spec:
           {{- if .Values.restoreMode }}
           args: [idle]
           {{- else }}
-          args: [--config, /etc/waterwheel/hub.yaml]
+          args: [--config, /etc/waterwheel/hub.yaml{{ if $database }}, --replica-host=$(POD_IP){{ end }}]
+          {{- end }}
+          {{- if or $database (.Values.tracing).endpoint }}
+          env:
+          {{- end }}
+          {{- if $database }}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
           {{- end }}
           {{- with .Values.tracing }}
           {{- if .endpoint }}
-          env:
             - {name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ .endpoint | quote }}}
             {{- with .env }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- end }}
@@ -100,6 +115,9 @@ spec:
             - {name: config, mountPath: /etc/waterwheel, readOnly: true}
             {{- with include "hub.accessMounts" . | trim }}{{ nindent 12 . }}{{ end }}
             - {name: data, mountPath: /var/lib/waterwheel}
+            {{- if $database }}
+            {{- include "hub.databaseMounts" . | nindent 12 }}
+            {{- end }}
             {{- if (.Values.backup).existingClaim }}
             - {name: backups, mountPath: /var/backups/waterwheel}
             {{- end }}
@@ -111,14 +129,21 @@ spec:
         {{- end }}
         - name: config
           configMap: {name: {{ include "hub.name" . }}, defaultMode: 0444}
-        {{- if .Values.persistence.ephemeral }}
+        {{- if $database }}
+        {{- include "hub.databaseVolumes" . | nindent 8 }}
+        - name: keys
+          secret: {secretName: {{ quote .Values.database.keysSecret }}, defaultMode: 0440, items: [{key: hub.keys, path: hub.keys}]}
+        # Only the keys are here, and they stay off the node's disk.
+        - name: data
+          emptyDir: {medium: Memory, sizeLimit: 8Mi}
+        {{- else if .Values.persistence.ephemeral }}
         - name: data
           emptyDir: {sizeLimit: {{ .Values.persistence.size }}}
         {{- else if .Values.persistence.existingClaim }}
         - name: data
           persistentVolumeClaim: {claimName: {{ .Values.persistence.existingClaim }}}
         {{- end }}
-  {{- if not (or .Values.persistence.ephemeral .Values.persistence.existingClaim) }}
+  {{- if not (or $database .Values.persistence.ephemeral .Values.persistence.existingClaim) }}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   volumeClaimTemplates:
     - apiVersion: v1

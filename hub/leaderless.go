@@ -1,0 +1,52 @@
+package hub
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/waterwheel-io/waterwheel/hub/admin"
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+)
+
+// withoutDatabaseText leaves out which database and why: callers have not been checked.
+const withoutDatabaseText = "the hub cannot reach its database, so it answers no calls. Jobs keep running. " +
+	"Try again when the database is back; the hub's log has the cause"
+
+// startRefusing answers each call of the admin API with the reason. Agents need none: they try again.
+func (r *Replica) startRefusing(ctx context.Context) {
+	r.agents.Refuse()
+	srv, err := r.refusingServer()
+	if err != nil {
+		r.deps.Logger.Error("cannot tell callers that the database is away", telemetry.Err(err))
+		r.people.Refuse()
+		r.refusing = func() {}
+
+		return
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	lis := r.people.Local()
+	go serveAdmins(ctx, srv, lis) //nolint:errcheck // it fails only when the port gets another route
+	r.refusing = cancel
+}
+
+func (r *Replica) refusingServer() (*http.Server, error) {
+	authority, err := openAuthority(r.cfg)
+	if err != nil {
+		return nil, err
+	}
+	source, err := authority.HubSource(r.cfg.certificateNames(), r.deps.Logger)
+	if err != nil {
+		return nil, err
+	}
+
+	srv := newAdminServer(source, authority.TrustDomain(), admin.Unavailable(withoutDatabaseText), r.deps.Logger)
+
+	return srv, r.cfg.Access.ShowPublicCertificate(srv.TLSConfig, r.deps.Logger)
+}
+
+func (r *Replica) stopRefusing() {
+	if r.refusing != nil {
+		r.refusing()
+		r.refusing = nil
+	}
+}
