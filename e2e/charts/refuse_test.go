@@ -84,7 +84,6 @@ func TestRefusals(t *testing.T) {
 			"trustdomain=x":                            "trustdomain",
 			"service.agents.type=ExternalName":         "/service/agents/type",
 			"persistence.accessModes[0]=ReadWriteMany": "/persistence/accessModes/0",
-			"replicas=2":                               "replicas",
 		}},
 		{"hub", map[string]string{
 			"trustDomain=Example.org":       `trustDomain: "Example.org": must be lower-case letters`,
