@@ -17,7 +17,9 @@ func databaseCommand() *cobra.Command {
 	c := &cobra.Command{Use: "database", Short: "Prepare the PostgreSQL database that replicas of the hub share", Args: cobra.NoArgs}
 	var wait time.Duration
 	move := withConfig(&cobra.Command{Use: "import", Short: "Move the store of a stopped hub into an empty database"},
-		func(ctx context.Context, cfg hub.Config, out io.Writer) error { return importStore(ctx, cfg, out, wait) })
+		func(ctx context.Context, cfg hub.Config, out io.Writer) error {
+			return importStore(ctx, cfg, out, wait)
+		})
 	move.Flags().DurationVar(&wait, "wait", 0, "how long to wait for the hub to stop")
 	c.AddCommand(move,
 		withConfig(&cobra.Command{Use: "init", Short: "Create a new hub in an empty database (no change if it holds this hub)"}, initDatabase),

@@ -25,7 +25,7 @@ var knowers = map[string][]string{
 	},
 	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
 	"github.com/hashicorp/go-memdb": {"hub/store"},
-	"github.com/jackc/pgx": {"hub/store/postgres"},
+	"github.com/jackc/pgx":          {"hub/store/postgres"},
 	"github.com/google/cel-go":      {"flink/condition"}, // large: programs without conditions do not get it
 	"k8s.io/client-go":              {"agent/kube"},
 

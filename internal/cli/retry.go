@@ -27,7 +27,9 @@ func repeatable(r *http.Request) bool {
 // readOnlyKey marks the context of a call without side effects.
 type readOnlyKey struct{}
 
-func readOnly(ctx context.Context) context.Context { return context.WithValue(ctx, readOnlyKey{}, true) }
+func readOnly(ctx context.Context) context.Context {
+	return context.WithValue(ctx, readOnlyKey{}, true)
+}
 
 // retrying sends a call again if the hub has not carried it out or it is repeatable.
 type retrying struct{ next http.RoundTripper }

@@ -11,12 +11,12 @@ func TestAStandbyTellsAGapFromALoss(t *testing.T) {
 		state            State
 		continues, lacks bool
 	}{
-		"the same leader went on":             {State{Position: Position{"a", 12}}, true, false},
-		"its successor went on":               {State{Position: Position{"b", 15}, Previous: Position{"a", 10}}, true, false},
-		"two leaders were missed":             {State{Position: Position{"c", 20}, Previous: Position{"b", 15}}, false, false},
-		"deletions were forgotten":            {State{Position: Position{"a", 99}, Pruned: 11}, false, false},
-		"the database fell back":              {State{Position: Position{"a", 9}}, false, true},
-		"it fell back to an earlier leader":   {State{Position: Position{"z", 3}}, false, true},
+		"the same leader went on":            {State{Position: Position{"a", 12}}, true, false},
+		"its successor went on":              {State{Position: Position{"b", 15}, Previous: Position{"a", 10}}, true, false},
+		"two leaders were missed":            {State{Position: Position{"c", 20}, Previous: Position{"b", 15}}, false, false},
+		"deletions were forgotten":           {State{Position: Position{"a", 99}, Pruned: 11}, false, false},
+		"the database fell back":             {State{Position: Position{"a", 9}}, false, true},
+		"it fell back to an earlier leader":  {State{Position: Position{"z", 3}}, false, true},
 		"it fell back, and another overtook": {State{Position: Position{"b", 15}, Previous: Position{"a", 9}}, false, true},
 	} {
 		if continues, lacks := c.state.Continues(at), c.state.Lacks(at); continues != c.continues || lacks != c.lacks {
