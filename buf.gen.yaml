@@ -28,6 +28,7 @@ plugins:
       - waterwheel.admin.v1.TenantService
       - waterwheel.admin.v1.TenancyService
       - waterwheel.admin.v1.AuditService
+      - waterwheel.admin.v1.InspectService
       - waterwheel.admin.v1.AdminService
       - waterwheel.admin.v1.RecoveryService
       - waterwheel.admin.v1.AccessService

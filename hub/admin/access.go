@@ -61,6 +61,10 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.RecoveryService/SettleJob":    hub(access.Admin),
 	"/waterwheel.admin.v1.RecoveryService/SkipCluster":  hub(access.Admin),
 
+	"/waterwheel.admin.v1.InspectService/StreamLogs":  in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.InspectService/OpenFlinkUI": in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.InspectService/ReadFlink":   in(tenantField, access.Operator),
+
 	"/waterwheel.admin.v1.TenantService/CreateTenant":   hub(access.Admin),
 	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.TenantService/SetTenantRules": in(tenantName, access.Admin),
