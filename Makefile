@@ -93,7 +93,7 @@ GOTESTSUM := go tool -modfile=.ci/tools/dev.mod gotestsum --format-hide-empty-pk
 GOTEST := RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
 GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race,$(GOTEST))
 # RACED are the packages in which goroutines meet. `make e2e` has those of Kubernetes.
-RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|telemetry)|e2e/protocol)$$
+RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|telemetry|workload)|e2e/protocol)$$
 SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION)
 # STEPS makes each of its arguments, also after one has failed, and ends with a table.
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
@@ -130,25 +130,30 @@ scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
-PARTS := packages postgres explore release versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install kind-replicas
+PARTS := packages postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install kind-replicas
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release
+.PHONY: long-packages long-postgres long-explore long-release long-spire
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
 long-explore: explore
 long-release:
 	@$(STEPS) package test-package 'bench-hub FLAGS=-quick'
+# SPIRE's server needs cgo for SQLite. It compiles faster without optimization.
+long-spire:
+	@$(RETRY) go list -modfile=.ci/tools/long/spire.mod -deps tool >/dev/null
+	CGO_ENABLED=1 go build -v -modfile=.ci/tools/long/spire.mod -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o bin/spire/ tool 2>&1 | $(COUNTED)
+	go test -count=1 -timeout 30m -tags long -v -run TestSPIRE ./e2e/spiffe
 
 ##@ Parts of the tests
 

@@ -19,12 +19,14 @@ plugins:
     types:
       - waterwheel.agent.v1.SyncService
       - waterwheel.agent.v1.EnrolService
+      - waterwheel.agent.v1.WorkloadService
   - local: [go, tool, -modfile=.ci/tools/gen.mod, protoc-gen-connect-go]
     out: proto/gen
     opt: paths=source_relative
     types:
       - waterwheel.admin.v1.JobService
       - waterwheel.admin.v1.ClusterService
+      - waterwheel.admin.v1.RootService
       - waterwheel.admin.v1.TenantService
       - waterwheel.admin.v1.TenancyService
       - waterwheel.admin.v1.AuditService

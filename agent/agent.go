@@ -32,7 +32,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
-	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -61,7 +60,7 @@ type Agent struct {
 	log       *slog.Logger
 	records   *records.Store
 	close     func() error // of the records
-	enrol     *enrol.Agent
+	enrol     member
 	site      *site.Guard // nil: not on a host
 	session   *session.Client
 	runtime   reconcile.Runtime
@@ -205,7 +204,7 @@ func (a *Agent) wire(p place) error {
 		return a.records.Anew(ctx)
 	}
 	var err error
-	if a.enrol, err = enrol.New(member); err != nil {
+	if a.enrol, err = a.newMember(member); err != nil {
 		return err
 	}
 	var measured <-chan struct{}
@@ -216,7 +215,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.session, err = session.New(session.Config{
 		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Jitter: deps.Jitter, Rotated: a.enrol.Rotated(),
-		Credentials: credentials.NewTLS(identity.ClientTLS(identity.Client{Source: a.enrol.Source(), TrustDomain: a.cfg.Hub.TrustDomain})),
+		Credentials: credentials.NewTLS(a.enrol.TLS()),
 		Wake: func(uids []string) {
 			for _, uid := range uids {
 				a.reconcile.Wake(uid)

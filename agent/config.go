@@ -15,6 +15,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+	"github.com/waterwheel-io/waterwheel/internal/workload"
 )
 
 // NoListener as Config.Listen means no listener at all.
@@ -25,6 +26,8 @@ type Config struct {
 	Hub    HubConfig `yaml:"hub"`
 	Dir    string    `yaml:"dir"`    // of the agent: identity, records, runs
 	Listen string    `yaml:"listen"` // loopback host:port of metrics, health and the agent's own view, or none
+	// SPIFFE is the Workload API that gives this agent its SVID. Empty: it joins with a token.
+	SPIFFE workload.Config `yaml:"spiffe,omitempty"`
 	// Health is where /healthz and /readyz alone are served, also to other hosts: for probes. Empty: nowhere.
 	Health ListenerConfig `yaml:"health"`
 	// Metrics is where /metrics is served beside Listen, for what collects them. Empty: nowhere.
@@ -46,6 +49,8 @@ type HubConfig struct {
 	CAFile      string `yaml:"caFile"` // its roots in PEM; or
 	CAPin       string `yaml:"caPin"`  // sha256:<hex> of its root
 	TokenFile   string `yaml:"tokenFile"`
+	// SPIFFEID is the hub's, for an agent with a Workload API. It replaces all of the above but Address.
+	SPIFFEID string `yaml:"spiffeID,omitempty"`
 }
 
 // ListenerConfig is a port.
@@ -146,8 +151,7 @@ func (c Config) Validate() error {
 	need(c.Dir != "", "dir", "is required: the agent's directory")
 	_, _, err := net.SplitHostPort(c.Hub.Address)
 	need(err == nil, "hub.address", fmt.Sprintf("%q: must be host:port of the hub's port for agents", c.Hub.Address))
-	need(c.Hub.TrustDomain != "", "hub.trustDomain", "is required: `waterwheel cluster invite` prints it")
-	need(c.Hub.CAFile != "" || c.Hub.CAPin != "", "hub.caFile", "is required: the file with the hub's root certificate; or set hub.caPin")
+	errs = append(errs, c.validateTrust())
 	switch c.Runtime.Kind {
 	case kindProcess:
 		need(len(c.Runtime.Flink) > 0, "runtime.flink", "is required: the directory of at least one Flink distribution, by version")

@@ -21,7 +21,7 @@ import (
 // Doctor looks at all that an agent with this file needs of its place, and changes nothing.
 func Doctor(ctx context.Context, cfg Config) ([]doctor.Finding, error) {
 	hub := doctor.Hub{Address: cfg.Hub.Address, TrustDomain: cfg.Hub.TrustDomain, Pin: cfg.Hub.CAPin}
-	if cfg.Hub.CAFile != "" {
+	if cfg.Hub.CAFile != "" && !cfg.SPIFFE.Enabled() {
 		text, err := os.ReadFile(cfg.Hub.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("hub.caFile: %w", err)
@@ -32,6 +32,9 @@ func Doctor(ctx context.Context, cfg Config) ([]doctor.Finding, error) {
 		}
 	}
 	look := []doctor.Check{doctor.HubCheck(hub), identityCheck(cfg)}
+	if cfg.SPIFFE.Enabled() {
+		look = workloadChecks(ctx, cfg)
+	}
 	if cfg.Runtime.Kind == kindKubernetes {
 		return doctor.Run(ctx, append(look, kubernetesChecks(cfg)...)), nil
 	}

@@ -101,7 +101,7 @@ func (a *Agent) serveStatus(w http.ResponseWriter, r *http.Request) {
 	member, st := a.enrol.Status(), a.session.State()
 	total, used := a.memory(r.Context())
 	out := viewJSON{
-		Cluster: member.Cluster, ID: member.ID.String(), CertExpiry: member.NotAfter, Membership: member.Message,
+		Cluster: member.Cluster, ID: cmp.Or(member.WorkloadID, member.ID.String()), CertExpiry: member.NotAfter, Membership: member.Message,
 		Hub: hubJSON{
 			Address: a.cfg.Hub.Address, State: st.State, Since: st.Since, LastHeard: st.LastHeard, Error: st.Err, Pending: st.Pending,
 		},

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -35,23 +36,18 @@ func roleAgent(check func(identity.Peer) error) func(identity.Peer) error {
 }
 
 // newAgentServer makes the gRPC server for agents. No handshake outlives ctx; streams do.
-func newAgentServer(ctx context.Context, src identity.Source, trustDomain string, check func(identity.Peer) error, log *slog.Logger) *grpc.Server {
-	creds := credentials.NewTLS(identity.ServerTLS(identity.Server{
-		Source: src, TrustDomain: trustDomain, Check: roleAgent(check),
-		AllowAnonymous: true, // a token is the proof of who joins; the table refuses all else
-	}))
-
+func newAgentServer(ctx context.Context, cfg *tls.Config, streamCaller callerFunc, log *slog.Logger) *grpc.Server {
 	return grpc.NewServer(append(session.ServerOptions(),
-		grpc.Creds(newTurnstile(ctx, creds, log)),
+		grpc.Creds(newTurnstile(ctx, credentials.NewTLS(cfg), log)),
 		grpc.UnaryInterceptor(func(ctx context.Context, req any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-			if err := authorize(ctx, info.FullMethod, log); err != nil {
+			if err := authorize(ctx, info.FullMethod, grpcCaller, log); err != nil {
 				return nil, err
 			}
 
 			return next(ctx, req)
 		}),
 		grpc.StreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) error {
-			if err := authorize(stream.Context(), info.FullMethod, log); err != nil {
+			if err := authorize(stream.Context(), info.FullMethod, streamCaller, log); err != nil {
 				return err
 			}
 
@@ -60,9 +56,12 @@ func newAgentServer(ctx context.Context, src identity.Source, trustDomain string
 	)...)
 }
 
+// callerFunc says who calls.
+type callerFunc func(context.Context) (identity.ID, error)
+
 // authorize asks the table. FullMethod is the name under which gRPC found a handler, not what the caller wrote.
-func authorize(ctx context.Context, method string, log *slog.Logger) error {
-	caller, err := grpcCaller(ctx)
+func authorize(ctx context.Context, method string, who callerFunc, log *slog.Logger) error {
+	caller, err := who(ctx)
 	if err == nil {
 		err = admin.Authorize(method, caller)
 	}
@@ -79,7 +78,11 @@ func authorize(ctx context.Context, method string, log *slog.Logger) error {
 
 // grpcCaller is the zero ID for a caller without a certificate.
 func grpcCaller(ctx context.Context) (identity.ID, error) {
-	p, err := grpcPeer(ctx)
+	state, err := grpcTLS(ctx)
+	if err != nil {
+		return identity.ID{}, err
+	}
+	p, err := identity.PeerOf(state)
 	if errors.Is(err, identity.ErrAnonymous) {
 		return identity.ID{}, nil
 	}
@@ -87,28 +90,18 @@ func grpcCaller(ctx context.Context) (identity.ID, error) {
 	return p.ID, err
 }
 
-// grpcPeer is the other end of a call's connection.
-func grpcPeer(ctx context.Context) (identity.Peer, error) {
+// grpcTLS is a call's connection.
+func grpcTLS(ctx context.Context) (*tls.ConnectionState, error) {
 	p, ok := peer.FromContext(ctx)
 	if !ok {
-		return identity.Peer{}, errors.New("call without a connection")
+		return nil, errors.New("call without a connection")
 	}
 	info, ok := p.AuthInfo.(credentials.TLSInfo)
 	if !ok {
-		return identity.Peer{}, errors.New("call without TLS")
+		return nil, errors.New("call without TLS")
 	}
 
-	return identity.PeerOf(&info.State)
-}
-
-// sessionPeer is the cluster at the other end of a stream. The table has seen that it is one.
-func sessionPeer(ctx context.Context) (session.Peer, error) {
-	p, err := grpcPeer(ctx)
-	if err != nil {
-		return session.Peer{}, err
-	}
-
-	return session.Peer{ClusterUID: p.ID.Name(), Serial: p.Serial, NotAfter: p.NotAfter}, nil
+	return &info.State, nil
 }
 
 // serveAgents serves until ctx ends, then lets the streams, which drain has told to end, finish for a moment.

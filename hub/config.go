@@ -15,6 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+	"github.com/waterwheel-io/waterwheel/internal/workload"
 )
 
 // Config is the hub's configuration file. Addresses to listen on are host:port, an empty host meaning all addresses.
@@ -34,6 +35,8 @@ type Config struct {
 	Names []string `yaml:"names,omitempty"`
 	// CertificateLife is how long an agent's certificate is valid; agents renew at half of it.
 	CertificateLife time.Duration `yaml:"certificateLife"`
+	// SPIFFE is a Workload API, for agents that take their SVIDs from one too. Empty: all agents join with tokens.
+	SPIFFE workload.Config `yaml:"spiffe,omitempty"`
 	// CheckHomes is how often other clusters check whether they can take over a job that has spec.placement. Each check starts
 	// Flink there for a few seconds. 0: never.
 	CheckHomes time.Duration `yaml:"checkHomes"`
@@ -180,6 +183,7 @@ func (c Config) Validate() error {
 		errs = append(errs, fmt.Errorf("certificateLife: %s: must be %s to %s",
 			c.CertificateLife, MinCertificateLife, MaxCertificateLife))
 	}
+	errs = append(errs, c.SPIFFE.Validate())
 	if c.CheckHomes != 0 && c.CheckHomes < MinCheckHomes {
 		errs = append(errs, fmt.Errorf("checkHomes: %s: must be at least %s, or 0 for never", c.CheckHomes, MinCheckHomes))
 	}

@@ -2,14 +2,17 @@ package hub
 
 import (
 	"cmp"
+	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/hub/ca"
@@ -46,7 +49,7 @@ const (
 // IssueAdmin writes the files of a further admin into the directory of a hub. The hub may run meanwhile: it knows its
 // admins by their certificates alone.
 func IssueAdmin(cfg Config, name string) (string, error) {
-	authority, err := openAuthority(cfg)
+	authority, err := storedAuthority(context.Background(), cfg)
 	if err != nil {
 		return "", err
 	}
@@ -138,6 +141,12 @@ func writeAdmin(cfg Config, authority *ca.Authority, name string) (string, error
 	if err != nil {
 		return "", err
 	}
+	chain := []*x509.Certificate{cert.Leaf}
+	if len(cert.Certificate) > 2 { // more than the leaf and the first root
+		if chain, err = x509.ParseCertificates(slices.Concat(cert.Certificate...)); err != nil {
+			return "", err
+		}
+	}
 	context, err := contexts(Context{Name: defaultContext, Hub: cfg.AdminAddr(), CAFile: rootsFile, CertFile: certFile, KeyFile: keyFile})
 	if err != nil {
 		return "", err
@@ -151,7 +160,7 @@ func writeAdmin(cfg Config, authority *ca.Authority, name string) (string, error
 		data []byte
 	}{
 		{keyFile, key},
-		{certFile, identity.EncodeCertificates(cert.Leaf)},
+		{certFile, identity.EncodeCertificates(chain...)},
 		{rootsFile, identity.EncodeCertificates(authority.Roots()...)},
 		{contextFile, context},
 	} {

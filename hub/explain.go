@@ -50,6 +50,8 @@ func explain(err error) admin.Refusal {
 		{identity.ErrID, admin.Invalid},
 		{ca.ErrJoined, admin.State},
 		{ca.ErrInUse, admin.State},
+		{ca.ErrBound, admin.State},
+		{ca.ErrRoots, admin.State},
 		{backup.ErrBusy, admin.State},
 		{backup.ErrFailed, admin.State},
 	} {

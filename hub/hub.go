@@ -30,6 +30,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
+	"github.com/waterwheel-io/waterwheel/internal/workload"
 )
 
 // Deps is what a hub is given by its process. Logger and Registry are required.
@@ -42,6 +43,8 @@ type Deps struct {
 	Listen func(network, addr string) (net.Listener, error)
 	// NextMove replaces the rules of moves, for tests that have to find a wrong one; nil: move.Next.
 	NextMove func(move.Move, move.Facts) (next move.Move, changed bool)
+
+	workload *workload.Source // that a Replica follows, so that a new leader has its SVID at once
 }
 
 // Hub is one hub, its store open and its ports bound. Run it once, or Close it.
@@ -49,6 +52,8 @@ type Hub struct {
 	cfg       Config
 	log       *slog.Logger
 	authority *ca.Authority
+	workload  *workload.Source // nil: the hub has no Workload API
+	follow    []run.Task       // the Workload API, unless a Replica does
 	mac       macKey
 	store     *store.Store
 	members   *ca.Members
@@ -112,7 +117,7 @@ func newHub(ctx context.Context, cfg Config, deps Deps, open func(context.Contex
 func (h *Hub) wire(deps Deps) error {
 	registry := deps.Registry
 	metrics := telemetry.NewHub(registry)
-	source, err := h.authority.HubSource(h.cfg.certificateNames(), h.log)
+	source, err := h.trust(deps)
 	if err != nil {
 		return err
 	}
@@ -152,8 +157,8 @@ func (h *Hub) wire(deps Deps) error {
 			h.traces.Heard(uid)
 			desired.Heard(uid)
 		},
-		Store: h.store, Peer: sessionPeer, Gone: desired.Gone, Decode: wire.StatusFromProto,
-		Banned:  func(p session.Peer) bool { return h.members.Standing(p.ClusterUID) != nil },
+		Store: h.store, Peer: h.sessionPeer, Gone: desired.Gone, Decode: wire.StatusFromProto,
+		Banned: h.banned, Retired: h.retired,
 		Metrics: metrics, Logger: h.log, Replicated: h.cfg.Database.isSet(),
 	})
 	if err != nil {
@@ -173,7 +178,7 @@ func (h *Hub) wire(deps Deps) error {
 		noMore()
 		h.sessions.Drain()
 	}
-	h.agents = newAgentServer(handshakes, source, domain, h.mayConnect, h.log)
+	h.agents = newAgentServer(handshakes, h.agentsTLS(source), h.streamCaller, h.log)
 	h.members.Register(h.agents)
 	h.sessions.Register(h.agents)
 
@@ -212,6 +217,7 @@ func (h *Hub) wire(deps Deps) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
 		},
 		IssueAdmin: h.issueAdmin, Backup: h.newDownloads().Open,
+		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
 		Session: h.session,
 		Now:     measured.Now, Past: measured.Past,
 		Explain: explain,
@@ -267,7 +273,7 @@ func (h *Hub) invite(ctx context.Context, who, name string, replace bool, tenant
 
 	return admin.Invitation{
 		Cluster: inv.Cluster, Token: inv.Token, ExpiresAt: inv.ExpiresAt,
-		CAPin: h.authority.Pin(), CABundle: string(identity.EncodeCertificates(h.authority.Roots()...)),
+		CAPin: h.authority.JoinPin(), CABundle: string(identity.EncodeCertificates(h.authority.Roots()...)),
 		HubAddress: h.AgentsAddr(), TrustDomain: h.authority.TrustDomain(),
 		AgentImageRepository: h.cfg.AgentImage.Repository, AgentImageTag: h.cfg.AgentImage.Tag,
 	}, nil
@@ -347,6 +353,7 @@ func (h *Hub) serve(ctx context.Context) error {
 	if h.backups != nil {
 		tasks = append(tasks, run.Task{Name: "backups", Run: h.backups})
 	}
+	tasks = append(tasks, h.follow...)
 	for _, s := range h.watch {
 		tasks = append(tasks, run.Task{Name: "telemetry", Run: s.Run})
 	}

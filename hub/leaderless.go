@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/waterwheel-io/waterwheel/hub/admin"
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -33,6 +34,12 @@ func (r *Replica) refusingServer() (*http.Server, error) {
 	authority, err := openAuthority(r.cfg)
 	if err != nil {
 		return nil, err
+	}
+	if view, loaded := r.rows.View(); loaded { // admins may know only a later root
+		roots := view.Authority()
+		if authority, err = authority.Follow(func() store.Authority { return roots }); err != nil {
+			return nil, err
+		}
 	}
 	source, err := authority.HubSource(r.cfg.certificateNames(), r.deps.Logger)
 	if err != nil {

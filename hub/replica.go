@@ -96,6 +96,9 @@ func (r *Replica) Run(ctx context.Context) error {
 			return nil
 		}},
 	}
+	var follow []run.Task
+	r.deps.workload, follow = newWorkload(r.cfg, r.deps)
+	tasks = append(tasks, follow...)
 	for _, s := range r.watch {
 		tasks = append(tasks, run.Task{Name: "telemetry", Run: s.Run})
 	}

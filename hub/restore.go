@@ -65,7 +65,7 @@ func restoreInto(ctx context.Context, keys, dir string, from io.Reader) (store.B
 	if err != nil {
 		return store.BackupInfo{}, unusable(err)
 	}
-	if err := errors.Join(os.Remove(file), markBackup(ctx, opened, mac, file), os.RemoveAll(opened)); err != nil {
+	if err := errors.Join(os.Remove(file), markBackup(ctx, opened, mac, keepRoots(ctx, keys), file), os.RemoveAll(opened)); err != nil {
 		return store.BackupInfo{}, err
 	}
 	done, err := store.Restore(ctx, file, filepath.Join(dir, storeDir))
@@ -103,12 +103,13 @@ func copyTo(name string, from io.Reader) error {
 }
 
 // markBackup marks the store in dir as restored, and copies it to a file.
-func markBackup(ctx context.Context, dir string, mac macKey, file string) error {
+func markBackup(ctx context.Context, dir string, mac macKey, roots func(*store.Txn) error, file string) error {
 	return withStore(ctx, store.Options{Dir: dir}, func(ctx context.Context, s *store.Store) error {
 		if !signedBy(s.View(), mac) {
 			return fmt.Errorf("the backup belongs to another hub than the %s here: use that hub's keys, in an empty directory. Nothing was changed", macFile)
 		}
-		if _, err := s.Write(ctx, store.Audit{Who: "restore", Verb: "hub.restore", Object: "hub"}, markRestored); err != nil {
+		mark := func(t *store.Txn) error { return errors.Join(roots(t), markRestored(t)) }
+		if _, err := s.Write(ctx, store.Audit{Who: "restore", Verb: "hub.restore", Object: "hub"}, mark); err != nil {
 			return err
 		}
 		_, err := s.Backup(ctx, file)
@@ -137,7 +138,7 @@ func markRestored(t *store.Txn) error {
 		if c.State == store.ClusterRemoved {
 			continue
 		}
-		c.Recovery.Unconfirmed, c.Recovery.Skipped = true, false
+		c.Recovery.Unconfirmed, c.Recovery.Skipped, c.InvitedID = true, false, ""
 		if c.Drain != nil {
 			c.Drain = new(*c.Drain)
 			c.Drain.Paused = true

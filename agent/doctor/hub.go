@@ -16,12 +16,13 @@ import (
 	"time"
 )
 
-// Hub is the way to the hub. Address, TrustDomain and one of Pin and Roots are required.
+// Hub is the way to the hub. Address, TrustDomain and one of Pin and Roots are required, or Address and Workload.
 type Hub struct {
 	Address     string // host:port
 	TrustDomain string
 	Pin         string         // sha256:<hex> of its root
 	Roots       *x509.CertPool // nil: by pin
+	Workload    *Workload      // nil: the agent has certificates of the hub
 	// The world; nil: the real one.
 	Resolve func(ctx context.Context, host string) ([]string, error)
 	Dial    func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -79,6 +80,9 @@ func (h Hub) look(ctx context.Context) []Finding {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(ctx, tlsLimit)
 	defer cancel()
+	if h.Workload != nil {
+		return append(found, h.Workload.look(ctx, conn, host))
+	}
 	// It looks at whatever is shown, and says afterwards what that is worth: nothing is sent over this connection.
 	client := tls.Client(conn, &tls.Config{
 		ServerName: host, NextProtos: []string{"h2"}, MinVersion: tls.VersionTLS12,

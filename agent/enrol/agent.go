@@ -38,6 +38,7 @@ type Config struct {
 	AgentVersion string
 	Dial         func(ctx context.Context, addr string) (net.Conn, error) // nil: TCP, through a proxy if the environment names one
 	Welcomed     func() bool                                              // the hub lets this agent in now; nil: it is taken to
+	Outdated     func() time.Time                                         // when the hub last refused the certificate as no longer valid; nil or zero: it does not
 	Joining      func(context.Context) error                              // has what was recorded of the stream begin anew; nil: nothing was
 	Logger       *slog.Logger
 }
@@ -72,6 +73,8 @@ type Status struct {
 	ID       identity.ID // zero before joining
 	NotAfter time.Time   // end of the SVID
 	Message  string      // what is wrong and what to do, in one sentence; "" when all is well
+
+	WorkloadID string // in place of ID, of an SVID from a Workload API
 }
 
 // Agent is the membership of one agent. Its methods are safe for concurrent use; Run is called once.
@@ -82,14 +85,16 @@ type Agent struct {
 	joined    chan struct{}     // closed with the first SVID
 
 	// Owned by Run.
-	key     *ecdsa.PrivateKey // of a request to join
-	refused string            // token that the hub refused for good
-	spent   time.Time         // when a token was used that is not destroyed yet
-	outcast time.Time         // when the hub last refused to reattest
-	absent  time.Time         // end of the certificate of which that was logged
-	spare   bool              // a token may be there that nobody needs
-	lookAt  time.Time         // when a token is looked for though the certificate lasts
-	seenAt  time.Time         // when the identity was last seen where it is kept
+	key      *ecdsa.PrivateKey // of a request to join
+	refused  string            // token that the hub refused for good
+	spent    time.Time         // when a token was used that is not destroyed yet
+	outcast  time.Time         // when the hub last refused to reattest
+	absent   time.Time         // end of the certificate of which that was logged
+	spare    bool              // a token may be there that nobody needs
+	lookAt   time.Time         // when a token is looked for though the certificate lasts
+	takenAt  time.Time         // when this life of the agent last got an SVID
+	outdated bool              // the hub has refused that SVID since
+	seenAt   time.Time         // when the identity was last seen where it is kept
 
 	saving sync.Mutex // held while an SVID is saved and put to use
 
@@ -140,6 +145,11 @@ func New(cfg Config) (*Agent, error) {
 
 // Source is the agent's identity for the session. It has no certificate before the agent has joined.
 func (a *Agent) Source() identity.Source { return (*source)(a) }
+
+// TLS is the configuration for the session's connections to the hub.
+func (a *Agent) TLS() *tls.Config {
+	return identity.ClientTLS(identity.Client{Source: a.Source(), TrustDomain: a.cfg.TrustDomain})
+}
 
 // Wait returns nil when the agent has an SVID, which may have ended; an error only if ctx ends first.
 func (a *Agent) Wait(ctx context.Context) error {
@@ -238,7 +248,7 @@ func (a *Agent) discardSpent(now time.Time) {
 // step does what is due now and says when to look again. An error is worth another try.
 func (a *Agent) step(ctx context.Context) (time.Duration, error) {
 	now, s := time.Now(), a.current()
-	at := situation{refused: a.outcast}
+	at := situation{refused: a.outcast, outdated: a.isOutdated()}
 	if s != nil {
 		at.member, at.notAfter, at.renewAt = true, s.notAfter(), s.renewAt
 	}
@@ -321,7 +331,7 @@ func (a *Agent) join(ctx context.Context, token string, old *svid) (time.Duratio
 // misplaced reports whether a token was for another cluster than the one here, which its hub would let in again. That of one
 // that was removed is no mistake.
 func (a *Agent) misplaced(ctx context.Context, got, old *svid) (bool, error) {
-	if old == nil || got.id == old.id || !sameHub(got.bundle, old.bundle) {
+	if old == nil || got.id == old.id || !sameHub(got.roots(), old.roots()) {
 		return false, nil
 	}
 	_, err := a.requestReturn(ctx, old)
@@ -340,7 +350,7 @@ func (a *Agent) misplaced(ctx context.Context, got, old *svid) (bool, error) {
 func (a *Agent) reattest(ctx context.Context, ended *svid) (time.Duration, error) {
 	if !a.absent.Equal(ended.notAfter()) {
 		a.absent = ended.notAfter()
-		a.cfg.Logger.Info("certificate expired; requesting a new one with the enrolment key", "ended", a.absent)
+		a.cfg.Logger.Info("requesting a new certificate with the enrolment key", "why", ended.end())
 	}
 	got, err := a.requestReturn(ctx, ended)
 	if permanent(err) || status.Code(err) == codes.Unimplemented { // the latter by a hub of before this was thought of
@@ -351,14 +361,13 @@ func (a *Agent) reattest(ctx context.Context, ended *svid) (time.Duration, error
 		return look, nil
 	}
 	if err != nil {
-		return 0, fmt.Errorf("certificate expired %s; requesting a new one with the enrolment key; last error: %s",
-			ended.notAfter().UTC().Format(time.RFC3339), text(err))
+		return 0, fmt.Errorf("%s; requesting a new one with the enrolment key; last error: %s", ended.end(), text(err))
 	}
 	if err := a.take(got); err != nil {
 		return 0, err
 	}
 	a.outcast = time.Time{}
-	a.cfg.Logger.Info("received a new certificate after the old one expired", telemetry.KeyCluster, got.cluster,
+	a.cfg.Logger.Info("received a new certificate with the enrolment key", telemetry.KeyCluster, got.cluster,
 		"ended", ended.notAfter(), "until", got.notAfter())
 
 	return look, nil
@@ -389,6 +398,7 @@ func (a *Agent) take(s *svid) error {
 	if err := a.use(s); err != nil {
 		return err
 	}
+	a.takenAt, a.outdated = time.Now(), false
 	select {
 	case a.rotated <- struct{}{}:
 	default:

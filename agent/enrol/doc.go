@@ -13,5 +13,7 @@
 // back stops nothing but the stream, is tried for as long as it takes, and Status says in one sentence what a person
 // should do: something, only if the hub refuses for good.
 //
-// It imports internal/identity, internal/run, the agent's part of proto/gen and gRPC.
+// A Workload is the same for an agent whose SVID comes from a SPIFFE Workload API: it only asks the hub for its cluster.
+//
+// It imports internal/identity, internal/workload, internal/run, the agent's part of proto/gen and gRPC.
 package enrol

@@ -24,19 +24,22 @@ type situation struct {
 	member   bool // has, or had, an SVID
 	notAfter time.Time
 	renewAt  time.Time
+	outdated bool      // the hub no longer accepts it, though it has not expired
 	token    bool      // there is one that was not refused; looked for only where it may be needed
 	refused  time.Time // when the hub last refused to reattest; zero: it did not
 }
 
 // ended tells that there was an SVID, and is none any more.
-func (s situation) ended(now time.Time) bool { return s.member && !now.Before(s.notAfter) }
+func (s situation) ended(now time.Time) bool {
+	return s.member && (s.outdated || !now.Before(s.notAfter))
+}
 
 // due decides. A token is a person's word, and comes before what the agent can do by itself.
 func due(s situation, now time.Time) duty {
 	switch {
 	case s.token:
 		return joining
-	case s.member && now.Before(s.notAfter):
+	case s.member && !s.ended(now):
 		if now.Before(s.renewAt) {
 			return rest
 		}
@@ -51,7 +54,7 @@ func due(s situation, now time.Time) duty {
 
 // inviteAgain is what a person has to do when nothing else helps.
 func inviteAgain(s *svid, why string, token Token) string {
-	return fmt.Sprintf("certificate expired %s and the hub refused a new one (%s). "+
+	return fmt.Sprintf("%s and the hub refused a new one (%s). "+
 		"Run `waterwheel cluster invite %s` and put the new token into %s. Jobs keep running",
-		s.notAfter().UTC().Format(time.RFC3339), why, s.cluster, token)
+		s.end(), why, s.cluster, token)
 }

@@ -105,6 +105,15 @@ type svid struct {
 
 func (s *svid) notAfter() time.Time { return s.chain[0].NotAfter }
 
+// end says why an SVID can no longer be used.
+func (s *svid) end() string {
+	if time.Now().Before(s.notAfter()) {
+		return "the hub no longer accepts the certificate"
+	}
+
+	return "certificate expired " + s.notAfter().UTC().Format(time.RFC3339)
+}
+
 // record is the form on disk: one file, so that it is replaced as a whole.
 type record struct {
 	Cluster string    `json:"cluster"`
@@ -268,7 +277,9 @@ func replace(name string, data []byte) error {
 func Joined(keeper Keeper) (string, error) {
 	text, err := keeper.Load(svidFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
+		b, err := loadBinding(keeper)
+
+		return b.Cluster, err
 	}
 	if err != nil {
 		return "", fmt.Errorf("reading the SVID: %w", err)

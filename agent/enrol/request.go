@@ -120,26 +120,32 @@ func (a *Agent) requestRenewal(ctx context.Context, old *svid) (*svid, error) {
 
 // ask makes one request over a connection of its own.
 func (a *Agent) ask(ctx context.Context, src identity.Source, do func(context.Context, agentv1.EnrolServiceClient) error) error {
+	trust := identity.ClientTLS(identity.Client{Source: src, TrustDomain: a.cfg.TrustDomain, Pin: a.cfg.Pin})
+
+	return a.cfg.call(ctx, trust, func(ctx context.Context, conn *grpc.ClientConn) error {
+		return do(ctx, agentv1.NewEnrolServiceClient(conn))
+	})
+}
+
+// call gives do a connection to the hub, for a limited time.
+func (c Config) call(ctx context.Context, trust *tls.Config, do func(context.Context, *grpc.ClientConn) error) error {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()
-	creds := credentials.NewTLS(identity.ClientTLS(identity.Client{
-		Source: src, TrustDomain: a.cfg.TrustDomain, Pin: a.cfg.Pin,
-	}))
-	target := a.cfg.Hub
-	opts := []grpc.DialOption{grpc.WithTransportCredentials(creds)}
-	if dial := a.cfg.Dial; dial != nil {
+	target := c.Hub
+	opts := []grpc.DialOption{grpc.WithTransportCredentials(credentials.NewTLS(trust))}
+	if dial := c.Dial; dial != nil {
 		target = "passthrough:///" + target
 		opts = append(opts, grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			return dial(ctx, a.cfg.Hub)
+			return dial(ctx, c.Hub)
 		}))
 	}
 	conn, err := grpc.NewClient(target, opts...)
 	if err != nil {
-		return fmt.Errorf("dialling the hub at %s: %w", a.cfg.Hub, err)
+		return fmt.Errorf("dialling the hub at %s: %w", c.Hub, err)
 	}
 	defer conn.Close()
 
-	return do(ctx, agentv1.NewEnrolServiceClient(conn))
+	return do(ctx, conn)
 }
 
 // answer is what the hub sends with each certificate.

@@ -25,13 +25,25 @@ func (a *Agent) shutOut(now time.Time) bool {
 
 func (a *Agent) welcome() bool { return a.cfg.Welcomed == nil || a.cfg.Welcomed() }
 
+// isOutdated reports whether the hub has refused the current SVID as no longer valid, as after the retirement of its root.
+func (a *Agent) isOutdated() bool {
+	if a.cfg.Outdated != nil {
+		a.outdated = !a.welcome() && (a.outdated || a.cfg.Outdated().After(a.takenAt))
+	}
+
+	return a.outdated
+}
+
+// roots are the hub's trusted roots, and the retired ones, which follow the leaf in the chain.
+func (s *svid) roots() []*x509.Certificate { return slices.Concat(s.bundle, s.chain[1:]) }
+
 // stray says that an SVID was given by another hub than the one that the configuration names; "" if it was not.
 func (a *Agent) stray(s *svid) string {
 	if a.cfg.Pin != "" {
-		if _, err := identity.VerifyPin(a.cfg.Pin, s.bundle); err == nil {
+		if _, err := identity.VerifyPin(a.cfg.Pin, s.roots()); err == nil {
 			return ""
 		}
-	} else if roots, err := readBundle(a.cfg.BundleFile); err != nil || sameHub(roots, s.bundle) {
+	} else if roots, err := readBundle(a.cfg.BundleFile); err != nil || sameHub(roots, s.roots()) {
 		return ""
 	}
 

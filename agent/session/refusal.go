@@ -34,6 +34,9 @@ const ReasonClone = "CLONE"
 // reasonDrain is the reason of a hub that stops.
 const reasonDrain = "DRAIN"
 
+// ReasonExpired is the hub's reason for refusing a certificate that has expired, or whose root is retired.
+const ReasonExpired = "EXPIRED"
+
 // Reasons of our own that State shows beside the hub's.
 const (
 	reasonFenced      = "FENCED"

@@ -8,6 +8,17 @@ hub:
   caPin: ""
   # The hub's root certificates in PEM, instead of the pin.
   ca: ""
+  # The hub's SPIFFE ID. If set, the agent takes its SVID from a SPIFFE Workload API, and needs no trustDomain, root or token.
+  spiffeID: ""
+
+# The Workload API, only with hub.spiffeID.
+spiffe:
+  # The SPIFFE ID to use if the pod gets several. Empty: the first.
+  id: ""
+  # The CSI driver that mounts the Workload API.
+  driver: csi.spiffe.io
+  # File name of the socket in the driver's volume.
+  socketName: spire-agent.sock
 
 join:
   # One-time token, only for the first installation. You can also create the Secret waterwheel-agent-join (key: token) yourself.

@@ -11,6 +11,16 @@ extraNames: []
 # Lifetime of agents' certificates, 1m to 720h.
 certificateLife: 24h
 
+spiffe:
+  # Take an SVID from a SPIFFE Workload API too, for clusters that are invited with --spiffe-id.
+  enabled: false
+  # The SPIFFE ID to use if the pod gets several. Empty: the first.
+  id: ""
+  # The CSI driver that mounts the Workload API.
+  driver: csi.spiffe.io
+  # File name of the socket in the driver's volume.
+  socketName: spire-agent.sock
+
 # How often other clusters check whether they could take over a job with spec.placement. Each check starts Flink there for a few
 # seconds. 0: never.
 checkHomes: 24h

@@ -188,22 +188,16 @@ func (w *World) connect(admin string) error {
 
 // Join invites a cluster and starts its agent with a join token.
 func (w *World) Join(ctx context.Context, name string, edits ...func(*Member)) (*Member, error) {
-	dir := filepath.Join(w.Dir, name)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	m, err := w.Prepare(name)
+	if err != nil {
 		return nil, err
 	}
-	m := &Member{Name: name, Link: NewLink(&w.agents), Place: NewPlace(), cfg: agent.Config{
-		Hub: agent.HubConfig{TrustDomain: domain, TokenFile: filepath.Join(dir, "token")},
-		Dir: dir, Listen: agent.NoListener, StateStorage: agent.StorageConfig{Root: "file:///state"},
-		Runtime: agent.RuntimeConfig{Kind: "process", Flink: map[string]string{"1.20": "nowhere", "2.3": "nowhere"}},
-	}}
 	for _, edit := range edits {
 		edit(m)
 	}
 	if err := w.Invite(ctx, m, false); err != nil {
 		return nil, err
 	}
-	w.Agents = append(w.Agents, m)
 	return m, w.StartAgent(ctx, m)
 }
 

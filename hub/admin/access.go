@@ -45,6 +45,11 @@ var rules = map[string]rule{
 	"/waterwheel.agent.v1.EnrolService/Reattest": {caller: Nobody},
 	"/waterwheel.agent.v1.EnrolService/Renew":    {caller: Cluster},
 	"/waterwheel.agent.v1.SyncService/Sync":      {caller: Cluster},
+	"/waterwheel.agent.v1.WorkloadService/Join":  {caller: Nobody},
+
+	"/waterwheel.admin.v1.RootService/GetRoots":    hub(access.Admin),
+	"/waterwheel.admin.v1.RootService/RotateRoot":  person(access.Admin),
+	"/waterwheel.admin.v1.RootService/RetireRoots": person(access.Admin),
 
 	"/waterwheel.admin.v1.AdminService/IssueAdmin":   person(access.Admin),
 	"/waterwheel.admin.v1.AccessService/ListAdmins":  hub(access.Admin),

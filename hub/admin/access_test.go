@@ -28,7 +28,9 @@ func TestEveryMethodIsForExactlyTheRoleOfItsPackage(t *testing.T) {
 		"cluster": id(t, "spiffe://td/cluster/c1"), "admin": id(t, "spiffe://td/admin/jo"),
 	}
 	methods := 0
-	files := []protoreflect.FileDescriptor{agentv1.File_waterwheel_agent_v1_enrol_proto, agentv1.File_waterwheel_agent_v1_sync_proto}
+	files := []protoreflect.FileDescriptor{
+		agentv1.File_waterwheel_agent_v1_enrol_proto, agentv1.File_waterwheel_agent_v1_sync_proto, agentv1.File_waterwheel_agent_v1_workload_proto,
+	}
 	protoregistry.GlobalFiles.RangeFilesByPackage(adminv1.File_waterwheel_admin_v1_admin_proto.Package(), func(file protoreflect.FileDescriptor) bool {
 		files = append(files, file)
 
@@ -44,7 +46,7 @@ func TestEveryMethodIsForExactlyTheRoleOfItsPackage(t *testing.T) {
 					want := role == "admin"
 					switch {
 					case name == "/waterwheel.agent.v1.EnrolService/Enrol", name == "/waterwheel.agent.v1.EnrolService/Reattest",
-						name == "/waterwheel.admin.v1.AccessService/GetLogin":
+						name == "/waterwheel.admin.v1.AccessService/GetLogin", name == "/waterwheel.agent.v1.WorkloadService/Join":
 						want = true
 					case file.Package() == "waterwheel.agent.v1":
 						want = role == "cluster"

@@ -75,7 +75,7 @@ func (s *service) InviteCluster(ctx context.Context, req *adminv1.InviteClusterR
 	return adminv1.InviteClusterResponse_builder{
 		Cluster: s.showCluster(&view, inv.Cluster), Token: inv.Token, ExpiresAt: stamp(inv.ExpiresAt),
 		CaPin: inv.CAPin, CaBundle: inv.CABundle, HubAddress: inv.HubAddress, TrustDomain: inv.TrustDomain,
-		AgentImageRepository: inv.AgentImageRepository, AgentImageTag: inv.AgentImageTag,
+		AgentImageRepository: inv.AgentImageRepository, AgentImageTag: inv.AgentImageTag, HubSpiffeId: inv.HubSPIFFEID,
 	}.Build(), nil
 }
 
@@ -139,8 +139,8 @@ func (s *service) showCluster(view *store.View, c store.Cluster) *adminv1.Cluste
 		CreatedAt: stamp(c.CreatedAt), JoinedAt: stamp(c.JoinedAt),
 		Connected: Freshness(c, session, now) == Live,
 		LastSeen:  stamp(session.LastSeen), AgentVersion: session.AgentVersion,
-		CertificateExpiresAt: stamp(c.CertNotAfter),
-		RowsPending:          clamp(session.Pending), Rows: clamp(view.CountJobsOf(c.UID)),
+		CertificateExpiresAt: stamp(c.CertNotAfter), SpiffeId: cmp.Or(c.SPIFFEID, c.InvitedID),
+		RowsPending: clamp(session.Pending), Rows: clamp(view.CountJobsOf(c.UID)),
 		Message:     explainCluster(c, session, now),
 		MemoryTotal: session.MemoryTotal, MemoryUsed: session.MemoryUsed, FlinkVersions: session.FlinkVersions,
 		Resumes: clamp(session.Resumes), Labels: c.Labels, Cordoned: c.Cordoned, Drain: showDrain(c.Drain),
@@ -160,7 +160,7 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 		return cmp.Or(s.Message, "Waiting for the agent to join")
 	case needsPerson(c, s, now) != "":
 		return needsPerson(c, s, now)
-	case !s.Up && !now.Before(c.CertNotAfter):
+	case !s.Up && !now.Before(c.CertNotAfter) && c.SPIFFEID == "":
 		return fmt.Sprintf("Not connected; its certificate expired %s. The agent gets a new one when it reaches the hub; "+
 			"invite the cluster again only if the agent's identity is lost", c.CertNotAfter.UTC().Format(time.RFC3339))
 	case !s.Up && s.LastSeen.IsZero():
@@ -176,7 +176,7 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 
 // needsPerson is why a cluster that joined does not work with this hub, where that does not pass by itself, and what to do.
 func needsPerson(c store.Cluster, s Session, now time.Time) string {
-	if !s.Up && !now.Before(c.CertNotAfter) && c.EnrolmentKey == "" {
+	if !s.Up && !now.Before(c.CertNotAfter) && c.EnrolmentKey == "" && c.SPIFFEID == "" {
 		return fmt.Sprintf("Not connected, and the certificate of its agent ended on %s. Run `waterwheel cluster invite %s` and give the agent the new token",
 			c.CertNotAfter.UTC().Format(time.RFC3339), c.Name)
 	}

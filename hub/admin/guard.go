@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -86,7 +87,7 @@ func (s *service) admit(ctx context.Context, method string) (access.Principal, e
 		return caller, err
 	}
 
-	return caller, mayCall(method, caller)
+	return caller, cmp.Or(s.checkRoot(ctx), mayCall(method, caller))
 }
 
 // serve runs a call. A stream ends when its caller's credential does.
@@ -102,7 +103,7 @@ func (s *service) serve(ctx context.Context, next connect.ServerFunc, spec conne
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	defer every(recheckEvery, func() error {
-		err := s.cfg.Callers.Check(caller)
+		err := cmp.Or(s.cfg.Callers.Check(caller), s.checkRoot(ctx))
 		if err != nil {
 			end(err)
 		}

@@ -73,11 +73,16 @@ type Config struct {
 	Invite func(ctx context.Context, who, name string, replace bool) (Invitation, error)
 	// InviteFor is Invite with the tenants that own the cluster. If it is set, Invite is not used.
 	InviteFor func(ctx context.Context, who, name string, replace bool, tenants []string) (Invitation, error)
-	Tenancy   Tenancy
-	Remove    func(ctx context.Context, who, name string, force bool) error
+	// InviteWorkload is InviteFor without a token, for the agent with a SPIFFE ID.
+	InviteWorkload func(ctx context.Context, who, name, spiffeID string, replace bool, tenants []string) (Invitation, error)
+	Tenancy        Tenancy
+	Remove         func(ctx context.Context, who, name string, force bool) error
 
 	// IssueAdmin gives an admin a certificate over the key of a request.
 	IssueAdmin func(ctx context.Context, who, name string, csr []byte) (AdminCertificate, error)
+
+	// Roots are those of the hub's authority.
+	Roots Roots
 
 	// Session is what is known about the session of a cluster.
 	Session func(clusterUID string) Session
@@ -103,6 +108,7 @@ type Invitation struct {
 	CABundle    string // PEM
 	HubAddress  string // host:port
 	TrustDomain string
+	HubSPIFFEID string // in place of token, roots and trust domain
 
 	AgentImageRepository, AgentImageTag string // empty: the default of the agent's chart
 }
@@ -149,6 +155,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)
+	adminv1connect.RegisterRootServiceHandler(server, s)
 	adminv1connect.RegisterJobServiceHandler(server, s)
 	adminv1connect.RegisterRecoveryServiceHandler(server, s)
 	// A misspelt field in JSON is refused, as it is in a manifest: dropping it would do something else than was asked.

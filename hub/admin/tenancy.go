@@ -52,6 +52,9 @@ func (s *service) SetTenantQuota(ctx context.Context, req *adminv1.SetTenantQuot
 }
 
 func (s *service) invite(ctx context.Context, req *adminv1.InviteClusterRequest) (Invitation, error) {
+	if id := req.GetSpiffeId(); id != "" {
+		return s.cfg.InviteWorkload(ctx, whoIs(ctx), req.GetName(), id, req.GetReplace(), req.GetTenants())
+	}
 	switch {
 	case s.cfg.InviteFor != nil:
 		return s.cfg.InviteFor(ctx, whoIs(ctx), req.GetName(), req.GetReplace(), req.GetTenants())

@@ -42,6 +42,7 @@ func (m *Members) IssueAdmin(ctx context.Context, who, name string, csr []byte) 
 		old, _ := txn.Admin(name)
 		txn.PutAdmin(store.Admin{
 			Name: name, Serial: serial, IssuedAt: txn.Now(), NotAfter: chain[0].NotAfter, By: who, Revoked: old.Revoked.Excepting(serial),
+			Root: m.authority.numberOf(chain[0]),
 		})
 
 		return nil

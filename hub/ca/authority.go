@@ -28,14 +28,16 @@ const (
 	rootFile = "root.pem"
 	keyFile  = "root.key"
 
+	rootName   = "waterwheel root"
 	serialBits = 127
 )
 
-// Authority signs the SVIDs of one trust domain. It never changes once made and is safe for concurrent use.
+// Authority signs the SVIDs of one trust domain. It has only the first root, unless Follow made it. Safe for concurrent use.
 type Authority struct {
 	domain string
-	root   *x509.Certificate
+	root   *x509.Certificate // the first
 	key    *ecdsa.PrivateKey
+	later  following
 }
 
 // Create makes the root of a trust domain and writes it to dir, which must not hold one yet.
@@ -50,7 +52,7 @@ func Create(dir, trustDomain string) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	root, err := selfSign(trustDomain, key)
+	root, err := selfSign(trustDomain, rootName, key)
 	if err != nil {
 		return nil, err
 	}
@@ -104,21 +106,25 @@ func Open(dir string) (*Authority, error) {
 // TrustDomain is the domain whose identities it signs.
 func (a *Authority) TrustDomain() string { return a.domain }
 
-// Roots is what a peer must trust: today the one root, during a change of roots the old and the new.
-func (a *Authority) Roots() []*x509.Certificate { return []*x509.Certificate{a.root} }
+// Roots is what a peer must trust: all roots that are not retired.
+func (a *Authority) Roots() []*x509.Certificate { return certificates(a.roots().trusted) }
 
-// Pin names the root for a person to carry to a new cluster.
+// Pin names the first root, and so the hub. No rotation changes it.
 func (a *Authority) Pin() string { return identity.Pin(a.root) }
 
 // Issue signs an SVID for id over pub, valid for life from now. names are the DNS names and addresses that a hub's
-// certificate also stands for. The chain is leaf first and does not hold the root.
+// certificate also stands for. The chain is leaf first. Under the first root that is all of it.
 func (a *Authority) Issue(id identity.ID, pub *ecdsa.PublicKey, life time.Duration, names ...string) ([]*x509.Certificate, error) {
 	if id.TrustDomain() != a.domain {
 		return nil, fmt.Errorf("signing %s: not in trust domain %s", id, a.domain)
 	}
 	now := time.Now()
-	if !now.Before(a.root.NotAfter) {
-		return nil, fmt.Errorf("signing %s: the root certificate expired on %s", id, a.root.NotAfter.Format(time.DateOnly))
+	by, err := a.roots().signer(id.Role(), now)
+	if err != nil {
+		return nil, fmt.Errorf("signing %s: %w", id, err)
+	}
+	if !now.Before(by.cert.NotAfter) {
+		return nil, fmt.Errorf("signing %s: the root certificate expired on %s", id, by.cert.NotAfter.Format(time.DateOnly))
 	}
 	tmpl := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: commonName(id)},
@@ -130,8 +136,8 @@ func (a *Authority) Issue(id identity.ID, pub *ecdsa.PublicKey, life time.Durati
 
 		BasicConstraintsValid: true,
 	}
-	if a.root.NotAfter.Before(tmpl.NotAfter) {
-		tmpl.NotAfter = a.root.NotAfter
+	if by.cert.NotAfter.Before(tmpl.NotAfter) {
+		tmpl.NotAfter = by.cert.NotAfter
 	}
 	for _, n := range names {
 		if ip := net.ParseIP(n); ip != nil {
@@ -140,12 +146,12 @@ func (a *Authority) Issue(id identity.ID, pub *ecdsa.PublicKey, life time.Durati
 			tmpl.DNSNames = append(tmpl.DNSNames, n)
 		}
 	}
-	leaf, err := sign(tmpl, a.root, pub, a.key)
+	leaf, err := sign(tmpl, by.cert, pub, by.key)
 	if err != nil {
 		return nil, fmt.Errorf("signing %s: %w", id, err)
 	}
 
-	return []*x509.Certificate{leaf}, nil
+	return append([]*x509.Certificate{leaf}, by.proof...), nil
 }
 
 // usage keeps a stolen agent's certificate from posing as a server.
@@ -168,10 +174,10 @@ func commonName(id identity.ID) string {
 	return name[:min(len(name), 64)]
 }
 
-func selfSign(trustDomain string, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
+func selfSign(trustDomain, name string, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
 	now := time.Now()
 	tmpl := &x509.Certificate{
-		Subject:               pkix.Name{CommonName: "waterwheel root"},
+		Subject:               pkix.Name{CommonName: name},
 		NotBefore:             now.Add(-Skew),
 		NotAfter:              now.Add(RootLife),
 		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign,

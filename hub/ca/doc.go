@@ -9,8 +9,10 @@
 // Who reattests proves the enrolment key of the cluster, on this very connection; a stranger who tries learns nothing, and
 // keeps nobody else out. A certificate starts five minutes before its making, because clocks differ, and never outlives the root.
 //
-// The root key lies in a file of its own beside the database, readable by its owner only. Leaves are signed by the root
-// itself; a chain may grow by an intermediate without a change at the other ends, which follow whatever chain is given.
+// The first root's key lies in a file of its own beside the database, readable by its owner only. Later roots are in the store,
+// sealed with that key, and each is signed by all earlier ones: a peer that knows any of them verifies today's chains.
+//
+// A cluster may be bound to a SPIFFE ID instead. Its agent gets no certificate here, and an ID has at most one cluster.
 //
 // It imports hub/store, the agent's part of proto/gen, internal/identity and gRPC.
 package ca

@@ -34,9 +34,10 @@ var (
 // minRenewal is the least time between two certificates of one cluster: each is a durable write.
 const minRenewal = 10 * time.Second
 
-// Register puts EnrolService on a server. Whether the caller of a method has the right role is the server's to check.
+// Register puts EnrolService and WorkloadService on a server. Whether the caller of a method has the right role is the server's to check.
 func (m *Members) Register(server grpc.ServiceRegistrar) {
 	agentv1.RegisterEnrolServiceServer(server, &enrolment{members: m})
+	agentv1.RegisterWorkloadServiceServer(server, &workloads{members: m})
 }
 
 // enrolment answers the agents.
@@ -78,6 +79,9 @@ func (e *enrolment) Renew(ctx context.Context, req *agentv1.RenewRequest) (*agen
 	caller, err := callerOf(ctx)
 	if err != nil {
 		return nil, status.Error(codes.Unauthenticated, err.Error())
+	}
+	if conn, err := connectionOf(ctx); err != nil || m.authority.Outdated(conn.PeerCertificates) {
+		return nil, status.Error(codes.Unauthenticated, ErrRetired.Error())
 	}
 	pub, err := identity.ParseCSR(req.GetCsr())
 	if err != nil {
@@ -136,7 +140,8 @@ func (m *Members) enrol(ctx context.Context, token string, pub *ecdsa.PublicKey,
 		c.Replaced = c.Replaced || c.State == store.ClusterJoined
 		c.SiteUID = "" // the token is a person's word for the place, too: it is recorded anew
 		c.State, c.JoinedAt, c.KeyHash, c.EnrolmentKey = store.ClusterJoined, txn.Now(), keyHash, enrolment
-		c.CertSerial, c.CertNotAfter = identity.SerialOf(chain[0]), chain[0].NotAfter
+		c.CertSerial, c.CertNotAfter, c.CertRoot = identity.SerialOf(chain[0]), chain[0].NotAfter, m.authority.numberOf(chain[0])
+		c.SPIFFEID = ""
 		txn.PutCluster(c)
 		got = enrolled{cluster: c, chain: chain}
 
@@ -239,10 +244,13 @@ func (m *Members) renew(ctx context.Context, caller identity.Peer, pub *ecdsa.Pu
 		if err := standing(c); err != nil {
 			return err
 		}
+		if c.SPIFFEID != "" {
+			return ErrWorkload
+		}
 		if m.justGiven(c, txn.Now()) {
 			return ErrTooSoon
 		}
-		c.CertSerial, c.CertNotAfter = serial, chain[0].NotAfter
+		c.CertSerial, c.CertNotAfter, c.CertRoot = serial, chain[0].NotAfter, m.authority.numberOf(chain[0])
 		txn.PutCluster(c)
 
 		return nil
@@ -265,7 +273,7 @@ func (m *Members) issue(clusterUID string, pub *ecdsa.PublicKey) ([]*x509.Certif
 
 // refuse is the one place where an error becomes a gRPC status. What a caller can mend it is told; the rest is logged.
 func (m *Members) refuse(method string, err error) error {
-	for _, known := range []error{ErrTokenUnknown, ErrTokenExpired, ErrTokenUsed, ErrTokenVoid, ErrUnproven, ErrClone, ErrBanned, ErrNotFound} {
+	for _, known := range []error{ErrTokenUnknown, ErrTokenExpired, ErrTokenUsed, ErrTokenVoid, ErrUnproven, ErrClone, ErrBanned, ErrNotFound, ErrWorkload} {
 		if errors.Is(err, known) {
 			m.log.Warn("certificate refused", telemetry.KeyMethod, method, telemetry.Err(err))
 

@@ -73,14 +73,30 @@ func (m *Members) Invite(ctx context.Context, who, name string, replace bool) (I
 
 // InviteFor is Invite for a cluster that these tenants own. Without any, a new cluster is open, and a known one keeps its tenants.
 func (m *Members) InviteFor(ctx context.Context, who, name string, replace bool, tenants []string) (Invitation, error) {
-	if !clusterName.MatchString(name) {
-		return Invitation{}, fmt.Errorf("inviting %q: %w", name, ErrName)
-	}
 	token, hash := newToken()
 	inv := Invitation{Token: token}
-	detail := ""
+	err := m.invite(ctx, who, name, replace, tenants, "", func(txn *store.Txn, c store.Cluster) error {
+		inv.Cluster, inv.ExpiresAt = c, txn.Now().Add(TokenLife)
+		txn.PutToken(store.Token{Hash: hash, ClusterUID: c.UID, CreatedAt: txn.Now(), ExpiresAt: inv.ExpiresAt})
+
+		return nil
+	})
+	if err != nil {
+		return Invitation{}, err
+	}
+
+	return inv, nil
+}
+
+// invite ends the older invitations of a cluster, which it creates if need be, and has add write the new one. spiffeID is empty
+// for a token.
+func (m *Members) invite(ctx context.Context, who, name string, replace bool, tenants []string, spiffeID string, add func(*store.Txn, store.Cluster) error) error {
+	if !clusterName.MatchString(name) {
+		return fmt.Errorf("inviting %q: %w", name, ErrName)
+	}
+	detail := spiffeID
 	if replace {
-		detail = "replace"
+		detail = strings.TrimSpace("replace " + spiffeID)
 	}
 	_, err := m.store.Write(ctx, audit(who, "cluster.invite", name, detail), func(txn *store.Txn) error {
 		now := txn.Now()
@@ -88,10 +104,13 @@ func (m *Members) InviteFor(ctx context.Context, who, name string, replace bool,
 		switch {
 		case !known:
 			c = store.Cluster{UID: newUID(), Name: name, State: store.ClusterInvited, CreatedAt: now}
-			txn.PutCluster(c)
-		case c.State != store.ClusterInvited && now.Before(c.CertNotAfter) && !replace:
+		case c.State != store.ClusterInvited && (now.Before(c.CertNotAfter) || c.SPIFFEID != "") && !replace:
 			return fmt.Errorf("cluster %q %w on %s; if its agent is lost, invite it with --replace: the new agent takes over its jobs",
 				name, ErrJoined, c.JoinedAt.Format(time.DateOnly))
+		}
+		if !known || c.InvitedID != spiffeID {
+			c.InvitedID = spiffeID
+			txn.PutCluster(c)
 		}
 		if len(tenants) > 0 {
 			var err error
@@ -101,16 +120,11 @@ func (m *Members) InviteFor(ctx context.Context, who, name string, replace bool,
 			txn.Note(strings.TrimSpace(fmt.Sprintf("%s tenants %v", detail, c.Tenants)))
 		}
 		voidTokens(txn, c.UID)
-		inv.Cluster, inv.ExpiresAt = c, now.Add(TokenLife)
-		txn.PutToken(store.Token{Hash: hash, ClusterUID: c.UID, CreatedAt: now, ExpiresAt: inv.ExpiresAt})
 
-		return nil
+		return add(txn, c)
 	})
-	if err != nil {
-		return Invitation{}, err
-	}
 
-	return inv, nil
+	return err
 }
 
 // voidTokens ends all older tokens of a cluster: they stay, so that whoever brings one is told why it is refused. Those

@@ -57,10 +57,11 @@ func inFleet(t *testing.T, test func(*testing.T, *fleet)) {
 		f := &fleet{t: t, listener: nettest.Listen(1 << 20)}
 		f.authority = must(ca.Create(filepath.Join(dir, "ca"), "example.org"))(t)
 		f.store = must(store.Open(t.Context(), store.Options{Dir: dir, Init: true, Logger: log}))(t)
+		f.authority = must(f.authority.Follow(func() store.Authority { return f.store.View().Authority() }))(t)
 		f.members = ca.NewMembers(f.authority, f.store, life, f.count, log)
 		src := must(f.authority.HubSource(nil, log))(t)
 		server := grpc.NewServer(grpc.Creds(credentials.NewTLS(identity.ServerTLS(identity.Server{
-			Source: src, TrustDomain: "example.org", Check: f.members.Check, AllowAnonymous: true,
+			Source: src.WithRetired(), TrustDomain: "example.org", Check: f.members.Check, AllowAnonymous: true,
 		}))))
 		f.members.Register(server)
 		ctx, stop := context.WithCancel(t.Context())

@@ -148,7 +148,7 @@ func (m *Members) reattest(ctx context.Context, q question) (store.Cluster, []*x
 		if m.justGiven(now, txn.Now()) {
 			return ErrTooSoon
 		}
-		now.CertSerial, now.CertNotAfter = serial, chain[0].NotAfter
+		now.CertSerial, now.CertNotAfter, now.CertRoot = serial, chain[0].NotAfter, m.authority.numberOf(chain[0])
 		txn.PutCluster(now)
 		c = now
 

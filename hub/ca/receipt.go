@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -21,6 +22,8 @@ type receipt struct {
 	CreatedAt, JoinedAt time.Time
 	Tenants             []string  `json:",omitempty"`
 	TenantsAt           time.Time `json:",omitzero"`
+	SPIFFEID            string    `json:",omitempty"`
+	RootMACs            [][]byte  `json:",omitempty"` // one for each trusted root: see rootMAC
 }
 
 // Receipt is the signed receipt of a cluster as it is now.
@@ -29,7 +32,11 @@ func (m *Members) Receipt(clusterUID string) []byte { return m.receiptFor(cluste
 // receiptFor is the signed receipt of a cluster.
 func (m *Members) receiptFor(clusterUID string) []byte {
 	c, _ := m.store.View().Cluster(clusterUID)
-	text, err := json.Marshal(receipt{c.UID, c.Name, c.SiteUID, c.EnrolmentKey, c.CreatedAt, c.JoinedAt, c.Tenants, c.TenantsAt})
+	r := receipt{c.UID, c.Name, c.SiteUID, c.EnrolmentKey, c.CreatedAt, c.JoinedAt, c.Tenants, c.TenantsAt, c.SPIFFEID, nil}
+	for _, by := range m.authority.roots().trusted {
+		r.RootMACs = append(r.RootMACs, r.rootMAC(by))
+	}
+	text, err := json.Marshal(r)
 	if err != nil || m.SignReceipt == nil {
 		return nil
 	}
@@ -38,14 +45,41 @@ func (m *Members) receiptFor(clusterUID string) []byte {
 }
 
 // readReceipt reads a receipt that this hub signed for a cluster.
-func (m *Members) readReceipt(clusterUID string, signed []byte) (r receipt, ok bool) {
+func (m *Members) readReceipt(clusterUID string, signed []byte) (receipt, bool) {
+	r, ok := m.openReceipt(signed)
+
+	return r, ok && r.UID == clusterUID
+}
+
+// openReceipt reads a receipt that this hub signed.
+func (m *Members) openReceipt(signed []byte) (r receipt, ok bool) {
 	if len(signed) <= sha256.Size || m.SignReceipt == nil {
 		return receipt{}, false
 	}
 	mac, text := signed[:sha256.Size], signed[sha256.Size:]
-	ok = hmac.Equal(mac, m.SignReceipt(text)) && json.Unmarshal(text, &r) == nil && r.UID == clusterUID
+	ok = hmac.Equal(mac, m.SignReceipt(text)) && json.Unmarshal(text, &r) == nil
+	if ok && m.authority.Retired(1) {
+		ok = slices.ContainsFunc(m.authority.roots().trusted, func(by root) bool {
+			want := r.rootMAC(by)
+
+			return want != nil && slices.ContainsFunc(r.RootMACs, func(got []byte) bool { return hmac.Equal(got, want) })
+		})
+	}
 
 	return r, ok
+}
+
+// rootMAC ties a receipt to a root. Without it, a copy of the hub's keys could still make receipts, and so get certificates, after
+// the first root is retired.
+func (r receipt) rootMAC(by root) []byte {
+	key, err := derive(by.key, "waterwheel receipt v1")
+	if err != nil {
+		return nil
+	}
+	h := hmac.New(sha256.New, key)
+	fmt.Fprintf(h, "%q %q %q %q %q %d %q %d", r.UID, r.Name, r.SiteUID, r.EnrolmentKey, r.SPIFFEID, r.JoinedAt.UnixMicro(), r.Tenants, r.TenantsAt.UnixMicro())
+
+	return h.Sum(nil)
 }
 
 // lostFrom reports whether the hub has lost the joining that a receipt records. A cluster that was removed stays so.
@@ -98,7 +132,14 @@ func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfte
 
 			return nil
 		}
+		if other, bound := txn.ClusterBySPIFFEID(r.SPIFFEID); bound && other.UID != r.UID {
+			return nil
+		}
+		if r.SPIFFEID != "" {
+			txn.Bind(r.SPIFFEID, r.UID)
+		}
 		c, _ := txn.Cluster(r.UID)
+		c.SPIFFEID, c.InvitedID = r.SPIFFEID, ""
 		c.Replaced = c.Replaced || c.State == store.ClusterJoined
 		c.UID, c.Name, c.State, c.CreatedAt, c.JoinedAt = r.UID, r.Name, store.ClusterJoined, r.CreatedAt, r.JoinedAt
 		c.SiteUID, c.EnrolmentKey, c.CertSerial, c.CertNotAfter = r.SiteUID, r.EnrolmentKey, serial, notAfter

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -19,11 +20,11 @@ type HubSource struct {
 	authority *Authority
 	names     []string
 	log       *slog.Logger
-	roots     *x509.CertPool
 
-	mu   sync.Mutex // guards what follows
-	cert *tls.Certificate
-	made time.Time // when one was made last, or tried to be
+	mu    sync.Mutex // guards what follows
+	cert  *tls.Certificate
+	made  time.Time      // when one was made last, or tried to be
+	under store.Revision // of the roots then
 }
 
 // remakeEvery is the least time between two of them, whatever the clock does.
@@ -31,7 +32,7 @@ const remakeEvery = time.Minute
 
 // HubSource makes the hub's first SVID, which also stands for the given DNS names and addresses.
 func (a *Authority) HubSource(names []string, log *slog.Logger) (*HubSource, error) {
-	s := &HubSource{authority: a, names: names, log: log, roots: identity.Pool(a.Roots()...)}
+	s := &HubSource{authority: a, names: names, log: log}
 	if err := s.make(time.Now()); err != nil {
 		return nil, err
 	}
@@ -43,7 +44,7 @@ func (a *Authority) HubSource(names []string, log *slog.Logger) (*HubSource, err
 func (s *HubSource) Certificate() *tls.Certificate {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := time.Now(); due(s.cert.Leaf, now) && now.Sub(s.made) >= remakeEvery {
+	if now := time.Now(); due(s.cert.Leaf, now) && now.Sub(s.made) >= remakeEvery || s.under != s.authority.roots().revision {
 		if err := s.make(now); err != nil {
 			s.log.Error("renewing the hub's certificate failed", telemetry.Err(err))
 		}
@@ -53,7 +54,16 @@ func (s *HubSource) Certificate() *tls.Certificate {
 }
 
 // Roots implements identity.Source.
-func (s *HubSource) Roots() *x509.CertPool { return s.roots }
+func (s *HubSource) Roots() *x509.CertPool { return s.authority.roots().pool }
+
+// WithRetired is the source with the retired roots too. A server that uses it must refuse their certificates in each call, where it
+// can tell the client why.
+func (s *HubSource) WithRetired() identity.Source { return withRetired{s} }
+
+type withRetired struct{ *HubSource }
+
+// Roots implements identity.Source.
+func (s withRetired) Roots() *x509.CertPool { return s.authority.roots().known }
 
 // due reports whether a certificate of the hub is to be followed by the next: half of its life is over, or it has not begun,
 // since the clock was set back. Its times are those of the wall clock, which goes on while the machine sleeps.
@@ -62,7 +72,7 @@ func due(leaf *x509.Certificate, now time.Time) bool {
 }
 
 func (s *HubSource) make(now time.Time) error {
-	s.made = now
+	s.made, s.under = now, s.authority.roots().revision
 	id, err := identity.HubID(s.authority.domain)
 	if err != nil {
 		return err
@@ -86,7 +96,7 @@ func (a *Authority) Admin(name string, life time.Duration) (*tls.Certificate, er
 	return a.keyPair(id, life)
 }
 
-// keyPair makes a key and a certificate for it, with the root at the chain's end.
+// keyPair makes a key and a certificate for it, with its root at the chain's end.
 func (a *Authority) keyPair(id identity.ID, life time.Duration, names ...string) (*tls.Certificate, error) {
 	key, err := identity.NewKey()
 	if err != nil {
@@ -96,6 +106,9 @@ func (a *Authority) keyPair(id identity.ID, life time.Duration, names ...string)
 	if err != nil {
 		return nil, err
 	}
+	if len(chain) == 1 { // of the first root
+		chain = append(chain, a.root)
+	}
 
-	return identity.TLSCertificate(key, append(chain, a.root)...)
+	return identity.TLSCertificate(key, chain...)
 }

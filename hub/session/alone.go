@@ -23,6 +23,10 @@ func (s *Server) alone(ctx context.Context, sn *session) error {
 // second refuses an agent that may be a copy of a cluster's own.
 func (s *Server) second(clusterUID string) error {
 	c, _ := s.cfg.Store.View().Cluster(clusterUID)
+	if c.SPIFFEID != "" {
+		return clone("The hub refuses a second agent with the SPIFFE ID of this cluster. Give each cluster its own ID. If the first agent is gone, "+
+			"run `waterwheel cluster invite %s --replace --spiffe-id %s`", c.Name, c.SPIFFEID)
+	}
 
 	return clone("The hub refuses a second agent with the identity of this cluster. It may be a copy: then stop it. If the first agent is gone, "+
 		"run `waterwheel-agent takeover` where the second one runs, or give it the token of `waterwheel cluster invite %s --replace`", c.Name)

@@ -21,6 +21,8 @@ type Peer struct {
 	ClusterUID string
 	Serial     string    // of the certificate
 	NotAfter   time.Time // the stream ends then
+	SPIFFEID   string    // of an SVID from a Workload API; empty: the certificate is the hub's
+	Root       int       // number of the hub's root that the certificate leads to
 }
 
 // Config of a Server. All but Metrics and Logger are required.
@@ -32,6 +34,8 @@ type Config struct {
 	// Banned reports whether a cluster may no longer speak, by its uid and the serial it shows. It is asked at the
 	// beginning, whenever the cluster's row changed, and with each Tick. It must not block.
 	Banned func(Peer) bool
+	// Retired is asked with Banned, and reports whether the root of the certificate is no longer trusted; nil: none is.
+	Retired func(Peer) bool
 	// Gone is called after an agent's word that nothing of a deleted job is left is on disk: it drops the job.
 	Gone func(ctx context.Context, clusterUID, jobUID string, term int32) error
 	// Decode brings a status from the wire.

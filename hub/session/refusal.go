@@ -55,6 +55,11 @@ func expired() *refusal {
 	return refuse(codes.Unauthenticated, agentv1.RefusalReason_REFUSAL_REASON_EXPIRED, "the certificate of this stream has expired")
 }
 
+func retired() *refusal {
+	return refuse(codes.Unauthenticated, agentv1.RefusalReason_REFUSAL_REASON_EXPIRED,
+		"the hub has retired the root of this certificate. The agent gets a new one by itself, at the latest when this one expires")
+}
+
 func clone(format string, args ...any) *refusal {
 	return refuse(codes.FailedPrecondition, agentv1.RefusalReason_REFUSAL_REASON_CLONE, format, args...)
 }

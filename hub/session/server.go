@@ -126,6 +126,8 @@ func (s *Server) allowed(p Peer) error {
 		return expired()
 	case s.cfg.Banned(p):
 		return banned()
+	case s.cfg.Retired != nil && s.cfg.Retired(p):
+		return retired()
 	}
 
 	return nil

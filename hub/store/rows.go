@@ -47,6 +47,7 @@ type Tenant struct {
 type Admin struct {
 	Name     string
 	Serial   string
+	Root     int `json:",omitzero"` // number of the root that signed it; 0: the first
 	IssuedAt time.Time
 	NotAfter time.Time
 	By       string      // who asked
@@ -71,6 +72,9 @@ type Cluster struct {
 	SiteUID      string // where it joined from
 	CertSerial   string
 	CertNotAfter time.Time
+	CertRoot     int    `json:",omitzero"`  // number of the root that signed it; 0: the first
+	SPIFFEID     string `json:",omitempty"` // that it joined with, instead of a token
+	InvitedID    string `json:",omitempty"` // SPIFFE ID of an invitation that is not used yet
 	KeyHash      string // of the key that its first certificate was asked for with
 	EnrolmentKey string `json:",omitempty"` // hash of the key that proves it after its certificate ended; empty: it has none
 	Banned       bool

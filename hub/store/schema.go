@@ -26,6 +26,8 @@ const (
 	tableAdmins      = "admins"      // name
 	tableClusters    = "clusters"    // uid
 	tableTokens      = "tokens"      // hash
+	tableBindings    = "bindings"    // SPIFFE ID
+	tableAuthority   = "authority"   // authorityKey
 	tableJobs        = "jobs"        // uid
 	tableAssignments = "assignments" // job uid
 	tableOrders      = "orders"      // cluster uid, job uid
@@ -74,6 +76,8 @@ var savedTables = map[string]map[string]indexer{
 	tableAdmins:      nil,
 	tableClusters:    {indexName: byClusterName},
 	tableTokens:      {indexCluster: byOwner},
+	tableBindings:    nil,
+	tableAuthority:   nil,
 	tableAssignments: {indexCluster: byOwner},
 	tableOrders:      {indexFeed: byRevision, indexTombstone: only(flagTombstone, byRevision)},
 	tableJobs: {

@@ -14,7 +14,7 @@ import (
 )
 
 func (a *app) adminCmd() *cobra.Command {
-	return group("admin", "Create, list and revoke admins with certificates", a.adminCreateCmd(), a.adminListCmd(), a.adminRevokeCmd())
+	return group("admin", "Create, renew, list and revoke admins with certificates", a.adminCreateCmd(), a.adminRenewCmd(), a.adminListCmd(), a.adminRevokeCmd())
 }
 
 func (a *app) adminCreateCmd() *cobra.Command {

@@ -77,6 +77,7 @@ func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
 		a.auditCmd(), a.rollbackCmd(), a.decisionsCmd(), a.snapshotCmd(), a.moveCmd(), a.explainCmd(), a.cordonCmd(true), a.cordonCmd(false), a.drainCmd(), a.rebalanceCmd(),
 		a.failoverCmd(), a.drCmd(), a.deleteCmd(), a.clusterCmd(), a.tenantCmd(), a.adminCmd(), a.backupCmd(), a.recoverCmd(), configCmd(a), schemaCmd(), completionCmd())
 	root.AddCommand(a.loginCmd(), a.logoutCmd(), a.whoamiCmd(), a.tokenCmd())
+	root.AddCommand(a.rootCmd())
 	extra = append(extra, build.Command("waterwheel", a.version))
 	for _, c := range extra {
 		adopt(c)

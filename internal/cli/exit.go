@@ -163,7 +163,7 @@ func (h *hub) explainLocal(err error, sent bool) error {
 			"the server at %s is not the hub of context %q: %s; check hub and caFile of the context (waterwheel config get-contexts)", h.server, h.name, root(err))}
 	case refused(err):
 		return &exitError{code: ExitError, err: err, text: fmt.Sprintf(
-			"the hub at %s refused the certificate of context %q (%s): it has expired or is another hub's; get a new one from the hub's operator", h.server, h.name, root(err))}
+			"the hub at %s refused the certificate of context %q (%s): it has expired or is another hub's, or its root was retired; get a new one from the hub's operator (waterwheel admin create NAME)", h.server, h.name, root(err))}
 	case sent:
 		return &exitError{code: ExitUnreachable, err: err, text: fmt.Sprintf(
 			"the hub at %s did not answer (%s): the request may or may not have been carried out; check with waterwheel get before you repeat it",

@@ -36,6 +36,7 @@ type hub struct {
 	audit    adminv1connect.AuditServiceClient
 	admins   adminv1connect.AdminServiceClient
 	access   adminv1connect.AccessServiceClient
+	roots    adminv1connect.RootServiceClient
 	recovery adminv1connect.RecoveryServiceClient
 	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
 	name     string                               // of the context
@@ -102,6 +103,7 @@ func newHub(client *connect.Client) *hub {
 		audit:    adminv1connect.NewAuditServiceClient(client),
 		admins:   adminv1connect.NewAdminServiceClient(client),
 		access:   adminv1connect.NewAccessServiceClient(client),
+		roots:    adminv1connect.NewRootServiceClient(client),
 		recovery: adminv1connect.NewRecoveryServiceClient(client),
 		backups:  adminv1connect.NewRecoveryServiceClient(client),
 		tenant:   flink.DefaultTenant,

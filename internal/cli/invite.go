@@ -11,6 +11,7 @@ import (
 
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 
+	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
 )
 
@@ -20,6 +21,7 @@ type invitation struct {
 	now       time.Time
 	chart     string // where Helm finds the agent's chart
 	namespace string // of the agent
+	spiffeID  string // of the agent; empty: it joins with a token
 	windows   bool   // its shells do not continue a line after a backslash
 }
 
@@ -36,6 +38,9 @@ func (a *app) inviteCmd() *cobra.Command {
 			if err := form.check(); err != nil {
 				return err
 			}
+			if err := identity.CheckWorkloadID(inv.spiffeID); cmd.Flags().Changed("spiffe-id") && err != nil {
+				return usagef("--spiffe-id %v", err)
+			}
 			if cmd.Flags().Changed("tenants") && len(tenants) == 0 {
 				return usagef("--tenants is empty: name the tenants that own the cluster, or leave the flag out")
 			}
@@ -47,12 +52,17 @@ func (a *app) inviteCmd() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				inv.InviteClusterResponse, err = h.clusters.InviteCluster(cmd.Context(), adminv1.InviteClusterRequest_builder{Name: name, Replace: replace, Tenants: tenants}.Build())
+				inv.InviteClusterResponse, err = h.clusters.InviteCluster(cmd.Context(), adminv1.InviteClusterRequest_builder{
+					Name: name, Replace: replace, Tenants: tenants, SpiffeId: inv.spiffeID,
+				}.Build())
 				if err != nil {
 					return err
 				}
 				if len(tenants) > 0 && len(inv.GetCluster().GetTenants()) == 0 {
 					return exitf(ExitError, "the hub at %s is too old for --tenants, and has invited cluster %s for all tenants: upgrade the hub, and invite again", h.server, name)
+				}
+				if inv.spiffeID != "" && inv.GetHubSpiffeId() == "" {
+					return exitf(ExitError, "the hub at %s is too old for --spiffe-id, and has invited cluster %s with a token: upgrade the hub, and invite again", h.server, name)
 				}
 				defer warnOfClusters(cmd.ErrOrStderr(), inv.GetCluster())
 				if address != "" {
@@ -71,6 +81,7 @@ func (a *app) inviteCmd() *cobra.Command {
 	f.StringVar(&address, "hub-address", "", "host:port at which this cluster reaches the hub (default: the hub's agentsAddress)")
 	f.StringSliceVar(&tenants, "tenants", nil, "tenants that own the cluster: it gets no jobs of others (default: a new cluster is open to all)")
 	f.BoolVar(&replace, "replace", false, "new token for a cluster that already joined; the agent that uses it takes over the running jobs")
+	f.StringVar(&inv.spiffeID, "spiffe-id", "", "no token: bind the cluster to the agent that gets this SPIFFE ID from a Workload API")
 	f.StringVar(&inv.chart, "chart", "charts/waterwheel-agent", "the agent's Helm chart: a directory, a file or a URL")
 	f.StringVar(&inv.namespace, "namespace", "waterwheel-agent", "namespace for the agent")
 	return cmd
@@ -78,6 +89,9 @@ func (a *app) inviteCmd() *cobra.Command {
 
 // write tells first how to join in Kubernetes, then how on a host.
 func (v invitation) write(w io.Writer) error {
+	if v.spiffeID != "" {
+		return v.writeBound(w)
+	}
 	_, err := fmt.Fprintf(w, `cluster/%s invited. The token works once, until %s (%s). A new invitation replaces it.
 
 In Kubernetes, install the agent with:
@@ -95,6 +109,24 @@ On a host, put the first three into the agent's configuration file, and the toke
 `,
 		oneLine(v.GetCluster().GetName()), v.GetExpiresAt().AsTime().Format(time.RFC3339), until(v.now, v.GetExpiresAt()), v.helm(), v.inside(),
 		oneLine(v.GetHubAddress()), oneLine(v.GetTrustDomain()), oneLine(v.GetCaPin()), oneLine(v.GetToken()))
+	return err
+}
+
+// writeBound is write for a cluster that is bound to a SPIFFE ID.
+func (v invitation) writeBound(w io.Writer) error {
+	_, err := fmt.Fprintf(w, `cluster/%s invited. The agent with the SPIFFE ID %s joins as this cluster; there is no token.
+
+In Kubernetes with the SPIFFE CSI driver, install the agent with:
+
+%s%s
+On a host, put these into the agent's configuration file:
+
+  hub.address     %s
+  hub.spiffeID    %s
+  spiffe.id       %[2]s
+  spiffe.socket   unix:///PATH/OF/THE/WORKLOAD/API
+`,
+		oneLine(v.GetCluster().GetName()), v.spiffeID, v.helm(), v.inside(), oneLine(v.GetHubAddress()), oneLine(v.GetHubSpiffeId()))
 	return err
 }
 
@@ -122,6 +154,8 @@ func (v invitation) helm() string {
 		{"hub.address", v.GetHubAddress()},
 		{"hub.trustDomain", v.GetTrustDomain()},
 		{"hub.caPin", v.GetCaPin()},
+		{"hub.spiffeID", v.GetHubSpiffeId()},
+		{"spiffe.id", v.spiffeID},
 		{"clusterName", v.GetCluster().GetName()},
 		{"join.token", v.GetToken()},
 	}, chartTenants(v.GetCluster())...) {

@@ -22,9 +22,9 @@ type Peer struct {
 }
 
 // PeerOf reads the peer of an established connection made with ServerTLS or ClientTLS: it trusts that the handshake
-// verified the certificate. ErrAnonymous if there is none.
+// verified the certificate. ErrAnonymous if there is none, or if it is from a Workload API: such an ID never has a role.
 func PeerOf(state *tls.ConnectionState) (Peer, error) {
-	if len(state.PeerCertificates) == 0 {
+	if len(state.PeerCertificates) == 0 || state.NegotiatedProtocol == WorkloadProtocol {
 		return Peer{}, ErrAnonymous
 	}
 
@@ -70,4 +70,11 @@ func verify(chain []*x509.Certificate, roots *x509.CertPool, usage x509.ExtKeyUs
 	}
 
 	return peer, nil
+}
+
+// LeadsTo reports whether a client's chain, leaf first, is valid now under this root.
+func LeadsTo(chain []*x509.Certificate, root *x509.Certificate) bool {
+	_, err := verify(chain, Pool(root), x509.ExtKeyUsageClientAuth, time.Now())
+
+	return err == nil
 }

@@ -2,11 +2,18 @@
 {{- define "agent.config" -}}
 hub:
   address: {{ .Values.hub.address | quote }}
+  {{- if .Values.hub.spiffeID }}
+  spiffeID: {{ .Values.hub.spiffeID | quote }}
+spiffe:
+  socket: unix:///spiffe-workload-api/{{ (.Values.spiffe).socketName | default "spire-agent.sock" }}
+  id: {{ (.Values.spiffe).id | default "" | quote }}
+  {{- else }}
   trustDomain: {{ .Values.hub.trustDomain | quote }}
   {{- if .Values.hub.ca }}
   caFile: /etc/waterwheel/hub-ca.pem
   {{- else }}
   caPin: {{ .Values.hub.caPin | quote }}
+  {{- end }}
   {{- end }}
 dir: /var/lib/waterwheel
 listen: 127.0.0.1:9464

@@ -115,12 +115,13 @@ hub.address: {{ quote .address }}: must be host:port, such as hub.example.org:74
 {{- else if or (lt (regexFind "[0-9]+$" .address | atoi) 1) (gt (regexFind "[0-9]+$" .address | atoi) 65535) }}
 hub.address: {{ quote .address }}: the port must be 1 to 65535
 {{- end }}
-{{- if not .trustDomain }}
+{{- if .spiffeID }}
+{{- else if not .trustDomain }}
 hub.trustDomain: is required; {{ $print }}
 {{- else if not (regexMatch "^[a-z0-9]([a-z0-9._-]{0,253}[a-z0-9])?$" .trustDomain) }}
 hub.trustDomain: {{ quote .trustDomain }}: must be lower-case letters, digits, dots and dashes, such as example.org
 {{- end }}
-{{- if not (or .caPin .ca) }}
+{{- if not (or .caPin .ca .spiffeID) }}
 hub.caPin: is required, or hub.ca; {{ $print }}
 {{- end }}
 {{- if not (regexMatch "^(sha256:[0-9a-f]{64})?$" (.caPin | default "")) }}

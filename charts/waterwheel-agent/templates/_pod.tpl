@@ -44,6 +44,9 @@ resources: {{- toYaml .Values.resources | nindent 2 }}
 volumeMounts:
   - {name: config, mountPath: /etc/waterwheel, readOnly: true}
   - {name: dir, mountPath: /var/lib/waterwheel}
+  {{- if .Values.hub.spiffeID }}
+  - {name: spiffe, mountPath: /spiffe-workload-api, readOnly: true}
+  {{- end }}
 {{- end }}
 
 {{- /* The agent's file goes with each pod, in an annotation. In a ConfigMap it would be another one for replicas of the release before:
@@ -75,4 +78,8 @@ waterwheel.dev/hub-ca: {{ . | quote }}
 # Nothing that matters lies here: the agent's records are objects of the cluster.
 - name: dir
   emptyDir: {sizeLimit: 64Mi}
+{{- if .Values.hub.spiffeID }}
+- name: spiffe
+  csi: {driver: {{ (.Values.spiffe).driver | default "csi.spiffe.io" | quote }}, readOnly: true}
+{{- end }}
 {{- end }}

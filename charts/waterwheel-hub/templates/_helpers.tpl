@@ -92,6 +92,7 @@ names:
   {{- end }}
 certificateLife: {{ .Values.certificateLife }}
 {{- include "hub.accessConfig" . }}
+{{- with include "hub.spiffeConfig" . }}{{ nindent 0 . }}{{ end }}
 {{- if not (kindIs "invalid" .Values.checkHomes) }}
 checkHomes: {{ .Values.checkHomes }}
 {{- end }}

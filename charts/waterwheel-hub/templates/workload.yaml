@@ -114,6 +114,7 @@ spec:
           volumeMounts:
             - {name: config, mountPath: /etc/waterwheel, readOnly: true}
             {{- with include "hub.accessMounts" . | trim }}{{ nindent 12 . }}{{ end }}
+            {{- with include "hub.spiffeMount" . }}{{ nindent 12 . }}{{ end }}
             - {name: data, mountPath: /var/lib/waterwheel}
             {{- if $database }}
             {{- include "hub.databaseMounts" . | nindent 12 }}
@@ -123,6 +124,7 @@ spec:
             {{- end }}
       volumes:
         {{- with include "hub.accessVolumes" . | trim }}{{ nindent 8 . }}{{ end }}
+        {{- with include "hub.spiffeVolume" . }}{{ nindent 8 . }}{{ end }}
         {{- with (.Values.backup).existingClaim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}

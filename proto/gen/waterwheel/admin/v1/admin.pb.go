@@ -1608,6 +1608,7 @@ type Cluster struct {
 	xxx_hidden_Drain                *Drain                 `protobuf:"bytes,19,opt,name=drain"`
 	xxx_hidden_LargestProcess       int64                  `protobuf:"varint,20,opt,name=largest_process,json=largestProcess"`
 	xxx_hidden_StateRoot            string                 `protobuf:"bytes,21,opt,name=state_root,json=stateRoot"`
+	xxx_hidden_SpiffeId             string                 `protobuf:"bytes,30,opt,name=spiffe_id,json=spiffeId"`
 	xxx_hidden_Tenants              []string               `protobuf:"bytes,22,rep,name=tenants"`
 	xxx_hidden_AgentTenants         []string               `protobuf:"bytes,23,rep,name=agent_tenants,json=agentTenants"`
 	xxx_hidden_Warning              string                 `protobuf:"bytes,24,opt,name=warning"`
@@ -1787,6 +1788,13 @@ func (x *Cluster) GetStateRoot() string {
 	return ""
 }
 
+func (x *Cluster) GetSpiffeId() string {
+	if x != nil {
+		return x.xxx_hidden_SpiffeId
+	}
+	return ""
+}
+
 func (x *Cluster) GetTenants() []string {
 	if x != nil {
 		return x.xxx_hidden_Tenants
@@ -1892,6 +1900,10 @@ func (x *Cluster) SetStateRoot(v string) {
 	x.xxx_hidden_StateRoot = v
 }
 
+func (x *Cluster) SetSpiffeId(v string) {
+	x.xxx_hidden_SpiffeId = v
+}
+
 func (x *Cluster) SetTenants(v []string) {
 	x.xxx_hidden_Tenants = v
 }
@@ -1992,6 +2004,8 @@ type Cluster_builder struct {
 	LargestProcess int64
 	// Where its jobs keep their state, unless their spec says otherwise.
 	StateRoot string
+	// The SPIFFE ID that it has joined with, or else is invited with. Empty: it uses certificates of the hub.
+	SpiffeId string
 	// The tenants that own it. It gets no job of another tenant. Empty: it is open to all tenants.
 	Tenants []string
 	// The tenants whose jobs its agent takes. Empty: all, or it is not known.
@@ -2025,6 +2039,7 @@ func (b0 Cluster_builder) Build() *Cluster {
 	x.xxx_hidden_Drain = b.Drain
 	x.xxx_hidden_LargestProcess = b.LargestProcess
 	x.xxx_hidden_StateRoot = b.StateRoot
+	x.xxx_hidden_SpiffeId = b.SpiffeId
 	x.xxx_hidden_Tenants = b.Tenants
 	x.xxx_hidden_AgentTenants = b.AgentTenants
 	x.xxx_hidden_Warning = b.Warning
@@ -3064,12 +3079,13 @@ func (b0 RebalanceClustersResponse_builder) Build() *RebalanceClustersResponse {
 }
 
 type InviteClusterRequest struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name    string                 `protobuf:"bytes,1,opt,name=name"`
-	xxx_hidden_Replace bool                   `protobuf:"varint,2,opt,name=replace"`
-	xxx_hidden_Tenants []string               `protobuf:"bytes,3,rep,name=tenants"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name     string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Replace  bool                   `protobuf:"varint,2,opt,name=replace"`
+	xxx_hidden_Tenants  []string               `protobuf:"bytes,3,rep,name=tenants"`
+	xxx_hidden_SpiffeId string                 `protobuf:"bytes,10,opt,name=spiffe_id,json=spiffeId"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *InviteClusterRequest) Reset() {
@@ -3118,6 +3134,13 @@ func (x *InviteClusterRequest) GetTenants() []string {
 	return nil
 }
 
+func (x *InviteClusterRequest) GetSpiffeId() string {
+	if x != nil {
+		return x.xxx_hidden_SpiffeId
+	}
+	return ""
+}
+
 func (x *InviteClusterRequest) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -3130,6 +3153,10 @@ func (x *InviteClusterRequest) SetTenants(v []string) {
 	x.xxx_hidden_Tenants = v
 }
 
+func (x *InviteClusterRequest) SetSpiffeId(v string) {
+	x.xxx_hidden_SpiffeId = v
+}
+
 type InviteClusterRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3139,6 +3166,8 @@ type InviteClusterRequest_builder struct {
 	Replace bool
 	// The tenants that own the cluster. None: a new cluster is open to all, and a known one keeps its tenants.
 	Tenants []string
+	// Binds the cluster to exactly this SPIFFE ID, whose SVID the agent takes from a Workload API. There is no token then.
+	SpiffeId string
 }
 
 func (b0 InviteClusterRequest_builder) Build() *InviteClusterRequest {
@@ -3148,6 +3177,7 @@ func (b0 InviteClusterRequest_builder) Build() *InviteClusterRequest {
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Replace = b.Replace
 	x.xxx_hidden_Tenants = b.Tenants
+	x.xxx_hidden_SpiffeId = b.SpiffeId
 	return m0
 }
 
@@ -3162,6 +3192,7 @@ type InviteClusterResponse struct {
 	xxx_hidden_TrustDomain          string                 `protobuf:"bytes,7,opt,name=trust_domain,json=trustDomain"`
 	xxx_hidden_AgentImageRepository string                 `protobuf:"bytes,8,opt,name=agent_image_repository,json=agentImageRepository"`
 	xxx_hidden_AgentImageTag        string                 `protobuf:"bytes,9,opt,name=agent_image_tag,json=agentImageTag"`
+	xxx_hidden_HubSpiffeId          string                 `protobuf:"bytes,20,opt,name=hub_spiffe_id,json=hubSpiffeId"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3254,6 +3285,13 @@ func (x *InviteClusterResponse) GetAgentImageTag() string {
 	return ""
 }
 
+func (x *InviteClusterResponse) GetHubSpiffeId() string {
+	if x != nil {
+		return x.xxx_hidden_HubSpiffeId
+	}
+	return ""
+}
+
 func (x *InviteClusterResponse) SetCluster(v *Cluster) {
 	x.xxx_hidden_Cluster = v
 }
@@ -3288,6 +3326,10 @@ func (x *InviteClusterResponse) SetAgentImageRepository(v string) {
 
 func (x *InviteClusterResponse) SetAgentImageTag(v string) {
 	x.xxx_hidden_AgentImageTag = v
+}
+
+func (x *InviteClusterResponse) SetHubSpiffeId(v string) {
+	x.xxx_hidden_HubSpiffeId = v
 }
 
 func (x *InviteClusterResponse) HasCluster() bool {
@@ -3330,6 +3372,8 @@ type InviteClusterResponse_builder struct {
 	AgentImageRepository string
 	// image.tag for the agent's chart. Empty: the chart's default.
 	AgentImageTag string
+	// With spiffe_id, in place of token, roots and trust domain: the SPIFFE ID of the hub.
+	HubSpiffeId string
 }
 
 func (b0 InviteClusterResponse_builder) Build() *InviteClusterResponse {
@@ -3345,6 +3389,7 @@ func (b0 InviteClusterResponse_builder) Build() *InviteClusterResponse {
 	x.xxx_hidden_TrustDomain = b.TrustDomain
 	x.xxx_hidden_AgentImageRepository = b.AgentImageRepository
 	x.xxx_hidden_AgentImageTag = b.AgentImageTag
+	x.xxx_hidden_HubSpiffeId = b.HubSpiffeId
 	return m0
 }
 
@@ -7341,7 +7386,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
 	"\x12SkipClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
-	"\x13SkipClusterResponse\"\xc9\a\n" +
+	"\x13SkipClusterResponse\"\xe6\a\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -7367,7 +7412,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x05drain\x18\x13 \x01(\v2\x1a.waterwheel.admin.v1.DrainR\x05drain\x12'\n" +
 	"\x0flargest_process\x18\x14 \x01(\x03R\x0elargestProcess\x12\x1d\n" +
 	"\n" +
-	"state_root\x18\x15 \x01(\tR\tstateRoot\x12\x18\n" +
+	"state_root\x18\x15 \x01(\tR\tstateRoot\x12\x1b\n" +
+	"\tspiffe_id\x18\x1e \x01(\tR\bspiffeId\x12\x18\n" +
 	"\atenants\x18\x16 \x03(\tR\atenants\x12#\n" +
 	"\ragent_tenants\x18\x17 \x03(\tR\fagentTenants\x12\x18\n" +
 	"\awarning\x18\x18 \x01(\tR\awarning\x1a9\n" +
@@ -7425,11 +7471,13 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\adry_run\x18\x01 \x01(\bR\x06dryRun\x12\x17\n" +
 	"\aat_most\x18\x02 \x01(\x05R\x06atMost\"Q\n" +
 	"\x19RebalanceClustersResponse\x124\n" +
-	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"^\n" +
+	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"{\n" +
 	"\x14InviteClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\areplace\x18\x02 \x01(\bR\areplace\x12\x18\n" +
-	"\atenants\x18\x03 \x03(\tR\atenants\"\xf6\x02\n" +
+	"\atenants\x18\x03 \x03(\tR\atenants\x12\x1b\n" +
+	"\tspiffe_id\x18\n" +
+	" \x01(\tR\bspiffeId\"\x9a\x03\n" +
 	"\x15InviteClusterResponse\x126\n" +
 	"\acluster\x18\x01 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x129\n" +
@@ -7441,7 +7489,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"hubAddress\x12!\n" +
 	"\ftrust_domain\x18\a \x01(\tR\vtrustDomain\x124\n" +
 	"\x16agent_image_repository\x18\b \x01(\tR\x14agentImageRepository\x12&\n" +
-	"\x0fagent_image_tag\x18\t \x01(\tR\ragentImageTag\"\x15\n" +
+	"\x0fagent_image_tag\x18\t \x01(\tR\ragentImageTag\x12\"\n" +
+	"\rhub_spiffe_id\x18\x14 \x01(\tR\vhubSpiffeId\"\x15\n" +
 	"\x13ListClustersRequest\"J\n" +
 	"\x14ListClustersResponse\x122\n" +
 	"\x05items\x18\x01 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\x05items\"'\n" +
