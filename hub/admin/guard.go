@@ -149,7 +149,7 @@ func (g *guardedStream) Send(msg any) error {
 	return g.ServerStream.Send(msg)
 }
 
-// permit checks a request against the table, and against the clusters that its caller may use.
+// permit checks a request against the table, and against the clusters and paths that its caller may use.
 func (s *service) permit(method string, caller access.Principal, req any) error {
 	scope, err := mayRequest(method, caller, req)
 	if err != nil || caller.Holds(access.Admin, access.Hub) {
@@ -160,5 +160,9 @@ func (s *service) permit(method string, caller access.Principal, req any) error 
 		return notFound("tenant", scope, nil) // the handlers would suggest another tenant's name
 	}
 
-	return confine(&view, caller, scope, req)
+	if err := confine(&view, caller, scope, req); err != nil || ofHub(caller) {
+		return err
+	}
+
+	return s.confinePaths(&view, scope, req)
 }

@@ -3,7 +3,9 @@ package admin_test
 import (
 	"context"
 	"crypto/x509"
+	"fmt"
 	"io"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -55,5 +57,60 @@ func TestAnOpenStreamEndsWhenItsCallerIsRevoked(t *testing.T) {
 	}
 	if connect.CodeOf(err) != connect.CodeUnauthenticated {
 		t.Errorf("the stream ended with %v", err)
+	}
+}
+
+// tenantAdmin takes every caller for an admin of the tenant default.
+type tenantAdmin struct{ *revocable }
+
+func (tenantAdmin) Authenticate(context.Context, string, *x509.Certificate) (access.Principal, error) {
+	return access.Principal{Name: "token/default/ci", Grants: []access.Grant{{Role: access.Admin, Scope: "default"}}}, nil
+}
+
+// sharedDesk has a job in a cluster that the caller's tenant shares with globex.
+func sharedDesk(t *testing.T) *desk {
+	t.Helper()
+	d := newDesk(t, func(d *desk, cfg *admin.Config) {
+		cfg.Callers = tenantAdmin{new(revocable)}
+		d.sessions["c1"] = admin.Session{StateRoot: "s3://state", MemoryUsed: 777, Pending: 777, Tenants: []string{"default", "globex"}}
+	})
+	d.fill(1)
+	d.write(func(txn *store.Txn) {
+		txn.PutTenant(store.Tenant{Name: "globex"})
+		txn.PutCluster(store.Cluster{
+			UID: "c1", Name: "eu-1", State: store.ClusterJoined, Tenants: []string{"default", "globex"}, Drain: &store.Drain{To: []string{"globex-1"}},
+		})
+	})
+
+	return d
+}
+
+func TestASharedClusterShowsNothingOfTheOtherTenant(t *testing.T) {
+	d := sharedDesk(t)
+	_, got := d.post(d.admin(), "ClusterService/GetCluster", `{"name": "eu-1"}`)
+	if text := fmt.Sprint(got); !strings.Contains(text, "agentTenants:[default]") || strings.Contains(text, "globex") || strings.Contains(text, "777") {
+		t.Error(text)
+	}
+}
+
+func TestAPathDoesNotTellWhichTenantsExist(t *testing.T) {
+	d := sharedDesk(t)
+	for method, request := range map[string]string{
+		"JobService/RestartJob":        `{"name": "job-000", "from": %q}`,
+		"JobService/ExportSnapshot":    `{"name": "job-000", "to": %q}`,
+		"JobService/PreviewJob":        `{"job": {"metadata": {"name": "new"}, "spec": {"cluster": "eu-1", "startFrom": {"snapshot": %q}}}}`,
+		"TenantService/SetTenantRules": `{"rules": [{"set": {"flinkConfiguration": {"a.dir": %q}}}]}`,
+	} {
+		var answers []string
+		for _, name := range []string{"globex", "nobody"} {
+			_, got := d.post(d.admin(), method, fmt.Sprintf(request, "s3://state/"+name+"/x"))
+			answers = append(answers, strings.ReplaceAll(fmt.Sprint(got["message"]), name, "NAME"))
+		}
+		if answers[0] != answers[1] || !strings.Contains(answers[0], "not in the state directory") {
+			t.Errorf("%s: %q", method, answers)
+		}
+	}
+	if code, got := d.post(d.admin(), "JobService/ApplyJob", "{}"); code != 400 {
+		t.Errorf("without a job: %d %v", code, got)
 	}
 }

@@ -16,8 +16,10 @@ import (
 func ofHub(p access.Principal) bool { return p.Holds(access.Viewer, access.Hub) }
 
 // tenantsSeen are those owners of a cluster that a caller has a role in.
-func tenantsSeen(p access.Principal, c store.Cluster) []string {
-	return slices.DeleteFunc(slices.Clone(c.Tenants), func(tenant string) bool { return !p.Holds(access.Viewer, tenant) })
+func tenantsSeen(p access.Principal, c store.Cluster) []string { return seen(p, c.Tenants) }
+
+func seen(p access.Principal, tenants []string) []string {
+	return slices.DeleteFunc(slices.Clone(tenants), func(tenant string) bool { return !p.Holds(access.Viewer, tenant) })
 }
 
 func sees(p access.Principal, c store.Cluster) bool { return ofHub(p) || len(tenantsSeen(p, c)) > 0 }
@@ -54,7 +56,7 @@ func (s *service) showClusterTo(p access.Principal, view *store.View, c store.Cl
 		Connected: all.GetConnected(), LastSeen: all.GetLastSeen(), AgentVersion: all.GetAgentVersion(),
 		CertificateExpiresAt: all.GetCertificateExpiresAt(), Message: all.GetMessage(), FlinkVersions: all.GetFlinkVersions(),
 		Labels: c.Labels, Cordoned: c.Cordoned, StateRoot: all.GetStateRoot(), Resumes: all.GetResumes(),
-		Tenants: tenantsSeen(p, c), Rows: clamp(jobs), RowsPending: -1,
+		Tenants: tenantsSeen(p, c), AgentTenants: seen(p, all.GetAgentTenants()), Rows: clamp(jobs), RowsPending: -1,
 	}
 	if seesAll(p, c) {
 		b.RowsPending, b.MemoryTotal, b.MemoryUsed, b.LargestProcess = all.GetRowsPending(), all.GetMemoryTotal(), all.GetMemoryUsed(), all.GetLargestProcess()
@@ -71,9 +73,6 @@ func (s *service) showClusterTo(p access.Principal, view *store.View, c store.Cl
 func confine(view *store.View, p access.Principal, tenant string, req any) error {
 	switch req := req.(type) {
 	case interface{ GetJob() *flinkv1.Job }:
-		if req.GetJob() == nil {
-			return nil
-		}
 		want, _ := wire.JobFromProto(req.GetJob())
 
 		return confineJob(view, p, tenant, want)

@@ -86,12 +86,13 @@ func useContextCmd() *cobra.Command {
 
 func deleteContextCmd() *cobra.Command {
 	return &cobra.Command{
-		Use: "delete-context NAME", Short: "Delete a context; its certificate files stay", Args: args(1, 1),
+		Use: "delete-context NAME", Short: "Delete a context and end its login; its certificate files stay", Args: args(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg, err := loadConfig()
 			if err != nil {
 				return err
 			}
+			old, _ := cfg.Find(args[0]) // Delete reports a missing one
 			if !cfg.Delete(args[0]) {
 				return exitf(ExitNotFound, "no context %q in %s%s", args[0], cfg.path, flink.Meant(args[0], cfg.names()))
 			}
@@ -99,7 +100,7 @@ func deleteContextCmd() *cobra.Command {
 				return err
 			}
 			say(cmd, "context %q deleted", args[0])
-			return nil
+			return endLogin(cmd, cfg, old)
 		},
 	}
 }

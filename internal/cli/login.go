@@ -131,6 +131,9 @@ func (o loginOptions) login(cmd *cobra.Command, cfg *Config, c Context) error {
 	}
 	say(cmd, "Signed in. Context %q is now current.", c.Name)
 	showCaller(cmd, c.Hub, orDefault(c.Tenant), me)
+	if os.Getenv(tokenVariable)+os.Getenv(tokenFileVariable) != "" {
+		cmd.PrintErrf("Commands use the token in %s or %s instead, until you unset it.\n", tokenVariable, tokenFileVariable)
+	}
 	return nil
 }
 
@@ -182,20 +185,31 @@ func (a *app) logoutCmd() *cobra.Command {
 			if c.SessionFile == "" {
 				return usagef("context %q has no login; to delete it: waterwheel config delete-context", c.Name)
 			}
-			file := login.File(cfg.file(c.SessionFile))
-			session, _ := file.Load() // a damaged file is deleted too
-			if err := os.Remove(string(file)); err != nil && !errors.Is(err, os.ErrNotExist) {
+			if err := endLogin(cmd, cfg, c); err != nil {
 				return err
 			}
 			say(cmd, "context %q signed out", c.Name)
-			if err := session.Revoke(cmd.Context()); err != nil {
-				cmd.PrintErrln("The login is deleted here, but the provider has not ended it: " + oneLine(err.Error()))
-			}
 			return nil
 		},
 	}
 	cmd.Flags().StringVar(&user, "user", "", "as an admin of the hub: end all logins of this person instead")
 	return cmd
+}
+
+// endLogin deletes the session of a context, if it has one, and asks the provider to end it.
+func endLogin(cmd *cobra.Command, cfg *Config, c Context) error {
+	file := login.File(cfg.file(c.SessionFile))
+	session, err := file.Load()
+	if err != nil || session.IDToken == "" {
+		return nil //nolint:nilerr // the file holds no login
+	}
+	if err := os.Remove(string(file)); err != nil {
+		return err
+	}
+	if err := session.Revoke(cmd.Context()); err != nil {
+		cmd.PrintErrln("The login is deleted here, but the provider has not ended it: " + oneLine(err.Error()))
+	}
+	return nil
 }
 
 func (a *app) whoamiCmd() *cobra.Command {

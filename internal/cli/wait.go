@@ -219,5 +219,5 @@ func passing(err error) bool {
 	if ok && !call.IsRemote() {
 		return !distrust(err) && !signedOut(err)
 	}
-	return ok && (call.Code() == connect.CodeUnavailable || call.Code() == connect.CodeDeadlineExceeded)
+	return ok && (call.Code() == connect.CodeResourceExhausted || call.Code() == connect.CodeUnavailable || call.Code() == connect.CodeDeadlineExceeded)
 }
