@@ -373,14 +373,24 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(head + "metadata: {name: a}\nspec: {jar: {args: [a]}}\n"))
 	f.Add([]byte("---\n--- x\n? a\n: b\n"))
 	f.Add([]byte("items: [{}]"))
+	f.Add([]byte(head + "metadata: &m {name: a, labels: {k: !!str 1}}\nspec:\n  sql: |\n    SELECT 1\n  podTemplate: {spec: {a: [1.5, null, true]}}\n"))
+	f.Add([]byte(`{"apiVersion": "waterwheel.dev/v1", "kind": "Job", "spec": {"parallelism": 2, "env": [{"name": "A", "value": "\u00e9"}]}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		docs, err := jobs().Read("f", data)
 		if faults, ok := errors.AsType[Faults](err); err != nil && (!ok || len(faults) == 0) {
 			t.Fatalf("an error without faults: %v", err)
 		}
 		for _, d := range docs {
-			if proto.Size(d.Value) < 0 || d.Line < 1 {
-				t.Fatalf("document at line %d", d.Line)
+			if size := proto.Size(d.Value); d.Line < 1 || size > 64*len(data) {
+				t.Fatalf("document of %d bytes at line %d", size, d.Line)
+			}
+			if err != nil {
+				continue
+			}
+			for _, written := range [][]byte{YAML(d.Value), JSON(d.Value)} {
+				if again, err := jobs().Read("f", written); err != nil || len(again) != 1 || !proto.Equal(again[0].Value, d.Value) {
+					t.Fatalf("%v is not read back from:\n%s\n%v", d.Value, written, err)
+				}
 			}
 		}
 	})
