@@ -79,6 +79,7 @@ type place struct {
 	site      *site.Guard  // nil: in a cluster, where records know their place
 	enrol     enrol.Config // where its identity and its token are
 	stateRoot func(tenant string) string
+	allows    func(tenant string, s flink.Spec) error // by jobs.allow; nil: there is no such list here
 	hold      func(uid string) *flink.Hold           // nil: nobody can hold anything here
 	shown     func(uid string, st flink.Status)      // nil: nobody looks
 	tasks     func(wake func(uid string)) []run.Task // nil: none
@@ -257,7 +258,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.reconcile = reconcile.New(reconcile.Config{
 		Store:   jobs{a.records},
-		Observe: held(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe, hold),
+		Observe: a.governed(held(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe, hold), p),
 		Act:     act.New(deps.Runtime, deps.Flink).Do,
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,

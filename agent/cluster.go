@@ -16,6 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/kube/lease"
 	"github.com/waterwheel-io/waterwheel/agent/kube/store"
 	"github.com/waterwheel-io/waterwheel/agent/share"
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -80,6 +81,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 		deps: deps, records: kept.Store, close: kept.Close,
 		enrol:     member,
 		stateRoot: func(tenant string) string { return tenants[tenant].StateRoot },
+		allows:    func(tenant string, s flink.Spec) error { return tenants[tenant].CheckJob(s) },
 		hold:      kept.Holds, shown: kept.PutStatus,
 		tasks: func(wake func(uid string)) []run.Task {
 			return []run.Task{{Name: "records", Run: func(ctx context.Context) error { return kept.Run(ctx, wake) }}}

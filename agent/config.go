@@ -39,6 +39,7 @@ type Config struct {
 	StateStorage StorageConfig  `yaml:"stateStorage"`
 	Capacity     CapacityConfig `yaml:"capacity"`
 	Maven        MavenConfig    `yaml:"maven"`
+	Jobs         PolicyConfig   `yaml:"jobs"`
 	Log          LogConfig      `yaml:"log"`
 }
 
@@ -187,5 +188,5 @@ func (c Config) Validate() error {
 		_, err := flink.ParseMemory(c.Capacity.LargestProcess)
 		need(err == nil, "capacity.largestProcess", fmt.Sprintf("%q: must be an amount such as 8Gi", c.Capacity.LargestProcess))
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, c.Jobs.Validate())...)
 }

@@ -11,6 +11,8 @@ type Observed struct {
 	Runs  []RunObserved // runs of this job of which anything exists, oldest first
 	Room  Room
 	Hold  *Hold // nil: none
+	// Policy is that of the cluster's owner for the job's tenant; nil: everything is allowed.
+	Policy Policy `json:"-"`
 	// Remains is what of a deleted job could not be removed, in words; empty: nothing, or it was not tried.
 	Remains string
 	// SnapshotCheck answers memory's question "does this path exist?", nil when not asked or not known yet.

@@ -47,7 +47,8 @@ var (
 // ownVariables are set by Waterwheel: its own arguments to Flink refer to them, or Flink finds its files by them.
 var ownVariables = []string{"POD_IP", "POD_NAME", "REST_PASSWORD", "PATH", "HOME"}
 
-func ownVariable(name string) bool {
+// IsOwnVariable reports whether Waterwheel sets an environment variable of this name.
+func IsOwnVariable(name string) bool {
 	return slices.Contains(ownVariables, name) || strings.HasPrefix(name, "WATERWHEEL_") || strings.HasPrefix(name, "FLINK_")
 }
 
@@ -100,7 +101,7 @@ func (f *faults) variables(all []Variable) {
 			f.add(field+".name", v.Name, "must be letters, digits and _, and not start with a digit")
 		case names[v.Name]:
 			f.add(field+".name", v.Name, "is there twice")
-		case ownVariable(v.Name):
+		case IsOwnVariable(v.Name):
 			f.add(field+".name", v.Name, "is set by Waterwheel: choose another name")
 		}
 		names[v.Name] = true

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -29,10 +30,19 @@ func Allowable() []string {
 // ownSecret matches the names of Secrets that Waterwheel itself needs: with them a job could reach others.
 var ownSecret = regexp.MustCompile(`^(j.*-t[0-9]+-r[0-9]+-rest|waterwheel-agent-.*)$`)
 
+// CheckJob refuses a spec whose surroundings Run would refuse. An error names the field.
+func (p Place) CheckJob(s flink.Spec) error {
+	r := rendering{launch: flink.Launch{Spec: s}, place: p}
+	return cmp.Or(p.checkSurroundings(s), r.addTemplate())
+}
+
 // checkSurroundings refuses what the owner of the cluster does not allow. An error names the field.
 func (p Place) checkSurroundings(s flink.Spec) error {
 	for i, v := range s.Env {
 		if err := p.checkValue(fmt.Sprintf("spec.env[%d]", i), AllowEnv, v.Secret, v.ConfigMap); err != nil {
+			return err
+		}
+		if err := p.checkName(fmt.Sprintf("spec.env[%d]", i), v.Name); err != nil {
 			return err
 		}
 	}

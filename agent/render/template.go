@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -69,6 +70,10 @@ func (p Place) checkTemplate(t corev1.PodTemplateSpec) error {
 					return err
 				}
 			}
+		}
+		field := "spec.containers[" + c.Name + "]"
+		if err := cmp.Or(p.checkVariables(field, c), p.checkMounts(field, c)); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -23,8 +23,12 @@ func (k *Keeper) toCopy(j *job, o flink.Order, now time.Time) *flink.Request {
 }
 
 // copy continues an export. It is tried again after an error, but not after a refusal.
-func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, c *plan.RunRecord, endpoint string) error {
+func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, c *plan.RunRecord, seen flink.Observed) error {
 	refuse := func(why string) { j.results.refuse(r.ID, fmt.Sprintf("Snapshot %s is not copied: %s", r.Target, why)) }
+	if why := seen.ForbidsPath("--to", r.To); why != "" {
+		refuse(why)
+		return nil
+	}
 	i := slices.IndexFunc(j.stored, func(s flink.Stored) bool { return s.Name == r.Target && s.Path != "" && s.Kind == flink.KindSavepoint })
 	if i < 0 {
 		refuse("the state storage has no complete savepoint of that name")
@@ -34,7 +38,7 @@ func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, c *plan.RunR
 		refuse("with s3.entropy.key, its files have no directory of their own")
 		return nil
 	}
-	switch done, err := k.flink.Copy(ctx, endpoint, j.stored[i].Path, r.To); {
+	switch done, err := k.flink.Copy(ctx, endpointOf(seen, c.Run), j.stored[i].Path, r.To); {
 	case errors.Is(err, flink.ErrOccupied):
 		refuse(r.To + " already holds a snapshot. Export to a new directory")
 	case err != nil:

@@ -145,7 +145,7 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 	if endpoint == "" || now.Before(j.nextAt) {
 		return j.nextAt
 	}
-	trouble, err := k.step(ctx, j, o, m, endpoint, now)
+	trouble, err := k.step(ctx, j, o, m, seen, now)
 	switch {
 	case ctx.Err() != nil:
 		return now
@@ -164,8 +164,8 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 }
 
 // step does one thing at most. trouble is why something that is wanted is not done, and will not be.
-func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory, endpoint string, now time.Time) (trouble string, err error) {
-	c := m.Current
+func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory, seen flink.Observed, now time.Time) (trouble string, err error) {
+	c, endpoint := m.Current, endpointOf(seen, m.Current.Run)
 	directory := strings.TrimSuffix(config.DirsOf(c.Spec, o.Tenant, c.Run, c.Entropy).Savepoints, "/savepoints")
 	if j.saving != nil {
 		if done, err := k.saved(ctx, j, endpoint, c.Run); !done || err != nil {
@@ -194,7 +194,7 @@ func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory,
 	case len(s.Delete) > 0:
 		return s.Denied, k.delete(ctx, j, o, endpoint, directory, s.Delete[:min(len(s.Delete), atOnce)])
 	case k.toCopy(j, o, now) != nil:
-		return s.Denied, k.copy(ctx, j, *k.toCopy(j, o, now), c, endpoint)
+		return s.Denied, k.copy(ctx, j, *k.toCopy(j, o, now), c, seen)
 	case s.Take != "":
 		return s.Denied, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run})
 	}

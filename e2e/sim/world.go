@@ -68,6 +68,9 @@ type Member struct {
 	stop    func() error
 }
 
+// Config is the agent's file: a change counts from its next start on.
+func (m *Member) Config() *agent.Config { return &m.cfg }
+
 // flink is the fake Flink at a place, with the tools of its JobManagers where they are needed.
 func (m *Member) flink() reconcile.Flink {
 	if m.Place.Tools {

@@ -37,7 +37,7 @@ func (p *ledger) startNamed(r *RunRecord) {
 // state. Otherwise that edit and all later ones would be refused for the same snapshot.
 func (p *ledger) dropMissingNamed() {
 	c, f, k := p.m.Current, p.m.Refused, p.seen.SnapshotCheck
-	missing := p.namesStart() && k != nil && k.Path == p.order.RestartFrom && k.Err == "" && !k.Exists
+	missing := p.namesStart() && (k != nil && k.Path == p.order.RestartFrom && k.Err == "" && !k.Exists || p.forbidsNamed())
 	knowsState := c != nil && c.Run.Term == p.order.Term && (c.End == nil || c.End.Listed && !p.m.Snapshot.IsZero())
 	if missing && knowsState && f != nil && f.Restart == p.order.Restart {
 		p.namedIsBehind()
@@ -109,8 +109,11 @@ func (p *facts) toNamed() string {
 // findSnapshot asks whether a snapshot that somebody named exists, before anything that runs is touched. A place that cannot be
 // looked at from here is left to Flink. nil: it is there. again: it is not, and the order is refused.
 func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
-	switch k := p.seen.SnapshotCheck; {
+	switch k, forbidden := p.seen.SnapshotCheck, p.seen.ForbidsPath(named, path); {
 	case path == p.order.RestartFrom && p.order.StartsEmpty():
+	case forbidden != "": // for this cluster it does not exist
+		p.refuse(nil, "SnapshotMissing", "%s", forbidden)
+		return again
 	case k == nil || k.Path != path:
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:

@@ -250,6 +250,12 @@ func TestEveryInputHasAnAnswer(t *testing.T) {
 	})
 }
 
+type forbidsAll struct{}
+
+func (forbidsAll) CheckSpec(flink.Spec) error { return flink.ErrMemory }
+
+func (forbidsAll) CheckPath(string, string) error { return flink.ErrMemory }
+
 // nonsense fills a value with anything of its type, near enough to sense to reach every branch.
 func nonsense(t *rapid.T, v reflect.Value, now time.Time) {
 	if v.Type() == reflect.TypeFor[time.Time]() {
@@ -284,6 +290,10 @@ func nonsense(t *rapid.T, v reflect.Value, now time.Time) {
 	case reflect.Int, reflect.Int32, reflect.Int64:
 		v.SetInt(rapid.SampledFrom([]int64{-1, 0, 0, 1, 1, 2, 3, 1 << 30}).Draw(t, "int"))
 	case reflect.Map: // none: nothing looks into one
+	case reflect.Interface:
+		if rapid.IntRange(0, 3).Draw(t, "policy") == 3 {
+			v.Set(reflect.ValueOf(forbidsAll{}))
+		}
 	case reflect.Float64:
 		v.SetFloat(rapid.Float64Range(-1e9, 1e9).Draw(t, "float")) // it is saved as JSON, which has no others
 	default:

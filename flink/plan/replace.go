@@ -2,6 +2,8 @@ package plan
 
 import (
 	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 func replaceDamaged(p *pass, c *RunRecord) *Plan {
@@ -34,6 +36,9 @@ func (p *pass) replace(c *RunRecord, sit Situation, why string) *Plan {
 	}
 	if need, total := c.Spec.MemoryBytes(), p.seen.Room.MemoryTotal; total > 0 && need > total && p.m.Next == nil {
 		return p.unreplaced(sit, why, fmt.Sprintf(runTooLarge, bytes(need), p.limit(), bytes(total)))
+	}
+	if forbidden := p.seen.ForbidsSpec(c.Spec); forbidden != "" && (p.refused() || !p.differs(c)) {
+		return p.say(sit, p.goingOn(), fmt.Sprintf(replacesIfAllowed, c.Run, why, forbidden), said{stalled: string(flink.RefusedPlace), requeue: slow})
 	}
 	if p.refused() { // its own spec follows, and not beside it
 		if need, free := c.Spec.MemoryBytes(), p.seen.Room.Free()+p.look(c).Memory; need > free {

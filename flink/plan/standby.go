@@ -19,6 +19,9 @@ func standBy(p *pass, _ *RunRecord) *Plan {
 		return p.rest(SuspendedInSync, cannotTakeOver, t.Message)
 	}
 	n := p.m.Next
+	if why := p.forbidsArrival(r); why != "" {
+		return p.cannotStandBy(r, why)
+	}
 	if n == nil || p.outdatedNext(n) {
 		if need, free := p.order.Spec.MemoryBytes(), p.seen.Room.Free(); need > free {
 			return p.cannotStandBy(r, fmt.Sprintf(noRoomToStandBy, bytes(need), p.limit(), bytes(max(free, 0))))

@@ -63,7 +63,7 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	spec := p.wanted().Spec
 	stateless := !spec.Stateful()
 	switch {
-	case p.namesStart() && p.m.Next == nil:
+	case p.namesStart() && (p.m.Next == nil || p.forbidsNamed()):
 		if pl := p.findSnapshot(p.order.RestartFrom, "restart --from", flink.Starting); pl != nil {
 			return "", "", pl
 		}

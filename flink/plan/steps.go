@@ -163,6 +163,7 @@ var running = []step{
 var editing = []step{
 	dropOutdated,
 	bringUpBeside,
+	refuseForbidden,
 	findNamedSnapshot,
 	refuseOlderFlink,
 	endLeftoversFirst,

@@ -141,6 +141,9 @@ func asLarge(has, needs flink.Spec) bool {
 
 // warm brings up what is missing of a run's Flink cluster.
 func warm(p *pass, r *RunRecord) *Plan {
+	if pl := denyForbidden(p, r); pl != nil {
+		return pl
+	}
 	s := p.look(r)
 	jm, want := s.JobManager, int(r.Spec.TaskManagers())
 	switch {

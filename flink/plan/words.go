@@ -278,6 +278,8 @@ const (
 	taskManagerIdle  = "one of its TaskManagers is running but not registered"
 	replacesLater    = "Run %s is to be replaced, like runs before it, since %s; the next one starts at %s"
 	replacesWithRoom = "Run %s is to be replaced, since %s. It keeps running until another one fits: %s"
+
+	replacesIfAllowed = "Run %s is to be replaced, since %s. It keeps running until another one is allowed: %s"
 )
 
 // Processes and objects.

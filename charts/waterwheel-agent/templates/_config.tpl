@@ -39,6 +39,9 @@ maven:
   mirror: {{ required "maven.mirror is required with maven.secret" $maven.mirror | quote }}
   secret: {{ $maven.secret | default "" | quote }}
 {{- end }}
+{{- with omit (.Values.jobs | default dict) "allow" }}
+jobs: {{- toYaml . | nindent 2 }}
+{{- end }}
 runtime:
   kind: kubernetes
   kubernetes:
