@@ -191,6 +191,12 @@ explore: ## property tests with random seeds, and 2,000 seeds of the simulation;
 	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000
 	first=$$((RANDOM * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + 1999)))
 
+.PHONY: fuzz
+fuzz: ## each fuzz target, one after another; TIME=10m for each, PKG=./flink/sql for one package
+	@grep -rHo --include='*_test.go' '^func Fuzz\w*' $(or $(PKG),.) | while IFS=': ' read -r file _ target; do
+		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(TIME),1m) "./$${file%/*}" </dev/null
+	done
+
 CHECKS := check-tidy check-generated lint
 
 .PHONY: check modules $(CHECKS)

@@ -24,6 +24,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/process"
 	"github.com/waterwheel-io/waterwheel/agent/reconcile"
 	"github.com/waterwheel-io/waterwheel/agent/records"
+	"github.com/waterwheel-io/waterwheel/agent/redact"
 	"github.com/waterwheel-io/waterwheel/agent/session"
 	"github.com/waterwheel-io/waterwheel/agent/share"
 	"github.com/waterwheel-io/waterwheel/agent/site"
@@ -66,6 +67,7 @@ type Agent struct {
 	runtime   reconcile.Runtime
 	reconcile *reconcile.Reconciler
 	view      *view
+	guard     *redact.Guard
 	figures   *figures.Sampler // nil: nothing is measured
 	tasks     []run.Task       // what the place has to run besides
 	listeners []*telemetry.Server
@@ -208,6 +210,7 @@ func (a *Agent) wire(p place) error {
 	if a.enrol, err = a.newMember(member); err != nil {
 		return err
 	}
+	a.guard = a.newGuard(deps)
 	var measured <-chan struct{}
 	if f, ok := deps.Flink.(figures.Flink); ok {
 		a.figures = figures.New(f, a.view.running, a.log)
@@ -228,7 +231,7 @@ func (a *Agent) wire(p place) error {
 			}
 		},
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
-		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
+		Encode: wire.StatusToProto, Censor: a.censor, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {
@@ -246,6 +249,7 @@ func (a *Agent) wire(p place) error {
 	left := func(uid string) {
 		a.view.drop(uid)
 		decides.Forget(uid)
+		a.guard.Forget(uid)
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
 		k := snapshots.New(f, jobs{a.records}.orders, a.log)
@@ -258,11 +262,12 @@ func (a *Agent) wire(p place) error {
 	}
 	a.reconcile = reconcile.New(reconcile.Config{
 		Store:   jobs{a.records},
-		Observe: a.governed(held(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe, hold), p),
-		Act:     act.New(deps.Runtime, deps.Flink).Do,
+		Observe: a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p),
+		Act:     a.maskedOutcomes(act.New(deps.Runtime, deps.Flink).Do),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,
 		Report: func(ctx context.Context, o flink.Order, s flink.Status) error {
+			s.Inventory.Trouble = a.guard.Text(ctx, o.UID, s.Inventory.Trouble)
 			a.view.put(o, s)
 			return a.session.Report(ctx, o.UID, s)
 		},

@@ -188,5 +188,5 @@ func (c Config) Validate() error {
 		_, err := flink.ParseMemory(c.Capacity.LargestProcess)
 		need(err == nil, "capacity.largestProcess", fmt.Sprintf("%q: must be an amount such as 8Gi", c.Capacity.LargestProcess))
 	}
-	return errors.Join(append(errs, c.Jobs.Validate())...)
+	return errors.Join(append(errs, c.Jobs.validate())...)
 }

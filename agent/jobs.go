@@ -2,6 +2,8 @@ package agent
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -13,6 +15,17 @@ import (
 // PolicyConfig is what the owner of the cluster says about all jobs.
 type PolicyConfig struct {
 	policy.Lists `yaml:",inline"`
+
+	// FailureTexts is what the hub gets of the texts of failures: TextsMasked, which empty means too, or TextsClass.
+	FailureTexts string `yaml:"failureTexts"`
+}
+
+func (c PolicyConfig) validate() error {
+	var err error
+	if !slices.Contains([]string{"", TextsMasked, TextsClass}, c.FailureTexts) {
+		err = fmt.Errorf("jobs.failureTexts: %q: must be %s or %s", c.FailureTexts, TextsMasked, TextsClass)
+	}
+	return errors.Join(c.Validate(), err)
 }
 
 // governed adds the owner's policy to what is seen of a job.

@@ -92,6 +92,8 @@ type Config struct {
 	KeepReceipt func([]byte) error
 	// Encode brings a status to the wire.
 	Encode func(flink.Status) *flinkv1.JobStatus
+	// Censor changes each text about a job before it is sent. Credentials are masked also without one.
+	Censor Censor
 	// Facts about the place, asked at each Tick. nil: nothing is said.
 	Facts func() Facts
 	// Figures are what was measured of at most so many jobs since the last call. They are sent when nothing else is to be said.

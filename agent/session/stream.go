@@ -115,6 +115,7 @@ func (s *stream) greet(progress func()) error {
 	if s.c.cfg.Receipt != nil {
 		hello.SetReceipt(s.c.cfg.Receipt())
 	}
+	c.cfg.Censor.censor(hello)
 	if err := rpc.Send(agentv1.SyncRequest_builder{Hello: hello}.Build()); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
@@ -175,6 +176,7 @@ func (s *stream) wait() error {
 
 // send is called by the sender alone. When the stream is over it waits for the receiver to read why.
 func (s *stream) send(m *agentv1.SyncRequest) error {
+	s.c.cfg.Censor.censor(m)
 	err := s.rpc.Send(m)
 	if errors.Is(err, io.EOF) {
 		<-s.ctx.Done()

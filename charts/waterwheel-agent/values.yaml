@@ -105,6 +105,8 @@ jobs:
   jars: ["*"]
   # Where jobs may keep, read and export state, besides their tenant's directory in stateStorage.root: s3://BUCKET/PATH. "*": anywhere.
   stateRoots: ["*"]
+  # What the hub gets of a failure. masked: its text without credentials, which can still quote a record. class: only its kind.
+  failureTexts: masked
 
 # Pod templates for jobs, merged by container name (jobmanager, taskmanager): nodeSelector, tolerations, volumes, sidecars.
 podTemplate:

@@ -16,7 +16,8 @@ func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
 		t.Errorf("the defaults forbid something: %+v", got)
 	}
 	want := agent.PolicyConfig{Lists: policy.Lists{Images: []string{"registry.example.org/flink"}, Jars: []string{"maven:org.example"}, StateRoots: []string{}}}
-	got := agentConfig(t, c, c.render(t, "--set-json", `jobs={"images":["registry.example.org/flink"],"jars":["maven:org.example"],"stateRoots":[]}`)).Jobs
+	want.FailureTexts = agent.TextsClass
+	got := agentConfig(t, c, c.render(t, "--set-json", `jobs={"images":["registry.example.org/flink"],"jars":["maven:org.example"],"stateRoots":[],"failureTexts":"class"}`)).Jobs
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -77,6 +77,7 @@ type Fault struct {
 	After   time.Duration // this long after each of their starts
 	GivesUp bool          // Flink does not restart them
 	Source  string        // that reaches no Kafka broker, without a failure
+	Secret  string        // that the processes have, and the agent has not
 }
 
 // SetFault has the jobs fail like this from now on.

@@ -7,15 +7,29 @@ import (
 	"strings"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/agent/redact"
 	"github.com/waterwheel-io/waterwheel/agent/snapshots"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
 // Tools is a fake Flink whose JobManagers can also work in the state storage.
 type Tools struct{ REST }
 
 // An agent does without the tools, in silence, if a method is missing.
-var _ snapshots.Flink = Tools{}
+var (
+	_ snapshots.Flink = Tools{}
+	_ redact.Flink    = Tools{}
+)
+
+// Secrets implements redact.Flink.
+func (t Tools) Secrets(_ context.Context, endpoint, salt string, _, _ []string) (prints []secret.Print, err error) {
+	err = t.call(endpoint, func(*cluster) error {
+		prints = secret.PrintsOf(salt, t.place.fault.Secret)
+		return nil
+	})
+	return prints, err
+}
 
 // Part is the name under which a file is listed and deleted, such as t1/r3 or savepoints/t1-r3-0.
 func (f File) Part() string {

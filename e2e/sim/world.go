@@ -17,6 +17,7 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/disk"
@@ -43,6 +44,8 @@ type World struct {
 
 	// NextMove replaces the rules of moves from the next start of the hub on; nil: the hub's own.
 	NextMove func(move.Move, move.Facts) (move.Move, bool)
+	// Tracer gets the hub's spans from its next start on; nil: none are made.
+	Tracer trace.Tracer
 
 	cfg      hub.Config
 	agents   Port // of the hub, for agents
@@ -133,7 +136,7 @@ func (w *World) RestoreHub(ctx context.Context, backup string) error {
 // StartHub starts the hub in its directory: a new epoch.
 func (w *World) StartHub(ctx context.Context) error {
 	w.registry = telemetry.NewRegistry("world")
-	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Listen: func(_, addr string) (net.Listener, error) {
+	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Tracer: w.Tracer, Listen: func(_, addr string) (net.Listener, error) {
 		if addr == w.cfg.Agents.Listen {
 			return w.agents.Listen(), nil
 		}
@@ -371,6 +374,12 @@ func Until(ctx context.Context, limit time.Duration, ok func() bool) error {
 		}
 	}
 	return nil
+}
+
+// Metrics is all that the hub exports, as text.
+func (w *World) Metrics() (string, error) {
+	families, err := w.registry.Gather()
+	return fmt.Sprint(families), err
 }
 
 // Metric sums a counter or gauge of the hub over its labels.

@@ -1,0 +1,43 @@
+package redact
+
+import (
+	"context"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
+)
+
+// Outcome is the answer of a JobManager that ran a program, without the secrets of its job. Other outcomes stay as they are.
+func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed, out plan.Outcome) plan.Outcome {
+	var run flink.Run
+	switch a := a.(type) {
+	case plan.Preflight:
+		run = a.Run
+	case plan.Submit:
+		run = a.Run
+	}
+	i := slices.IndexFunc(seen.Runs, func(r flink.RunObserved) bool { return r.Run == run })
+	if i < 0 {
+		return out
+	}
+	m := g.masking(ctx, run.UID, seen.Runs[i])
+	if r := out.Refusal; r != nil {
+		out.Refusal = &flink.Refusal{Kind: r.Kind, Cause: *m.cause(&r.Cause)}
+		out.Err = out.Refusal.Error()
+	} else {
+		out.Err = m.err(out.Err)
+	}
+	if out.Graph != nil {
+		graph := *out.Graph
+		graph.Unread, graph.Lost = m.text(graph.Unread), slices.Clone(graph.Lost)
+		if len(graph.Lost) > 0 && m.learned() { // the name of an operator can have a value of its statement
+			for i := range graph.Lost {
+				graph.Lost[i].Name = m.mask(graph.Lost[i].Name)
+			}
+		}
+		graph.Report = m.mask(graph.Report)
+		out.Graph = &graph
+	}
+	return out
+}
