@@ -14,10 +14,10 @@ var (
 	// quoting is where the agent's own words end at the latest: it quotes others after a colon, in parentheses or in quotes.
 	quoting = regexp.MustCompile(`: |; | \(|"`)
 	// own matches the parts after that which the agent wrote itself, and which a person needs: a refusal by the owner's policy,
-	// that the job keeps running, and commands.
+	// what happens next, and commands.
 	own = regexp.MustCompile(`(?:spec\.\S+(?: line \d+| without a prefix)?|restart --from|--to|the job's \w+): (?:"(?:[^"\\]|\\.)*": )?` +
 		`the owner of this cluster does not allow it: jobs\.\w+ of the agent's \w+ (?:is empty|lacks \w+|has only \[[^\]]*\])` +
-		`|(?:Generation \d+|Run t\d+/r\d+) keeps running` + "|`waterwheel restart[^`]*`")
+		`|(?:Generation \d+|Run t\d+/r\d+) keeps running|The agent tries again at [\d :-]+Z` + "|`waterwheel restart[^`]*`")
 )
 
 // ClassOnly is a text without what Flink, a program or Kubernetes wrote, except the kind of the failure. headed says that it
@@ -34,6 +34,11 @@ func ClassOnly(text string, headed bool) string {
 	kept := own.FindAllString(rest, -1)
 	if rest = own.ReplaceAllString(rest, ""); strings.Trim(rest, ":. ") == "" {
 		return text
+	}
+	for i, part := range kept {
+		if part[0] == '`' {
+			kept[i] = "See " + part
+		}
 	}
 	short := strings.TrimSpace(join(": ", head, failure.Essence(rest)) + " " + withheld)
 	return join(". ", append([]string{short}, kept...)...)

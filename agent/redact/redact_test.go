@@ -106,7 +106,7 @@ func TestClassOnly(t *testing.T) {
 		},
 		{
 			true, "Run t1/r2 has ended (its JobManager ended with exit code 1: Ada). Run `waterwheel restart a --from PATH`",
-			"Run t1/r2 has ended: ended with exit code 1 (details stay in the cluster). `waterwheel restart a --from PATH`",
+			"Run t1/r2 has ended: ended with exit code 1 (details stay in the cluster). See `waterwheel restart a --from PATH`",
 		},
 		{false, "Ada is unknown", "(details stay in the cluster)"},
 		{false, "spec.python: line 3: KeyError: 'Ada'", "KeyError (details stay in the cluster)"},

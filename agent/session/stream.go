@@ -115,7 +115,7 @@ func (s *stream) greet(progress func()) error {
 	if s.c.cfg.Receipt != nil {
 		hello.SetReceipt(s.c.cfg.Receipt())
 	}
-	c.cfg.Censor.censor(hello)
+	s.c.cfg.Censor.censor(hello)
 	if err := rpc.Send(agentv1.SyncRequest_builder{Hello: hello}.Build()); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}

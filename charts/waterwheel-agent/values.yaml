@@ -94,6 +94,7 @@ flink:
     renewDeadline: 10s
     retryPeriod: 2s
 
+# Limits of what manifests may name. They are no sandbox for programs: see docs/operations/policy.md.
 jobs:
   # What manifests of jobs may set. secrets and configMaps: those in the tenant's namespace, as variables and files.
   # podTemplate: node selectors, tolerations, volumes and confined containers; your podTemplate below wins.

@@ -19,7 +19,8 @@ var bin string
 
 func onPlatform(ctx context.Context, runTests func()) (err error) {
 	// Jobs get these from their agents.
-	if err = errors.Join(os.Setenv(kafka.PasswordVariable, kafka.Password), os.Setenv(postgres.PasswordVariable, postgres.Password)); err != nil {
+	if err = errors.Join(os.Setenv(kafka.PasswordVariable, kafka.Password), os.Setenv(postgres.PasswordVariable, postgres.Password),
+		os.Setenv(plantedVariable, plantedLogin)); err != nil {
 		return err
 	}
 	if bin, err = os.MkdirTemp("", "waterwheel-bin-"); err != nil {
@@ -52,3 +53,6 @@ func troubleJob(t *testing.T, env *framework.Env, args ...string) *framework.Job
 	job.Spec.Args = append([]string{"--out", env.Path(t, job.Output)}, args...)
 	return job
 }
+
+// plantLogin has nothing to do on a host, where the agents have the variable.
+func plantLogin(*testing.T, *framework.Job) {}

@@ -59,3 +59,12 @@ func watchWorkloads(t *testing.T, job *framework.Job) (checkUntouched func()) {
 		}
 	}
 }
+
+// plantLogin gives an SQL job a variable from a Secret.
+func plantLogin(t *testing.T, job *framework.Job) {
+	t.Helper()
+	cluster := job.Spec.Cluster
+	kube.Kubectl(t, cluster, "create", "secret", "generic", "planted", "--from-literal=login="+plantedLogin)
+	t.Cleanup(func() { kube.Kubectl(t, cluster, "delete", "secret", "planted") })
+	job.Spec.Sizing = strings.Replace(job.Spec.Sizing, "env: [", "env: [{name: "+plantedVariable+", secret: {name: planted, key: login}}, ", 1)
+}

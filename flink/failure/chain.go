@@ -106,7 +106,7 @@ func parseLink(head string) Link {
 	if m == "" {
 		return Link{Message: OneLine(head)}
 	}
-	return Link{Class: strings.TrimRight(m, ": "), Message: OneLine(head[len(m):])}
+	return Link{Class: clip(strings.TrimRight(m, ": "), MaxMessage), Message: OneLine(head[len(m):])}
 }
 
 // unwrap replaces a carrier by what its message says it carries. ok is false
