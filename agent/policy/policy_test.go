@@ -112,7 +112,7 @@ func TestEachFieldThatNamesCodeOrStateIsChecked(t *testing.T) {
 		{pod(`{"containers":[{"name":"flink","env":[{"name":"WATERWHEEL_JARS","value":"{}"}]}]}`), `"WATERWHEEL_JARS"`},
 
 		{flink.Spec{Jar: flink.Jar{Libraries: []flink.Library{{URI: "s3://jars/a.jar"}, {URI: "s3://b/a.jar"}}}}, `spec.jar.libraries[1].uri: "s3://b/a.jar": the owner of this cluster does not allow it: jobs.jars of the agent's chart has only [s3://jars, maven:org.apache.flink]`},
-		{flink.Spec{FlinkVersion: "1.20", Connectors: []string{"postgres-cdc"}}, `spec.connectors[0]: "postgres-cdc"`},
+		{flink.Spec{FlinkVersion: "1.20", Connectors: []string{"mysql-driver"}}, `spec.connectors[0]: "mysql-driver"`},
 		{flink.Spec{JavaOptions: []string{"-Da=/b", "-javaagent:/opt/flink/a.jar=/c"}}, ""},
 		{flink.Spec{JavaOptions: []string{"-javaagent:/tmp/a.jar=b"}}, `spec.javaOptions[0]: "/tmp/a.jar"`},
 		{option("python.files", "$(WATERWHEEL_FILES)/a.py,s3://jars/b.zip"), ""},
@@ -153,7 +153,7 @@ func TestEachFieldThatNamesCodeOrStateIsChecked(t *testing.T) {
 		}
 	}
 	all := of(policy.Lists{Jars: []string{"connectors", "pypi"}})
-	if err := all.CheckSpec(flink.Spec{FlinkVersion: "1.20", Connectors: []string{"postgres-cdc"}, FlinkConfiguration: map[string]string{"python.requirements": "r.txt"}}); err != nil {
+	if err := all.CheckSpec(flink.Spec{FlinkVersion: "1.20", Connectors: []string{"mysql-driver"}, FlinkConfiguration: map[string]string{"python.requirements": "r.txt"}}); err != nil {
 		t.Error(err)
 	}
 }
