@@ -160,7 +160,7 @@ func importKeys(c *cobra.Command, dir string, args []string) error {
 	if !changed {
 		done = dir + " already has these keys"
 	}
-	fmt.Fprintf(c.OutOrStdout(), "%s. To restore a backup there:\n  %s\n", done, shell.Line("waterwheel-hub", "restore", "FILE", "--dir", dir))
+	fmt.Fprintf(c.OutOrStdout(), "%s. Next, unless the hub is on PostgreSQL:\n  %s\n", done, shell.Line("waterwheel-hub", "restore", "FILE", "--dir", dir))
 
 	return nil
 }

@@ -52,6 +52,8 @@ func (s *service) wireError(err error) *connect.Error {
 		return connect.NewError(connect.CodeUnavailable, err.Error())
 	case errors.Is(err, access.ErrTooManyCalls):
 		return connect.NewError(connect.CodeResourceExhausted, err.Error())
+	case errors.Is(err, store.ErrUnknown) && errors.Is(err, store.ErrNoDatabase):
+		return connect.NewError(connect.CodeUnknown, "the hub cannot reach its database, and the change may or may not have been saved. Jobs keep running. Check when the database is back")
 	case errors.Is(err, store.ErrUnknown):
 		return connect.NewError(connect.CodeUnknown, "the change may or may not have been saved: check before you repeat it")
 	case errors.Is(err, store.ErrNoSpace):

@@ -125,7 +125,7 @@ func (d *database) commit(changes []change) error {
 	case errors.Is(err, postgres.ErrFenced):
 		return fmt.Errorf("%w: %w", ErrClosed, err)
 	case err != nil:
-		return errors.Join(err, context.Cause(l.ctx))
+		return fmt.Errorf("%w: %w", ErrNoDatabase, errors.Join(err, context.Cause(l.ctx)))
 	}
 	for _, c := range changes {
 		d.keepStatus(c.table, c.keys.from, c.value)

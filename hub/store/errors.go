@@ -15,7 +15,7 @@ var (
 	ErrLocked = errors.New("another hub uses this directory")
 	// ErrEpochAhead: an epoch number more than a day ahead of the clock is not believed.
 	ErrEpochAhead = errors.New("epoch number is too far ahead of this hub's clock")
-	// ErrNoDatabase: a read failed, since the database did not answer.
+	// ErrNoDatabase: the database did not answer. For a write it comes with ErrUnknown.
 	ErrNoDatabase = errors.New("the hub cannot reach its database")
 	// ErrOtherHub: the database was filled by a hub with other keys.
 	ErrOtherHub = errors.New("belongs to a hub with other keys")

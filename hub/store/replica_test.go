@@ -310,7 +310,7 @@ func TestPostgresThatIsAwayEndsTheLeadAndLosesNothing(t *testing.T) {
 	if _, err := s.SpecHistory("before"); !errors.Is(err, ErrNoDatabase) {
 		t.Errorf("a read: %v", err)
 	}
-	if _, err := s.Write(t.Context(), who, func(txn *Txn) error { job("during")(txn); return nil }); !errors.Is(err, ErrUnknown) {
+	if _, err := s.Write(t.Context(), who, func(txn *Txn) error { job("during")(txn); return nil }); !errors.Is(err, ErrUnknown) || !errors.Is(err, ErrNoDatabase) {
 		t.Errorf("a write: %v", err)
 	}
 	s.failed(t)

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -88,6 +90,10 @@ func (db *DB) failed(err error) error {
 	}
 	if !errors.Is(err, context.Canceled) {
 		db.pool.Reset()
+	}
+	if tries, ok := errors.AsType[*pgconn.ConnectError](err); ok { // a line for each try, with and without TLS
+		lines := slices.Compact(strings.Split(tries.Unwrap().Error(), "\n"))
+		return fmt.Errorf("%s: cannot connect: %s", db, strings.Join(lines, "; "))
 	}
 	return fmt.Errorf("%s: %w", db, err)
 }

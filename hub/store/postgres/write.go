@@ -72,7 +72,7 @@ func (db *DB) Create(ctx context.Context, hub State, next func() (Row, error)) e
 			return ErrExists
 		}
 		if _, err := tx.Exec(ctx, schemaSQL, pgx.QueryExecModeSimpleProtocol); err != nil {
-			return fmt.Errorf("create the tables: %w", err)
+			return fmt.Errorf("create the tables, which the URL's user must be allowed to: %w", err)
 		}
 		if _, err := tx.Exec(ctx, `INSERT INTO waterwheel_hub (keys, schema, lost) VALUES ($1, $2, $3)`, hub.Keys, hub.Schema, hub.Lost); err != nil {
 			return err
