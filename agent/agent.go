@@ -24,6 +24,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/process"
 	"github.com/waterwheel-io/waterwheel/agent/reconcile"
 	"github.com/waterwheel-io/waterwheel/agent/records"
+	"github.com/waterwheel-io/waterwheel/agent/redact"
 	"github.com/waterwheel-io/waterwheel/agent/session"
 	"github.com/waterwheel-io/waterwheel/agent/share"
 	"github.com/waterwheel-io/waterwheel/agent/site"
@@ -32,7 +33,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
-	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -61,12 +61,13 @@ type Agent struct {
 	log       *slog.Logger
 	records   *records.Store
 	close     func() error // of the records
-	enrol     *enrol.Agent
+	enrol     member
 	site      *site.Guard // nil: not on a host
 	session   *session.Client
 	runtime   reconcile.Runtime
 	reconcile *reconcile.Reconciler
 	view      *view
+	guard     *redact.Guard
 	figures   *figures.Sampler // nil: nothing is measured
 	tasks     []run.Task       // what the place has to run besides
 	listeners []*telemetry.Server
@@ -80,6 +81,7 @@ type place struct {
 	site      *site.Guard  // nil: in a cluster, where records know their place
 	enrol     enrol.Config // where its identity and its token are
 	stateRoot func(tenant string) string
+	allows    func(tenant string, s flink.Spec) error // by jobs.allow; nil: there is no such list here
 	hold      func(uid string) *flink.Hold           // nil: nobody can hold anything here
 	shown     func(uid string, st flink.Status)      // nil: nobody looks
 	tasks     func(wake func(uid string)) []run.Task // nil: none
@@ -205,9 +207,10 @@ func (a *Agent) wire(p place) error {
 		return a.records.Anew(ctx)
 	}
 	var err error
-	if a.enrol, err = enrol.New(member); err != nil {
+	if a.enrol, err = a.newMember(member); err != nil {
 		return err
 	}
+	a.guard = a.newGuard(deps)
 	var measured <-chan struct{}
 	if f, ok := deps.Flink.(figures.Flink); ok {
 		a.figures = figures.New(f, a.view.running, a.log)
@@ -216,7 +219,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.session, err = session.New(session.Config{
 		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Jitter: deps.Jitter, Rotated: a.enrol.Rotated(),
-		Credentials: credentials.NewTLS(identity.ClientTLS(identity.Client{Source: a.enrol.Source(), TrustDomain: a.cfg.Hub.TrustDomain})),
+		Credentials: credentials.NewTLS(a.enrol.TLS()),
 		Wake: func(uids []string) {
 			for _, uid := range uids {
 				a.reconcile.Wake(uid)
@@ -228,7 +231,7 @@ func (a *Agent) wire(p place) error {
 			}
 		},
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
-		Encode: wire.StatusToProto, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
+		Encode: wire.StatusToProto, Censor: a.censor, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {
@@ -246,6 +249,7 @@ func (a *Agent) wire(p place) error {
 	left := func(uid string) {
 		a.view.drop(uid)
 		decides.Forget(uid)
+		a.guard.Forget(uid)
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
 		k := snapshots.New(f, jobs{a.records}.orders, a.log)
@@ -258,11 +262,12 @@ func (a *Agent) wire(p place) error {
 	}
 	a.reconcile = reconcile.New(reconcile.Config{
 		Store:   jobs{a.records},
-		Observe: held(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe, hold),
-		Act:     act.New(deps.Runtime, deps.Flink).Do,
+		Observe: a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p),
+		Act:     a.maskedOutcomes(act.New(deps.Runtime, deps.Flink).Do),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,
 		Report: func(ctx context.Context, o flink.Order, s flink.Status) error {
+			s.Inventory.Trouble = a.guard.Text(ctx, o.UID, s.Inventory.Trouble)
 			a.view.put(o, s)
 			return a.session.Report(ctx, o.UID, s)
 		},

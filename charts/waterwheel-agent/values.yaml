@@ -8,6 +8,17 @@ hub:
   caPin: ""
   # The hub's root certificates in PEM, instead of the pin.
   ca: ""
+  # The hub's SPIFFE ID. If set, the agent takes its SVID from a SPIFFE Workload API, and needs no trustDomain, root or token.
+  spiffeID: ""
+
+# The Workload API, only with hub.spiffeID.
+spiffe:
+  # The SPIFFE ID to use if the pod gets several. Empty: the first.
+  id: ""
+  # The CSI driver that mounts the Workload API.
+  driver: csi.spiffe.io
+  # File name of the socket in the driver's volume.
+  socketName: spire-agent.sock
 
 join:
   # One-time token, only for the first installation. You can also create the Secret waterwheel-agent-join (key: token) yourself.
@@ -83,10 +94,20 @@ flink:
     renewDeadline: 10s
     retryPeriod: 2s
 
+# Limits of what manifests may name. They are no sandbox for programs: see docs/operations/policy.md.
 jobs:
   # What manifests of jobs may set. secrets and configMaps: those in the tenant's namespace, as variables and files.
   # podTemplate: node selectors, tolerations, volumes and confined containers; your podTemplate below wins.
   allow: [env, secrets, configMaps, javaOptions, logLevels, podTemplate]
+  # Images that jobs may name, also for sidecars, besides flink.images: registries, repositories, tags or digests. "*": all.
+  images: ["*"]
+  # Where jobs may load code from, besides their image: https://HOST/PATH, s3://BUCKET/PATH, maven:GROUP[:ARTIFACT[:VERSION]],
+  # connectors, pypi. "*": from anywhere.
+  jars: ["*"]
+  # Where jobs may keep, read and export state, besides their tenant's directory in stateStorage.root: s3://BUCKET/PATH. "*": anywhere.
+  stateRoots: ["*"]
+  # What the hub gets of a failure. masked: its text without credentials, which can still quote a record. class: only its kind.
+  failureTexts: masked
 
 # Pod templates for jobs, merged by container name (jobmanager, taskmanager): nodeSelector, tolerations, volumes, sidecars.
 podTemplate:

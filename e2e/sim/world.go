@@ -17,6 +17,7 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"github.com/prometheus/client_golang/prometheus"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/disk"
@@ -43,6 +44,8 @@ type World struct {
 
 	// NextMove replaces the rules of moves from the next start of the hub on; nil: the hub's own.
 	NextMove func(move.Move, move.Facts) (move.Move, bool)
+	// Tracer gets the hub's spans from its next start on; nil: none are made.
+	Tracer trace.Tracer
 
 	cfg      hub.Config
 	agents   Port // of the hub, for agents
@@ -67,6 +70,9 @@ type Member struct {
 	cfg     agent.Config
 	stop    func() error
 }
+
+// Config is the agent's file: a change counts from its next start on.
+func (m *Member) Config() *agent.Config { return &m.cfg }
 
 // flink is the fake Flink at a place, with the tools of its JobManagers where they are needed.
 func (m *Member) flink() reconcile.Flink {
@@ -130,7 +136,7 @@ func (w *World) RestoreHub(ctx context.Context, backup string) error {
 // StartHub starts the hub in its directory: a new epoch.
 func (w *World) StartHub(ctx context.Context) error {
 	w.registry = telemetry.NewRegistry("world")
-	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Listen: func(_, addr string) (net.Listener, error) {
+	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Tracer: w.Tracer, Listen: func(_, addr string) (net.Listener, error) {
 		if addr == w.cfg.Agents.Listen {
 			return w.agents.Listen(), nil
 		}
@@ -188,22 +194,16 @@ func (w *World) connect(admin string) error {
 
 // Join invites a cluster and starts its agent with a join token.
 func (w *World) Join(ctx context.Context, name string, edits ...func(*Member)) (*Member, error) {
-	dir := filepath.Join(w.Dir, name)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	m, err := w.Prepare(name)
+	if err != nil {
 		return nil, err
 	}
-	m := &Member{Name: name, Link: NewLink(&w.agents), Place: NewPlace(), cfg: agent.Config{
-		Hub: agent.HubConfig{TrustDomain: domain, TokenFile: filepath.Join(dir, "token")},
-		Dir: dir, Listen: agent.NoListener, StateStorage: agent.StorageConfig{Root: "file:///state"},
-		Runtime: agent.RuntimeConfig{Kind: "process", Flink: map[string]string{"1.20": "nowhere", "2.3": "nowhere"}},
-	}}
 	for _, edit := range edits {
 		edit(m)
 	}
 	if err := w.Invite(ctx, m, false); err != nil {
 		return nil, err
 	}
-	w.Agents = append(w.Agents, m)
 	return m, w.StartAgent(ctx, m)
 }
 
@@ -374,6 +374,12 @@ func Until(ctx context.Context, limit time.Duration, ok func() bool) error {
 		}
 	}
 	return nil
+}
+
+// Metrics is all that the hub exports, as text.
+func (w *World) Metrics() (string, error) {
+	families, err := w.registry.Gather()
+	return fmt.Sprint(families), err
 }
 
 // Metric sums a counter or gauge of the hub over its labels.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -86,7 +87,7 @@ func (s *service) admit(ctx context.Context, method string) (access.Principal, e
 		return caller, err
 	}
 
-	return caller, mayCall(method, caller)
+	return caller, cmp.Or(s.checkRoot(ctx), mayCall(method, caller))
 }
 
 // serve runs a call. A stream ends when its caller's credential does.
@@ -102,7 +103,7 @@ func (s *service) serve(ctx context.Context, next connect.ServerFunc, spec conne
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	defer every(recheckEvery, func() error {
-		err := s.cfg.Callers.Check(caller)
+		err := cmp.Or(s.cfg.Callers.Check(caller), s.checkRoot(ctx))
 		if err != nil {
 			end(err)
 		}
@@ -148,7 +149,7 @@ func (g *guardedStream) Send(msg any) error {
 	return g.ServerStream.Send(msg)
 }
 
-// permit checks a request against the table, and against the clusters that its caller may use.
+// permit checks a request against the table, and against the clusters and paths that its caller may use.
 func (s *service) permit(method string, caller access.Principal, req any) error {
 	scope, err := mayRequest(method, caller, req)
 	if err != nil || caller.Holds(access.Admin, access.Hub) {
@@ -159,5 +160,9 @@ func (s *service) permit(method string, caller access.Principal, req any) error 
 		return notFound("tenant", scope, nil) // the handlers would suggest another tenant's name
 	}
 
-	return confine(&view, caller, scope, req)
+	if err := confine(&view, caller, scope, req); err != nil || ofHub(caller) {
+		return err
+	}
+
+	return s.confinePaths(&view, scope, req)
 }
