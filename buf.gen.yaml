@@ -25,6 +25,9 @@ plugins:
     opt: paths=source_relative
     types:
       - waterwheel.admin.v1.JobService
+      - waterwheel.admin.v1.JobActionService
+      - waterwheel.admin.v1.ManifestService
+      - waterwheel.admin.v1.FleetService
       - waterwheel.admin.v1.ClusterService
       - waterwheel.admin.v1.RootService
       - waterwheel.admin.v1.TenantService

@@ -4745,6 +4745,9 @@ type ListJobsRequest struct {
 	xxx_hidden_Cluster   string                 `protobuf:"bytes,2,opt,name=cluster"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken"`
+	xxx_hidden_Filter    *JobFilter             `protobuf:"bytes,5,opt,name=filter"`
+	xxx_hidden_OrderBy   string                 `protobuf:"bytes,6,opt,name=order_by,json=orderBy"`
+	xxx_hidden_Light     bool                   `protobuf:"varint,7,opt,name=light"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -4802,6 +4805,27 @@ func (x *ListJobsRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListJobsRequest) GetFilter() *JobFilter {
+	if x != nil {
+		return x.xxx_hidden_Filter
+	}
+	return nil
+}
+
+func (x *ListJobsRequest) GetOrderBy() string {
+	if x != nil {
+		return x.xxx_hidden_OrderBy
+	}
+	return ""
+}
+
+func (x *ListJobsRequest) GetLight() bool {
+	if x != nil {
+		return x.xxx_hidden_Light
+	}
+	return false
+}
+
 func (x *ListJobsRequest) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
@@ -4818,6 +4842,29 @@ func (x *ListJobsRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
 }
 
+func (x *ListJobsRequest) SetFilter(v *JobFilter) {
+	x.xxx_hidden_Filter = v
+}
+
+func (x *ListJobsRequest) SetOrderBy(v string) {
+	x.xxx_hidden_OrderBy = v
+}
+
+func (x *ListJobsRequest) SetLight(v bool) {
+	x.xxx_hidden_Light = v
+}
+
+func (x *ListJobsRequest) HasFilter() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Filter != nil
+}
+
+func (x *ListJobsRequest) ClearFilter() {
+	x.xxx_hidden_Filter = nil
+}
+
 type ListJobsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4825,8 +4872,15 @@ type ListJobsRequest_builder struct {
 	// Only jobs of this cluster, when set.
 	Cluster string
 	// Default 100, at most 500.
-	PageSize  int32
+	PageSize int32
+	// next_page_token of an answer with the same order.
 	PageToken string
+	Filter    *JobFilter
+	// name (default: by tenant, then name), cluster, state, created, lag or severity. With "-" in front: the other way round.
+	// severity has the worst first. lag has the smallest first, so "-lag" is the usual choice.
+	OrderBy string
+	// Leave out the spec, annotations and the histories in the status, and add summary.lag_history.
+	Light bool
 }
 
 func (b0 ListJobsRequest_builder) Build() *ListJobsRequest {
@@ -4837,6 +4891,142 @@ func (b0 ListJobsRequest_builder) Build() *ListJobsRequest {
 	x.xxx_hidden_Cluster = b.Cluster
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_Filter = b.Filter
+	x.xxx_hidden_OrderBy = b.OrderBy
+	x.xxx_hidden_Light = b.Light
+	return m0
+}
+
+// JobFilter chooses jobs. A job has to match all fields that are set.
+type JobFilter struct {
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_AllTenants    bool                   `protobuf:"varint,1,opt,name=all_tenants,json=allTenants"`
+	xxx_hidden_LabelSelector string                 `protobuf:"bytes,2,opt,name=label_selector,json=labelSelector"`
+	xxx_hidden_States        []string               `protobuf:"bytes,3,rep,name=states"`
+	xxx_hidden_Text          string                 `protobuf:"bytes,4,opt,name=text"`
+	xxx_hidden_NeedsPerson   bool                   `protobuf:"varint,5,opt,name=needs_person,json=needsPerson"`
+	xxx_hidden_Name          string                 `protobuf:"bytes,6,opt,name=name"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *JobFilter) Reset() {
+	*x = JobFilter{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobFilter) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobFilter) ProtoMessage() {}
+
+func (x *JobFilter) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *JobFilter) GetAllTenants() bool {
+	if x != nil {
+		return x.xxx_hidden_AllTenants
+	}
+	return false
+}
+
+func (x *JobFilter) GetLabelSelector() string {
+	if x != nil {
+		return x.xxx_hidden_LabelSelector
+	}
+	return ""
+}
+
+func (x *JobFilter) GetStates() []string {
+	if x != nil {
+		return x.xxx_hidden_States
+	}
+	return nil
+}
+
+func (x *JobFilter) GetText() string {
+	if x != nil {
+		return x.xxx_hidden_Text
+	}
+	return ""
+}
+
+func (x *JobFilter) GetNeedsPerson() bool {
+	if x != nil {
+		return x.xxx_hidden_NeedsPerson
+	}
+	return false
+}
+
+func (x *JobFilter) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *JobFilter) SetAllTenants(v bool) {
+	x.xxx_hidden_AllTenants = v
+}
+
+func (x *JobFilter) SetLabelSelector(v string) {
+	x.xxx_hidden_LabelSelector = v
+}
+
+func (x *JobFilter) SetStates(v []string) {
+	x.xxx_hidden_States = v
+}
+
+func (x *JobFilter) SetText(v string) {
+	x.xxx_hidden_Text = v
+}
+
+func (x *JobFilter) SetNeedsPerson(v bool) {
+	x.xxx_hidden_NeedsPerson = v
+}
+
+func (x *JobFilter) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+type JobFilter_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Jobs of all tenants that the caller may see. Not with a tenant.
+	AllTenants bool
+	// As in Kubernetes: team=ads,tier!=test,env in (prod,stage),canary,!old. At most 1,024 bytes.
+	LabelSelector string
+	// Any of these values of status.state.
+	States []string
+	// Words that are all part of the name, the tenant, the cluster, a label or the message, in any case. At most 200 bytes.
+	Text        string
+	NeedsPerson bool
+	// Only the job of this name. It need not exist.
+	Name string
+}
+
+func (b0 JobFilter_builder) Build() *JobFilter {
+	m0 := &JobFilter{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_AllTenants = b.AllTenants
+	x.xxx_hidden_LabelSelector = b.LabelSelector
+	x.xxx_hidden_States = b.States
+	x.xxx_hidden_Text = b.Text
+	x.xxx_hidden_NeedsPerson = b.NeedsPerson
+	x.xxx_hidden_Name = b.Name
 	return m0
 }
 
@@ -4844,13 +5034,15 @@ type ListJobsResponse struct {
 	state                    protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Items         *[]*v1.Job             `protobuf:"bytes,1,rep,name=items"`
 	xxx_hidden_NextPageToken string                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken"`
+	xxx_hidden_Counts        *JobCounts             `protobuf:"bytes,3,opt,name=counts"`
+	xxx_hidden_WatchToken    string                 `protobuf:"bytes,4,opt,name=watch_token,json=watchToken"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
 
 func (x *ListJobsResponse) Reset() {
 	*x = ListJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4862,7 +5054,7 @@ func (x *ListJobsResponse) String() string {
 func (*ListJobsResponse) ProtoMessage() {}
 
 func (x *ListJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,6 +5081,20 @@ func (x *ListJobsResponse) GetNextPageToken() string {
 	return ""
 }
 
+func (x *ListJobsResponse) GetCounts() *JobCounts {
+	if x != nil {
+		return x.xxx_hidden_Counts
+	}
+	return nil
+}
+
+func (x *ListJobsResponse) GetWatchToken() string {
+	if x != nil {
+		return x.xxx_hidden_WatchToken
+	}
+	return ""
+}
+
 func (x *ListJobsResponse) SetItems(v []*v1.Job) {
 	x.xxx_hidden_Items = &v
 }
@@ -4897,11 +5103,34 @@ func (x *ListJobsResponse) SetNextPageToken(v string) {
 	x.xxx_hidden_NextPageToken = v
 }
 
+func (x *ListJobsResponse) SetCounts(v *JobCounts) {
+	x.xxx_hidden_Counts = v
+}
+
+func (x *ListJobsResponse) SetWatchToken(v string) {
+	x.xxx_hidden_WatchToken = v
+}
+
+func (x *ListJobsResponse) HasCounts() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Counts != nil
+}
+
+func (x *ListJobsResponse) ClearCounts() {
+	x.xxx_hidden_Counts = nil
+}
+
 type ListJobsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Items         []*v1.Job
 	NextPageToken string
+	// Of all pages. Absent: the hub is older, and has ignored filter, order_by and light.
+	Counts *JobCounts
+	// For WatchJobs: the changes after this page.
+	WatchToken string
 }
 
 func (b0 ListJobsResponse_builder) Build() *ListJobsResponse {
@@ -4910,6 +5139,154 @@ func (b0 ListJobsResponse_builder) Build() *ListJobsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Items = &b.Items
 	x.xxx_hidden_NextPageToken = b.NextPageToken
+	x.xxx_hidden_Counts = b.Counts
+	x.xxx_hidden_WatchToken = b.WatchToken
+	return m0
+}
+
+// JobCounts counts the jobs that match a filter.
+type JobCounts struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Total       int32                  `protobuf:"varint,1,opt,name=total"`
+	xxx_hidden_ByState     map[string]int32       `protobuf:"bytes,2,rep,name=by_state,json=byState" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	xxx_hidden_Ready       int32                  `protobuf:"varint,3,opt,name=ready"`
+	xxx_hidden_NeedsPerson int32                  `protobuf:"varint,4,opt,name=needs_person,json=needsPerson"`
+	xxx_hidden_Critical    int32                  `protobuf:"varint,5,opt,name=critical"`
+	xxx_hidden_Stale       int32                  `protobuf:"varint,6,opt,name=stale"`
+	xxx_hidden_Moving      int32                  `protobuf:"varint,7,opt,name=moving"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *JobCounts) Reset() {
+	*x = JobCounts{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobCounts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobCounts) ProtoMessage() {}
+
+func (x *JobCounts) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *JobCounts) GetTotal() int32 {
+	if x != nil {
+		return x.xxx_hidden_Total
+	}
+	return 0
+}
+
+func (x *JobCounts) GetByState() map[string]int32 {
+	if x != nil {
+		return x.xxx_hidden_ByState
+	}
+	return nil
+}
+
+func (x *JobCounts) GetReady() int32 {
+	if x != nil {
+		return x.xxx_hidden_Ready
+	}
+	return 0
+}
+
+func (x *JobCounts) GetNeedsPerson() int32 {
+	if x != nil {
+		return x.xxx_hidden_NeedsPerson
+	}
+	return 0
+}
+
+func (x *JobCounts) GetCritical() int32 {
+	if x != nil {
+		return x.xxx_hidden_Critical
+	}
+	return 0
+}
+
+func (x *JobCounts) GetStale() int32 {
+	if x != nil {
+		return x.xxx_hidden_Stale
+	}
+	return 0
+}
+
+func (x *JobCounts) GetMoving() int32 {
+	if x != nil {
+		return x.xxx_hidden_Moving
+	}
+	return 0
+}
+
+func (x *JobCounts) SetTotal(v int32) {
+	x.xxx_hidden_Total = v
+}
+
+func (x *JobCounts) SetByState(v map[string]int32) {
+	x.xxx_hidden_ByState = v
+}
+
+func (x *JobCounts) SetReady(v int32) {
+	x.xxx_hidden_Ready = v
+}
+
+func (x *JobCounts) SetNeedsPerson(v int32) {
+	x.xxx_hidden_NeedsPerson = v
+}
+
+func (x *JobCounts) SetCritical(v int32) {
+	x.xxx_hidden_Critical = v
+}
+
+func (x *JobCounts) SetStale(v int32) {
+	x.xxx_hidden_Stale = v
+}
+
+func (x *JobCounts) SetMoving(v int32) {
+	x.xxx_hidden_Moving = v
+}
+
+type JobCounts_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Total int32
+	// By status.state, as if the filter had no states.
+	ByState     map[string]int32
+	Ready       int32
+	NeedsPerson int32
+	// Of those that need a person.
+	Critical int32
+	// Their status is not live.
+	Stale int32
+	// On their way to another cluster.
+	Moving int32
+}
+
+func (b0 JobCounts_builder) Build() *JobCounts {
+	m0 := &JobCounts{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Total = b.Total
+	x.xxx_hidden_ByState = b.ByState
+	x.xxx_hidden_Ready = b.Ready
+	x.xxx_hidden_NeedsPerson = b.NeedsPerson
+	x.xxx_hidden_Critical = b.Critical
+	x.xxx_hidden_Stale = b.Stale
+	x.xxx_hidden_Moving = b.Moving
 	return m0
 }
 
@@ -4923,7 +5300,7 @@ type ListJobVersionsRequest struct {
 
 func (x *ListJobVersionsRequest) Reset() {
 	*x = ListJobVersionsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4935,7 +5312,7 @@ func (x *ListJobVersionsRequest) String() string {
 func (*ListJobVersionsRequest) ProtoMessage() {}
 
 func (x *ListJobVersionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4993,7 +5370,7 @@ type ListJobVersionsResponse struct {
 
 func (x *ListJobVersionsResponse) Reset() {
 	*x = ListJobVersionsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5005,7 +5382,7 @@ func (x *ListJobVersionsResponse) String() string {
 func (*ListJobVersionsResponse) ProtoMessage() {}
 
 func (x *ListJobVersionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5056,7 +5433,7 @@ type JobVersion struct {
 
 func (x *JobVersion) Reset() {
 	*x = JobVersion{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5068,7 +5445,7 @@ func (x *JobVersion) String() string {
 func (*JobVersion) ProtoMessage() {}
 
 func (x *JobVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5196,7 +5573,7 @@ type DeleteJobRequest struct {
 
 func (x *DeleteJobRequest) Reset() {
 	*x = DeleteJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5208,7 +5585,7 @@ func (x *DeleteJobRequest) String() string {
 func (*DeleteJobRequest) ProtoMessage() {}
 
 func (x *DeleteJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5310,7 +5687,7 @@ type DeleteJobResponse struct {
 
 func (x *DeleteJobResponse) Reset() {
 	*x = DeleteJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5322,7 +5699,7 @@ func (x *DeleteJobResponse) String() string {
 func (*DeleteJobResponse) ProtoMessage() {}
 
 func (x *DeleteJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5382,7 +5759,7 @@ type RestartJobRequest struct {
 
 func (x *RestartJobRequest) Reset() {
 	*x = RestartJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5394,7 +5771,7 @@ func (x *RestartJobRequest) String() string {
 func (*RestartJobRequest) ProtoMessage() {}
 
 func (x *RestartJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5495,7 +5872,7 @@ type RestartJobResponse struct {
 
 func (x *RestartJobResponse) Reset() {
 	*x = RestartJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5507,7 +5884,7 @@ func (x *RestartJobResponse) String() string {
 func (*RestartJobResponse) ProtoMessage() {}
 
 func (x *RestartJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5567,7 +5944,7 @@ type AnswerDecisionRequest struct {
 
 func (x *AnswerDecisionRequest) Reset() {
 	*x = AnswerDecisionRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5579,7 +5956,7 @@ func (x *AnswerDecisionRequest) String() string {
 func (*AnswerDecisionRequest) ProtoMessage() {}
 
 func (x *AnswerDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5695,7 +6072,7 @@ type AnswerDecisionResponse struct {
 
 func (x *AnswerDecisionResponse) Reset() {
 	*x = AnswerDecisionResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5707,7 +6084,7 @@ func (x *AnswerDecisionResponse) String() string {
 func (*AnswerDecisionResponse) ProtoMessage() {}
 
 func (x *AnswerDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5797,7 +6174,7 @@ type MoveJobRequest struct {
 
 func (x *MoveJobRequest) Reset() {
 	*x = MoveJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5809,7 +6186,7 @@ func (x *MoveJobRequest) String() string {
 func (*MoveJobRequest) ProtoMessage() {}
 
 func (x *MoveJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5911,7 +6288,7 @@ type MoveJobResponse struct {
 
 func (x *MoveJobResponse) Reset() {
 	*x = MoveJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5923,7 +6300,7 @@ func (x *MoveJobResponse) String() string {
 func (*MoveJobResponse) ProtoMessage() {}
 
 func (x *MoveJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6005,7 +6382,7 @@ type ExplainPlacementRequest struct {
 
 func (x *ExplainPlacementRequest) Reset() {
 	*x = ExplainPlacementRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6017,7 +6394,7 @@ func (x *ExplainPlacementRequest) String() string {
 func (*ExplainPlacementRequest) ProtoMessage() {}
 
 func (x *ExplainPlacementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6075,7 +6452,7 @@ type ExplainPlacementResponse struct {
 
 func (x *ExplainPlacementResponse) Reset() {
 	*x = ExplainPlacementResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6087,7 +6464,7 @@ func (x *ExplainPlacementResponse) String() string {
 func (*ExplainPlacementResponse) ProtoMessage() {}
 
 func (x *ExplainPlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6138,7 +6515,7 @@ type Candidate struct {
 
 func (x *Candidate) Reset() {
 	*x = Candidate{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6150,7 +6527,7 @@ func (x *Candidate) String() string {
 func (*Candidate) ProtoMessage() {}
 
 func (x *Candidate) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6238,7 +6615,7 @@ type GetJobFiguresRequest struct {
 
 func (x *GetJobFiguresRequest) Reset() {
 	*x = GetJobFiguresRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6250,7 +6627,7 @@ func (x *GetJobFiguresRequest) String() string {
 func (*GetJobFiguresRequest) ProtoMessage() {}
 
 func (x *GetJobFiguresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6309,7 +6686,7 @@ type GetJobFiguresResponse struct {
 
 func (x *GetJobFiguresResponse) Reset() {
 	*x = GetJobFiguresResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6321,7 +6698,7 @@ func (x *GetJobFiguresResponse) String() string {
 func (*GetJobFiguresResponse) ProtoMessage() {}
 
 func (x *GetJobFiguresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6386,7 +6763,7 @@ type ListSnapshotsRequest struct {
 
 func (x *ListSnapshotsRequest) Reset() {
 	*x = ListSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6398,7 +6775,7 @@ func (x *ListSnapshotsRequest) String() string {
 func (*ListSnapshotsRequest) ProtoMessage() {}
 
 func (x *ListSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6456,7 +6833,7 @@ type ListSnapshotsResponse struct {
 
 func (x *ListSnapshotsResponse) Reset() {
 	*x = ListSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6468,7 +6845,7 @@ func (x *ListSnapshotsResponse) String() string {
 func (*ListSnapshotsResponse) ProtoMessage() {}
 
 func (x *ListSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6527,7 +6904,7 @@ type CreateSnapshotRequest struct {
 
 func (x *CreateSnapshotRequest) Reset() {
 	*x = CreateSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6539,7 +6916,7 @@ func (x *CreateSnapshotRequest) String() string {
 func (*CreateSnapshotRequest) ProtoMessage() {}
 
 func (x *CreateSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6622,7 +6999,7 @@ type CreateSnapshotResponse struct {
 
 func (x *CreateSnapshotResponse) Reset() {
 	*x = CreateSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6634,7 +7011,7 @@ func (x *CreateSnapshotResponse) String() string {
 func (*CreateSnapshotResponse) ProtoMessage() {}
 
 func (x *CreateSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6684,7 +7061,7 @@ type ExportSnapshotRequest struct {
 
 func (x *ExportSnapshotRequest) Reset() {
 	*x = ExportSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6696,7 +7073,7 @@ func (x *ExportSnapshotRequest) String() string {
 func (*ExportSnapshotRequest) ProtoMessage() {}
 
 func (x *ExportSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6807,7 +7184,7 @@ type ExportSnapshotResponse struct {
 
 func (x *ExportSnapshotResponse) Reset() {
 	*x = ExportSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6819,7 +7196,7 @@ func (x *ExportSnapshotResponse) String() string {
 func (*ExportSnapshotResponse) ProtoMessage() {}
 
 func (x *ExportSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6866,7 +7243,7 @@ type DeleteSnapshotsRequest struct {
 
 func (x *DeleteSnapshotsRequest) Reset() {
 	*x = DeleteSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6878,7 +7255,7 @@ func (x *DeleteSnapshotsRequest) String() string {
 func (*DeleteSnapshotsRequest) ProtoMessage() {}
 
 func (x *DeleteSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6949,7 +7326,7 @@ type DeleteSnapshotsResponse struct {
 
 func (x *DeleteSnapshotsResponse) Reset() {
 	*x = DeleteSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6961,7 +7338,7 @@ func (x *DeleteSnapshotsResponse) String() string {
 func (*DeleteSnapshotsResponse) ProtoMessage() {}
 
 func (x *DeleteSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7374,7 @@ type PruneSnapshotsRequest struct {
 
 func (x *PruneSnapshotsRequest) Reset() {
 	*x = PruneSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7009,7 +7386,7 @@ func (x *PruneSnapshotsRequest) String() string {
 func (*PruneSnapshotsRequest) ProtoMessage() {}
 
 func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7120,7 +7497,7 @@ type PruneSnapshotsResponse struct {
 
 func (x *PruneSnapshotsResponse) Reset() {
 	*x = PruneSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7132,7 +7509,7 @@ func (x *PruneSnapshotsResponse) String() string {
 func (*PruneSnapshotsResponse) ProtoMessage() {}
 
 func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7178,7 +7555,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7190,7 +7567,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7239,7 +7616,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7251,7 +7628,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7538,16 +7915,41 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"<\n" +
 	"\x0eGetJobResponse\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\x7f\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\xe8\x01\n" +
 	"\x0fListJobsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x1b\n" +
 	"\tpage_size\x18\x03 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x04 \x01(\tR\tpageToken\"j\n" +
+	"page_token\x18\x04 \x01(\tR\tpageToken\x126\n" +
+	"\x06filter\x18\x05 \x01(\v2\x1e.waterwheel.admin.v1.JobFilterR\x06filter\x12\x19\n" +
+	"\border_by\x18\x06 \x01(\tR\aorderBy\x12\x14\n" +
+	"\x05light\x18\a \x01(\bR\x05light\"\xb6\x01\n" +
+	"\tJobFilter\x12\x1f\n" +
+	"\vall_tenants\x18\x01 \x01(\bR\n" +
+	"allTenants\x12%\n" +
+	"\x0elabel_selector\x18\x02 \x01(\tR\rlabelSelector\x12\x16\n" +
+	"\x06states\x18\x03 \x03(\tR\x06states\x12\x12\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\x12!\n" +
+	"\fneeds_person\x18\x05 \x01(\bR\vneedsPerson\x12\x12\n" +
+	"\x04name\x18\x06 \x01(\tR\x04name\"\xc3\x01\n" +
 	"\x10ListJobsResponse\x12.\n" +
 	"\x05items\x18\x01 \x03(\v2\x18.waterwheel.flink.v1.JobR\x05items\x12&\n" +
-	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"D\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x126\n" +
+	"\x06counts\x18\x03 \x01(\v2\x1e.waterwheel.admin.v1.JobCountsR\x06counts\x12\x1f\n" +
+	"\vwatch_token\x18\x04 \x01(\tR\n" +
+	"watchToken\"\xa8\x02\n" +
+	"\tJobCounts\x12\x14\n" +
+	"\x05total\x18\x01 \x01(\x05R\x05total\x12F\n" +
+	"\bby_state\x18\x02 \x03(\v2+.waterwheel.admin.v1.JobCounts.ByStateEntryR\abyState\x12\x14\n" +
+	"\x05ready\x18\x03 \x01(\x05R\x05ready\x12!\n" +
+	"\fneeds_person\x18\x04 \x01(\x05R\vneedsPerson\x12\x1a\n" +
+	"\bcritical\x18\x05 \x01(\x05R\bcritical\x12\x14\n" +
+	"\x05stale\x18\x06 \x01(\x05R\x05stale\x12\x16\n" +
+	"\x06moving\x18\a \x01(\x05R\x06moving\x1a:\n" +
+	"\fByStateEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\"D\n" +
 	"\x16ListJobVersionsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"P\n" +
@@ -7701,7 +8103,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 84)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 87)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -7756,178 +8158,184 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*GetJobRequest)(nil),             // 50: waterwheel.admin.v1.GetJobRequest
 	(*GetJobResponse)(nil),            // 51: waterwheel.admin.v1.GetJobResponse
 	(*ListJobsRequest)(nil),           // 52: waterwheel.admin.v1.ListJobsRequest
-	(*ListJobsResponse)(nil),          // 53: waterwheel.admin.v1.ListJobsResponse
-	(*ListJobVersionsRequest)(nil),    // 54: waterwheel.admin.v1.ListJobVersionsRequest
-	(*ListJobVersionsResponse)(nil),   // 55: waterwheel.admin.v1.ListJobVersionsResponse
-	(*JobVersion)(nil),                // 56: waterwheel.admin.v1.JobVersion
-	(*DeleteJobRequest)(nil),          // 57: waterwheel.admin.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),         // 58: waterwheel.admin.v1.DeleteJobResponse
-	(*RestartJobRequest)(nil),         // 59: waterwheel.admin.v1.RestartJobRequest
-	(*RestartJobResponse)(nil),        // 60: waterwheel.admin.v1.RestartJobResponse
-	(*AnswerDecisionRequest)(nil),     // 61: waterwheel.admin.v1.AnswerDecisionRequest
-	(*AnswerDecisionResponse)(nil),    // 62: waterwheel.admin.v1.AnswerDecisionResponse
-	(*MoveJobRequest)(nil),            // 63: waterwheel.admin.v1.MoveJobRequest
-	(*MoveJobResponse)(nil),           // 64: waterwheel.admin.v1.MoveJobResponse
-	(*ExplainPlacementRequest)(nil),   // 65: waterwheel.admin.v1.ExplainPlacementRequest
-	(*ExplainPlacementResponse)(nil),  // 66: waterwheel.admin.v1.ExplainPlacementResponse
-	(*Candidate)(nil),                 // 67: waterwheel.admin.v1.Candidate
-	(*GetJobFiguresRequest)(nil),      // 68: waterwheel.admin.v1.GetJobFiguresRequest
-	(*GetJobFiguresResponse)(nil),     // 69: waterwheel.admin.v1.GetJobFiguresResponse
-	(*ListSnapshotsRequest)(nil),      // 70: waterwheel.admin.v1.ListSnapshotsRequest
-	(*ListSnapshotsResponse)(nil),     // 71: waterwheel.admin.v1.ListSnapshotsResponse
-	(*CreateSnapshotRequest)(nil),     // 72: waterwheel.admin.v1.CreateSnapshotRequest
-	(*CreateSnapshotResponse)(nil),    // 73: waterwheel.admin.v1.CreateSnapshotResponse
-	(*ExportSnapshotRequest)(nil),     // 74: waterwheel.admin.v1.ExportSnapshotRequest
-	(*ExportSnapshotResponse)(nil),    // 75: waterwheel.admin.v1.ExportSnapshotResponse
-	(*DeleteSnapshotsRequest)(nil),    // 76: waterwheel.admin.v1.DeleteSnapshotsRequest
-	(*DeleteSnapshotsResponse)(nil),   // 77: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*PruneSnapshotsRequest)(nil),     // 78: waterwheel.admin.v1.PruneSnapshotsRequest
-	(*PruneSnapshotsResponse)(nil),    // 79: waterwheel.admin.v1.PruneSnapshotsResponse
-	(*BadFields)(nil),                 // 80: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 81: waterwheel.admin.v1.BadField
-	nil,                               // 82: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 83: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	(*v1.HealingRule)(nil),            // 84: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 85: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),       // 86: google.protobuf.Duration
-	(*v1.Job)(nil),                    // 87: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 88: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 89: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 90: waterwheel.flink.v1.Inventory
+	(*JobFilter)(nil),                 // 53: waterwheel.admin.v1.JobFilter
+	(*ListJobsResponse)(nil),          // 54: waterwheel.admin.v1.ListJobsResponse
+	(*JobCounts)(nil),                 // 55: waterwheel.admin.v1.JobCounts
+	(*ListJobVersionsRequest)(nil),    // 56: waterwheel.admin.v1.ListJobVersionsRequest
+	(*ListJobVersionsResponse)(nil),   // 57: waterwheel.admin.v1.ListJobVersionsResponse
+	(*JobVersion)(nil),                // 58: waterwheel.admin.v1.JobVersion
+	(*DeleteJobRequest)(nil),          // 59: waterwheel.admin.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),         // 60: waterwheel.admin.v1.DeleteJobResponse
+	(*RestartJobRequest)(nil),         // 61: waterwheel.admin.v1.RestartJobRequest
+	(*RestartJobResponse)(nil),        // 62: waterwheel.admin.v1.RestartJobResponse
+	(*AnswerDecisionRequest)(nil),     // 63: waterwheel.admin.v1.AnswerDecisionRequest
+	(*AnswerDecisionResponse)(nil),    // 64: waterwheel.admin.v1.AnswerDecisionResponse
+	(*MoveJobRequest)(nil),            // 65: waterwheel.admin.v1.MoveJobRequest
+	(*MoveJobResponse)(nil),           // 66: waterwheel.admin.v1.MoveJobResponse
+	(*ExplainPlacementRequest)(nil),   // 67: waterwheel.admin.v1.ExplainPlacementRequest
+	(*ExplainPlacementResponse)(nil),  // 68: waterwheel.admin.v1.ExplainPlacementResponse
+	(*Candidate)(nil),                 // 69: waterwheel.admin.v1.Candidate
+	(*GetJobFiguresRequest)(nil),      // 70: waterwheel.admin.v1.GetJobFiguresRequest
+	(*GetJobFiguresResponse)(nil),     // 71: waterwheel.admin.v1.GetJobFiguresResponse
+	(*ListSnapshotsRequest)(nil),      // 72: waterwheel.admin.v1.ListSnapshotsRequest
+	(*ListSnapshotsResponse)(nil),     // 73: waterwheel.admin.v1.ListSnapshotsResponse
+	(*CreateSnapshotRequest)(nil),     // 74: waterwheel.admin.v1.CreateSnapshotRequest
+	(*CreateSnapshotResponse)(nil),    // 75: waterwheel.admin.v1.CreateSnapshotResponse
+	(*ExportSnapshotRequest)(nil),     // 76: waterwheel.admin.v1.ExportSnapshotRequest
+	(*ExportSnapshotResponse)(nil),    // 77: waterwheel.admin.v1.ExportSnapshotResponse
+	(*DeleteSnapshotsRequest)(nil),    // 78: waterwheel.admin.v1.DeleteSnapshotsRequest
+	(*DeleteSnapshotsResponse)(nil),   // 79: waterwheel.admin.v1.DeleteSnapshotsResponse
+	(*PruneSnapshotsRequest)(nil),     // 80: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 81: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 82: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 83: waterwheel.admin.v1.BadField
+	nil,                               // 84: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 85: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	nil,                               // 86: waterwheel.admin.v1.JobCounts.ByStateEntry
+	(*v1.HealingRule)(nil),            // 87: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 88: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),       // 89: google.protobuf.Duration
+	(*v1.Job)(nil),                    // 90: waterwheel.flink.v1.Job
+	(*v1.JobSpec)(nil),                // 91: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 92: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 93: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,  // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
 	4,  // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	84, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	84, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	85, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	87, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	87, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	88, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
 	11, // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
 	14, // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
 	15, // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
-	85, // 8: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	85, // 9: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	85, // 10: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	85, // 11: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	82, // 12: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	88, // 8: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	88, // 9: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	88, // 10: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	88, // 11: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	84, // 12: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
 	21, // 13: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	85, // 14: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	86, // 15: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	85, // 16: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	83, // 17: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	88, // 14: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	89, // 15: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	88, // 16: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	85, // 17: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
 	20, // 18: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
 	22, // 19: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	20, // 20: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
 	22, // 21: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	22, // 22: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
 	20, // 23: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	85, // 24: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	88, // 24: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
 	20, // 25: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
 	20, // 26: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	87, // 27: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	87, // 28: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	87, // 29: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	90, // 27: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	90, // 28: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	90, // 29: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
 	43, // 30: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
 	40, // 31: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
 	44, // 32: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	81, // 33: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	87, // 34: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	83, // 33: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	90, // 34: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
 	49, // 35: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	87, // 36: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	85, // 37: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	87, // 38: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	87, // 39: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	56, // 40: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	85, // 41: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	49, // 42: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	88, // 43: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	87, // 44: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	87, // 45: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	85, // 46: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	87, // 47: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	49, // 48: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	87, // 49: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	22, // 50: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	67, // 51: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	89, // 52: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	89, // 53: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	90, // 54: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	85, // 55: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	85, // 56: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	85, // 57: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	81, // 58: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,  // 59: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,  // 60: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,  // 61: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,  // 62: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,  // 63: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12, // 64: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	16, // 65: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	18, // 66: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	31, // 67: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	33, // 68: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	35, // 69: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	37, // 70: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	23, // 71: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	25, // 72: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	27, // 73: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	29, // 74: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	39, // 75: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	41, // 76: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	45, // 77: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	47, // 78: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	50, // 79: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	52, // 80: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	54, // 81: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	57, // 82: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	59, // 83: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	61, // 84: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	63, // 85: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	65, // 86: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	68, // 87: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	70, // 88: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	72, // 89: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	74, // 90: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	76, // 91: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	78, // 92: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,  // 93: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,  // 94: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,  // 95: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,  // 96: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10, // 97: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13, // 98: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	17, // 99: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	19, // 100: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	32, // 101: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	34, // 102: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	36, // 103: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	38, // 104: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	24, // 105: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	26, // 106: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	28, // 107: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	30, // 108: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	40, // 109: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	42, // 110: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	46, // 111: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	48, // 112: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	51, // 113: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	53, // 114: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	55, // 115: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	58, // 116: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	60, // 117: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	62, // 118: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	64, // 119: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	66, // 120: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	69, // 121: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	71, // 122: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	73, // 123: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	75, // 124: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	77, // 125: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	79, // 126: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	93, // [93:127] is the sub-list for method output_type
-	59, // [59:93] is the sub-list for method input_type
-	59, // [59:59] is the sub-list for extension type_name
-	59, // [59:59] is the sub-list for extension extendee
-	0,  // [0:59] is the sub-list for field type_name
+	90, // 36: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	88, // 37: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	90, // 38: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	53, // 39: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	90, // 40: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	55, // 41: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	86, // 42: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	58, // 43: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	88, // 44: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	49, // 45: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	91, // 46: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	90, // 47: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	90, // 48: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	88, // 49: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	90, // 50: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	49, // 51: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	90, // 52: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	22, // 53: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	69, // 54: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	92, // 55: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	92, // 56: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	93, // 57: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	88, // 58: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	88, // 59: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	88, // 60: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	83, // 61: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,  // 62: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,  // 63: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,  // 64: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,  // 65: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,  // 66: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12, // 67: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	16, // 68: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	18, // 69: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	31, // 70: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	33, // 71: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	35, // 72: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	37, // 73: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	23, // 74: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	25, // 75: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	27, // 76: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	29, // 77: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	39, // 78: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	41, // 79: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	45, // 80: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	47, // 81: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	50, // 82: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	52, // 83: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	56, // 84: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	59, // 85: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	61, // 86: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	63, // 87: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	65, // 88: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	67, // 89: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	70, // 90: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	72, // 91: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	74, // 92: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	76, // 93: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	78, // 94: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	80, // 95: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,  // 96: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,  // 97: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,  // 98: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,  // 99: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10, // 100: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13, // 101: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	17, // 102: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	19, // 103: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	32, // 104: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	34, // 105: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	36, // 106: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	38, // 107: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	24, // 108: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	26, // 109: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	28, // 110: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	30, // 111: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	40, // 112: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	42, // 113: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	46, // 114: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	48, // 115: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	51, // 116: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	54, // 117: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	57, // 118: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	60, // 119: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	62, // 120: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	64, // 121: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	66, // 122: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	68, // 123: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	71, // 124: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	73, // 125: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	75, // 126: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	77, // 127: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	79, // 128: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	81, // 129: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	96, // [96:130] is the sub-list for method output_type
+	62, // [62:96] is the sub-list for method input_type
+	62, // [62:62] is the sub-list for extension type_name
+	62, // [62:62] is the sub-list for extension extendee
+	0,  // [0:62] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -7941,7 +8349,7 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   84,
+			NumMessages:   87,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

@@ -2927,6 +2927,7 @@ type JobStatus struct {
 	xxx_hidden_Decisions            *[]*Decision           `protobuf:"bytes,29,rep,name=decisions"`
 	xxx_hidden_Overrides            *[]*Override           `protobuf:"bytes,30,rep,name=overrides"`
 	xxx_hidden_DecisionsPausedUntil *timestamppb.Timestamp `protobuf:"bytes,31,opt,name=decisions_paused_until,json=decisionsPausedUntil"`
+	xxx_hidden_Summary              *Summary               `protobuf:"bytes,32,opt,name=summary"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3185,6 +3186,13 @@ func (x *JobStatus) GetDecisionsPausedUntil() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *JobStatus) GetSummary() *Summary {
+	if x != nil {
+		return x.xxx_hidden_Summary
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3309,6 +3317,10 @@ func (x *JobStatus) SetDecisionsPausedUntil(v *timestamppb.Timestamp) {
 	x.xxx_hidden_DecisionsPausedUntil = v
 }
 
+func (x *JobStatus) SetSummary(v *Summary) {
+	x.xxx_hidden_Summary = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3400,6 +3412,13 @@ func (x *JobStatus) HasDecisionsPausedUntil() bool {
 	return x.xxx_hidden_DecisionsPausedUntil != nil
 }
 
+func (x *JobStatus) HasSummary() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Summary != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3450,6 +3469,10 @@ func (x *JobStatus) ClearFigures() {
 
 func (x *JobStatus) ClearDecisionsPausedUntil() {
 	x.xxx_hidden_DecisionsPausedUntil = nil
+}
+
+func (x *JobStatus) ClearSummary() {
+	x.xxx_hidden_Summary = nil
 }
 
 type JobStatus_builder struct {
@@ -3507,6 +3530,8 @@ type JobStatus_builder struct {
 	Overrides []*Override
 	// The agent decides nothing more about the job until then. Set by the hub; absent: decisions are not paused.
 	DecisionsPausedUntil *timestamppb.Timestamp
+	// What the hub concludes from the rest of the status. Older hubs do not set it.
+	Summary *Summary
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -3544,6 +3569,467 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Decisions = &b.Decisions
 	x.xxx_hidden_Overrides = &b.Overrides
 	x.xxx_hidden_DecisionsPausedUntil = b.DecisionsPausedUntil
+	x.xxx_hidden_Summary = b.Summary
+	return m0
+}
+
+// Summary is what a client shows of a job.
+type Summary struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Ready       bool                   `protobuf:"varint,1,opt,name=ready"`
+	xxx_hidden_Current     bool                   `protobuf:"varint,2,opt,name=current"`
+	xxx_hidden_UpToDate    bool                   `protobuf:"varint,3,opt,name=up_to_date,json=upToDate"`
+	xxx_hidden_Stuck       bool                   `protobuf:"varint,4,opt,name=stuck"`
+	xxx_hidden_Suspended   bool                   `protobuf:"varint,5,opt,name=suspended"`
+	xxx_hidden_Message     string                 `protobuf:"bytes,6,opt,name=message"`
+	xxx_hidden_NeedsPerson bool                   `protobuf:"varint,7,opt,name=needs_person,json=needsPerson"`
+	xxx_hidden_Severity    string                 `protobuf:"bytes,8,opt,name=severity"`
+	xxx_hidden_Reason      string                 `protobuf:"bytes,9,opt,name=reason"`
+	xxx_hidden_Since       *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=since"`
+	xxx_hidden_Remedies    *[]*Remedy             `protobuf:"bytes,11,rep,name=remedies"`
+	xxx_hidden_LagHistory  []float32              `protobuf:"fixed32,12,rep,packed,name=lag_history,json=lagHistory"`
+	xxx_hidden_LagUnit     string                 `protobuf:"bytes,13,opt,name=lag_unit,json=lagUnit"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *Summary) Reset() {
+	*x = Summary{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Summary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Summary) ProtoMessage() {}
+
+func (x *Summary) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Summary) GetReady() bool {
+	if x != nil {
+		return x.xxx_hidden_Ready
+	}
+	return false
+}
+
+func (x *Summary) GetCurrent() bool {
+	if x != nil {
+		return x.xxx_hidden_Current
+	}
+	return false
+}
+
+func (x *Summary) GetUpToDate() bool {
+	if x != nil {
+		return x.xxx_hidden_UpToDate
+	}
+	return false
+}
+
+func (x *Summary) GetStuck() bool {
+	if x != nil {
+		return x.xxx_hidden_Stuck
+	}
+	return false
+}
+
+func (x *Summary) GetSuspended() bool {
+	if x != nil {
+		return x.xxx_hidden_Suspended
+	}
+	return false
+}
+
+func (x *Summary) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *Summary) GetNeedsPerson() bool {
+	if x != nil {
+		return x.xxx_hidden_NeedsPerson
+	}
+	return false
+}
+
+func (x *Summary) GetSeverity() string {
+	if x != nil {
+		return x.xxx_hidden_Severity
+	}
+	return ""
+}
+
+func (x *Summary) GetReason() string {
+	if x != nil {
+		return x.xxx_hidden_Reason
+	}
+	return ""
+}
+
+func (x *Summary) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_Since
+	}
+	return nil
+}
+
+func (x *Summary) GetRemedies() []*Remedy {
+	if x != nil {
+		if x.xxx_hidden_Remedies != nil {
+			return *x.xxx_hidden_Remedies
+		}
+	}
+	return nil
+}
+
+func (x *Summary) GetLagHistory() []float32 {
+	if x != nil {
+		return x.xxx_hidden_LagHistory
+	}
+	return nil
+}
+
+func (x *Summary) GetLagUnit() string {
+	if x != nil {
+		return x.xxx_hidden_LagUnit
+	}
+	return ""
+}
+
+func (x *Summary) SetReady(v bool) {
+	x.xxx_hidden_Ready = v
+}
+
+func (x *Summary) SetCurrent(v bool) {
+	x.xxx_hidden_Current = v
+}
+
+func (x *Summary) SetUpToDate(v bool) {
+	x.xxx_hidden_UpToDate = v
+}
+
+func (x *Summary) SetStuck(v bool) {
+	x.xxx_hidden_Stuck = v
+}
+
+func (x *Summary) SetSuspended(v bool) {
+	x.xxx_hidden_Suspended = v
+}
+
+func (x *Summary) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+func (x *Summary) SetNeedsPerson(v bool) {
+	x.xxx_hidden_NeedsPerson = v
+}
+
+func (x *Summary) SetSeverity(v string) {
+	x.xxx_hidden_Severity = v
+}
+
+func (x *Summary) SetReason(v string) {
+	x.xxx_hidden_Reason = v
+}
+
+func (x *Summary) SetSince(v *timestamppb.Timestamp) {
+	x.xxx_hidden_Since = v
+}
+
+func (x *Summary) SetRemedies(v []*Remedy) {
+	x.xxx_hidden_Remedies = &v
+}
+
+func (x *Summary) SetLagHistory(v []float32) {
+	x.xxx_hidden_LagHistory = v
+}
+
+func (x *Summary) SetLagUnit(v string) {
+	x.xxx_hidden_LagUnit = v
+}
+
+func (x *Summary) HasSince() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Since != nil
+}
+
+func (x *Summary) ClearSince() {
+	x.xxx_hidden_Since = nil
+}
+
+type Summary_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The job is known to run its newest spec now.
+	Ready bool
+	// The status is live, and knows the newest spec and the last restart.
+	Current bool
+	// The newest spec is carried out: the job is ready, or Suspended as asked, or Finished.
+	UpToDate bool
+	// The newest spec will not be carried out unless a person acts.
+	Stuck bool
+	// The spec asks for the job to be suspended.
+	Suspended bool
+	// One sentence: what the job does or waits for. Commands stand between backticks.
+	Message     string
+	NeedsPerson bool
+	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
+	Severity string
+	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
+	// Disconnected or Lagging.
+	Reason string
+	// With needs_person: since when. Absent: not known.
+	Since *timestamppb.Timestamp
+	// What a person can do, the usual choice first.
+	Remedies []*Remedy
+	// Lag in the last hour, oldest first: at most 20 means of three minutes each; -1: not known. Only in the light view of lists.
+	LagHistory []float32
+	// The unit of lag_history: seconds or records.
+	LagUnit string
+}
+
+func (b0 Summary_builder) Build() *Summary {
+	m0 := &Summary{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Ready = b.Ready
+	x.xxx_hidden_Current = b.Current
+	x.xxx_hidden_UpToDate = b.UpToDate
+	x.xxx_hidden_Stuck = b.Stuck
+	x.xxx_hidden_Suspended = b.Suspended
+	x.xxx_hidden_Message = b.Message
+	x.xxx_hidden_NeedsPerson = b.NeedsPerson
+	x.xxx_hidden_Severity = b.Severity
+	x.xxx_hidden_Reason = b.Reason
+	x.xxx_hidden_Since = b.Since
+	x.xxx_hidden_Remedies = &b.Remedies
+	x.xxx_hidden_LagHistory = b.LagHistory
+	x.xxx_hidden_LagUnit = b.LagUnit
+	return m0
+}
+
+// Remedy is one thing that a person can do about a job.
+type Remedy struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Title       string                 `protobuf:"bytes,1,opt,name=title"`
+	xxx_hidden_Command     string                 `protobuf:"bytes,2,opt,name=command"`
+	xxx_hidden_Action      string                 `protobuf:"bytes,3,opt,name=action"`
+	xxx_hidden_Input       string                 `protobuf:"bytes,4,opt,name=input"`
+	xxx_hidden_Confirm     bool                   `protobuf:"varint,5,opt,name=confirm"`
+	xxx_hidden_From        string                 `protobuf:"bytes,6,opt,name=from"`
+	xxx_hidden_Empty       bool                   `protobuf:"varint,7,opt,name=empty"`
+	xxx_hidden_NoSavepoint bool                   `protobuf:"varint,8,opt,name=no_savepoint,json=noSavepoint"`
+	xxx_hidden_Generation  int32                  `protobuf:"varint,9,opt,name=generation"`
+	xxx_hidden_Cluster     string                 `protobuf:"bytes,10,opt,name=cluster"`
+	xxx_hidden_Replace     bool                   `protobuf:"varint,11,opt,name=replace"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *Remedy) Reset() {
+	*x = Remedy{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Remedy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Remedy) ProtoMessage() {}
+
+func (x *Remedy) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Remedy) GetTitle() string {
+	if x != nil {
+		return x.xxx_hidden_Title
+	}
+	return ""
+}
+
+func (x *Remedy) GetCommand() string {
+	if x != nil {
+		return x.xxx_hidden_Command
+	}
+	return ""
+}
+
+func (x *Remedy) GetAction() string {
+	if x != nil {
+		return x.xxx_hidden_Action
+	}
+	return ""
+}
+
+func (x *Remedy) GetInput() string {
+	if x != nil {
+		return x.xxx_hidden_Input
+	}
+	return ""
+}
+
+func (x *Remedy) GetConfirm() bool {
+	if x != nil {
+		return x.xxx_hidden_Confirm
+	}
+	return false
+}
+
+func (x *Remedy) GetFrom() string {
+	if x != nil {
+		return x.xxx_hidden_From
+	}
+	return ""
+}
+
+func (x *Remedy) GetEmpty() bool {
+	if x != nil {
+		return x.xxx_hidden_Empty
+	}
+	return false
+}
+
+func (x *Remedy) GetNoSavepoint() bool {
+	if x != nil {
+		return x.xxx_hidden_NoSavepoint
+	}
+	return false
+}
+
+func (x *Remedy) GetGeneration() int32 {
+	if x != nil {
+		return x.xxx_hidden_Generation
+	}
+	return 0
+}
+
+func (x *Remedy) GetCluster() string {
+	if x != nil {
+		return x.xxx_hidden_Cluster
+	}
+	return ""
+}
+
+func (x *Remedy) GetReplace() bool {
+	if x != nil {
+		return x.xxx_hidden_Replace
+	}
+	return false
+}
+
+func (x *Remedy) SetTitle(v string) {
+	x.xxx_hidden_Title = v
+}
+
+func (x *Remedy) SetCommand(v string) {
+	x.xxx_hidden_Command = v
+}
+
+func (x *Remedy) SetAction(v string) {
+	x.xxx_hidden_Action = v
+}
+
+func (x *Remedy) SetInput(v string) {
+	x.xxx_hidden_Input = v
+}
+
+func (x *Remedy) SetConfirm(v bool) {
+	x.xxx_hidden_Confirm = v
+}
+
+func (x *Remedy) SetFrom(v string) {
+	x.xxx_hidden_From = v
+}
+
+func (x *Remedy) SetEmpty(v bool) {
+	x.xxx_hidden_Empty = v
+}
+
+func (x *Remedy) SetNoSavepoint(v bool) {
+	x.xxx_hidden_NoSavepoint = v
+}
+
+func (x *Remedy) SetGeneration(v int32) {
+	x.xxx_hidden_Generation = v
+}
+
+func (x *Remedy) SetCluster(v string) {
+	x.xxx_hidden_Cluster = v
+}
+
+func (x *Remedy) SetReplace(v bool) {
+	x.xxx_hidden_Replace = v
+}
+
+type Remedy_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// For a button, such as "Restart".
+	Title string
+	// The same as a command line, with its tenant. A word in capitals stands for the input.
+	Command string
+	// The call that carries it out, for this job:
+	// restart: RestartJob with from, empty and no_savepoint. rollback: RollBackJob with generation. resume: ResumeJob.
+	// move: MoveJob with cluster. cancel-move: MoveJob with cancel. delete: DeleteJob. edit: ApplyManifest.
+	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
+	// invite: InviteCluster for the job's cluster, with replace. Empty: there is only the command.
+	Action string
+	// The field below that the person has to fill in first: from, cluster or generation. Empty: none.
+	Input string
+	// It can lose state or repeat output, so ask before.
+	Confirm     bool
+	From        string
+	Empty       bool
+	NoSavepoint bool
+	// 0: the hub chooses.
+	Generation int32
+	Cluster    string
+	Replace    bool
+}
+
+func (b0 Remedy_builder) Build() *Remedy {
+	m0 := &Remedy{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Title = b.Title
+	x.xxx_hidden_Command = b.Command
+	x.xxx_hidden_Action = b.Action
+	x.xxx_hidden_Input = b.Input
+	x.xxx_hidden_Confirm = b.Confirm
+	x.xxx_hidden_From = b.From
+	x.xxx_hidden_Empty = b.Empty
+	x.xxx_hidden_NoSavepoint = b.NoSavepoint
+	x.xxx_hidden_Generation = b.Generation
+	x.xxx_hidden_Cluster = b.Cluster
+	x.xxx_hidden_Replace = b.Replace
 	return m0
 }
 
@@ -3569,7 +4055,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3581,7 +4067,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3830,7 +4316,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3842,7 +4328,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3919,7 +4405,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3931,7 +4417,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4030,7 +4516,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4042,7 +4528,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4272,7 +4758,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4284,7 +4770,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4415,7 +4901,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4427,7 +4913,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4657,7 +5143,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4669,7 +5155,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4742,7 +5228,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4754,7 +5240,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +5345,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4871,7 +5357,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5006,7 +5492,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5018,7 +5504,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5129,7 +5615,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5141,7 +5627,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5315,7 +5801,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5327,7 +5813,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5480,7 +5966,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5492,7 +5978,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5617,7 +6103,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5629,7 +6115,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5704,7 +6190,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5716,7 +6202,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5830,7 +6316,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5842,7 +6328,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5953,7 +6439,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5965,7 +6451,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6052,7 +6538,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6064,7 +6550,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6322,7 +6808,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06memory\x18\x02 \x01(\tR\x06memory\x12\x14\n" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xd1\v\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x89\f\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -6358,7 +6844,40 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\afigures\x18\x1c \x01(\v2\x1c.waterwheel.flink.v1.FiguresR\afigures\x12;\n" +
 	"\tdecisions\x18\x1d \x03(\v2\x1d.waterwheel.flink.v1.DecisionR\tdecisions\x12;\n" +
 	"\toverrides\x18\x1e \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\x12P\n" +
-	"\x16decisions_paused_until\x18\x1f \x01(\v2\x1a.google.protobuf.TimestampR\x14decisionsPausedUntil\"\xc5\x03\n" +
+	"\x16decisions_paused_until\x18\x1f \x01(\v2\x1a.google.protobuf.TimestampR\x14decisionsPausedUntil\x126\n" +
+	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\"\xa3\x03\n" +
+	"\aSummary\x12\x14\n" +
+	"\x05ready\x18\x01 \x01(\bR\x05ready\x12\x18\n" +
+	"\acurrent\x18\x02 \x01(\bR\acurrent\x12\x1c\n" +
+	"\n" +
+	"up_to_date\x18\x03 \x01(\bR\bupToDate\x12\x14\n" +
+	"\x05stuck\x18\x04 \x01(\bR\x05stuck\x12\x1c\n" +
+	"\tsuspended\x18\x05 \x01(\bR\tsuspended\x12\x18\n" +
+	"\amessage\x18\x06 \x01(\tR\amessage\x12!\n" +
+	"\fneeds_person\x18\a \x01(\bR\vneedsPerson\x12\x1a\n" +
+	"\bseverity\x18\b \x01(\tR\bseverity\x12\x16\n" +
+	"\x06reason\x18\t \x01(\tR\x06reason\x120\n" +
+	"\x05since\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x127\n" +
+	"\bremedies\x18\v \x03(\v2\x1b.waterwheel.flink.v1.RemedyR\bremedies\x12\x1f\n" +
+	"\vlag_history\x18\f \x03(\x02R\n" +
+	"lagHistory\x12\x19\n" +
+	"\blag_unit\x18\r \x01(\tR\alagUnit\"\xa1\x02\n" +
+	"\x06Remedy\x12\x14\n" +
+	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
+	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
+	"\x06action\x18\x03 \x01(\tR\x06action\x12\x14\n" +
+	"\x05input\x18\x04 \x01(\tR\x05input\x12\x18\n" +
+	"\aconfirm\x18\x05 \x01(\bR\aconfirm\x12\x12\n" +
+	"\x04from\x18\x06 \x01(\tR\x04from\x12\x14\n" +
+	"\x05empty\x18\a \x01(\bR\x05empty\x12!\n" +
+	"\fno_savepoint\x18\b \x01(\bR\vnoSavepoint\x12\x1e\n" +
+	"\n" +
+	"generation\x18\t \x01(\x05R\n" +
+	"generation\x12\x18\n" +
+	"\acluster\x18\n" +
+	" \x01(\tR\acluster\x12\x18\n" +
+	"\areplace\x18\v \x01(\bR\areplace\"\xc5\x03\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x05R\x02id\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x0e\n" +
@@ -6499,7 +7018,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -6525,57 +7044,59 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 21: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 22: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 23: waterwheel.flink.v1.JobStatus
-	(*Decision)(nil),              // 24: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 25: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 26: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 27: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 28: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 29: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 30: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 31: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 32: waterwheel.flink.v1.Inventory
-	(*SnapshotResult)(nil),        // 33: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 34: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 35: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 36: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 37: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 38: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 39: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 40: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 41: waterwheel.flink.v1.Nack
-	nil,                           // 42: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 43: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 44: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 45: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 46: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 47: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 48: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 49: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 50: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 51: google.protobuf.Duration
+	(*Summary)(nil),               // 24: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 25: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 26: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 27: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 28: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 29: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 30: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 31: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 32: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 33: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 34: waterwheel.flink.v1.Inventory
+	(*SnapshotResult)(nil),        // 35: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 36: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 37: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 38: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 39: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 40: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 41: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 42: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 43: waterwheel.flink.v1.Nack
+	nil,                           // 44: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 45: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 46: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 47: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 48: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 49: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 50: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 51: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 52: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 53: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	23, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	42, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	49, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	49, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	43, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	44, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	51, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	51, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	45, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	16, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	18, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	19, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	20, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	21, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	44, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	46, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	22, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	15, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	14, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	6,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	9,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	3,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	45, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	50, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	47, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	52, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	4,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	5,  // 22: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	5,  // 23: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
@@ -6587,57 +7108,60 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	11, // 29: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	12, // 30: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	12, // 31: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	46, // 32: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	48, // 32: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	10, // 33: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	47, // 34: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	48, // 35: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	49, // 34: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	50, // 35: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	17, // 36: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	35, // 37: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	36, // 38: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	37, // 39: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	49, // 40: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	38, // 41: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	39, // 42: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	40, // 43: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	41, // 44: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	32, // 45: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	31, // 46: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	51, // 47: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	29, // 48: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	29, // 49: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	28, // 50: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	29, // 51: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	27, // 52: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	24, // 53: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	26, // 54: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	49, // 55: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	49, // 56: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	25, // 57: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	49, // 58: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	49, // 59: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	49, // 60: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	49, // 61: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	51, // 62: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	49, // 63: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	49, // 64: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	51, // 65: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	30, // 66: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	49, // 67: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	49, // 68: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	49, // 69: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	34, // 70: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	33, // 71: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	49, // 72: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	49, // 73: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	49, // 74: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	49, // 75: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	49, // 76: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	49, // 77: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	78, // [78:78] is the sub-list for method output_type
-	78, // [78:78] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	37, // 37: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	38, // 38: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	39, // 39: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	51, // 40: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	40, // 41: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	41, // 42: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	42, // 43: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	43, // 44: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	34, // 45: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	33, // 46: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	53, // 47: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	31, // 48: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	31, // 49: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	30, // 50: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	31, // 51: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	29, // 52: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	26, // 53: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	28, // 54: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	51, // 55: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	24, // 56: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	51, // 57: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	25, // 58: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	51, // 59: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	27, // 60: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	51, // 61: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	51, // 62: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	51, // 63: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	51, // 64: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	53, // 65: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	51, // 66: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	51, // 67: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	53, // 68: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	32, // 69: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	51, // 70: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	51, // 71: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	51, // 72: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	36, // 73: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	35, // 74: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	51, // 75: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	51, // 76: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	51, // 77: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	51, // 78: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	51, // 79: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	51, // 80: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	81, // [81:81] is the sub-list for method output_type
+	81, // [81:81] is the sub-list for method input_type
+	81, // [81:81] is the sub-list for extension type_name
+	81, // [81:81] is the sub-list for extension extendee
+	0,  // [0:81] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -6651,7 +7175,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   49,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

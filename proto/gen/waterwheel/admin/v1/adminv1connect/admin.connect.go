@@ -1012,6 +1012,7 @@ type JobServiceClient interface {
 	// end it again. The job's status has the result as `check`.
 	CheckJob(context.Context, *v1.CheckJobRequest) (*v1.CheckJobResponse, error)
 	GetJob(context.Context, *v1.GetJobRequest) (*v1.GetJobResponse, error)
+	// ListJobs filters, sorts, counts and pages. Each page is of the moment at which it is asked for.
 	ListJobs(context.Context, *v1.ListJobsRequest) (*v1.ListJobsResponse, error)
 	// ListJobVersions gives the last 50 specs of a job, oldest first, and who set them.
 	ListJobVersions(context.Context, *v1.ListJobVersionsRequest) (*v1.ListJobVersionsResponse, error)
@@ -1061,6 +1062,7 @@ type JobServiceHandler interface {
 	// end it again. The job's status has the result as `check`.
 	CheckJob(context.Context, *v1.CheckJobRequest) (*v1.CheckJobResponse, error)
 	GetJob(context.Context, *v1.GetJobRequest) (*v1.GetJobResponse, error)
+	// ListJobs filters, sorts, counts and pages. Each page is of the moment at which it is asked for.
 	ListJobs(context.Context, *v1.ListJobsRequest) (*v1.ListJobsResponse, error)
 	// ListJobVersions gives the last 50 specs of a job, oldest first, and who set them.
 	ListJobVersions(context.Context, *v1.ListJobVersionsRequest) (*v1.ListJobVersionsResponse, error)
