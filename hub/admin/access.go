@@ -87,8 +87,24 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.ClusterService/InviteCluster":     hub(access.Admin),
 	"/waterwheel.admin.v1.ClusterService/RemoveCluster":     hub(access.Admin),
 
+	"/waterwheel.admin.v1.FleetService/GetOverview": in(tenantFilter, access.Viewer),
+	"/waterwheel.admin.v1.FleetService/WatchJobs":   in(listed, access.Viewer),
+
+	"/waterwheel.admin.v1.JobActionService/PlanRollback":      in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobActionService/PlanSnapshotPrune": in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobActionService/PlanJobPrune":      in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobActionService/SuspendJob":        in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobActionService/ResumeJob":         in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.JobActionService/RollBackJob":       in(tenantField, access.Operator),
+
+	// The tenant of a text is known when it is read. Then the rule of the method of JobService applies too.
+	"/waterwheel.admin.v1.ManifestService/GetManifest":     in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.ManifestService/PreviewManifest": in(tenantFilter, access.Viewer),
+	"/waterwheel.admin.v1.ManifestService/CheckManifest":   in(tenantFilter, access.Operator),
+	"/waterwheel.admin.v1.ManifestService/ApplyManifest":   in(tenantFilter, access.Operator),
+
 	"/waterwheel.admin.v1.JobService/GetJob":           in(tenantField, access.Viewer),
-	"/waterwheel.admin.v1.JobService/ListJobs":         in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.JobService/ListJobs":         in(listed, access.Viewer),
 	"/waterwheel.admin.v1.JobService/ListJobVersions":  in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.JobService/GetJobFigures":    in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.JobService/ListSnapshots":    in(tenantField, access.Viewer),
@@ -117,6 +133,15 @@ func grantScope(req any) string   { return tenantOrHub(req.(*adminv1.CreateToken
 
 func manifest(req any) string {
 	return orDefault(req.(interface{ GetJob() *flinkv1.Job }).GetJob().GetMetadata().GetTenant())
+}
+
+// listed is the scope of a list or a watch.
+func listed(req any) string {
+	if req.(interface{ GetFilter() *adminv1.JobFilter }).GetFilter().GetAllTenants() {
+		return tenantFilter(req)
+	}
+
+	return tenantField(req)
 }
 
 func tenantOrHub(req any) string {
