@@ -200,6 +200,7 @@ func (h *Hub) wire(deps Deps) error {
 	if err != nil {
 		return err
 	}
+	stopping := make(chan struct{})
 	api := admin.Handler(admin.Config{
 		Store: h.store, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
 		Apply: changes.Apply, Notes: desired.Notes,
@@ -220,11 +221,12 @@ func (h *Hub) wire(deps Deps) error {
 		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
 		Session: h.session,
 		Now:     measured.Now, Past: measured.Past,
-		Explain: explain,
-		Count:   func(method, code string) { metrics.AdminRequests.Inc(method, code) },
-		Logger:  h.log,
+		Explain: explain, Stopping: stopping,
+		Count:  func(method, code string) { metrics.AdminRequests.Inc(method, code) },
+		Logger: h.log,
 	})
 	h.people = newAdminServer(source, domain, api, h.log)
+	h.people.RegisterOnShutdown(sync.OnceFunc(func() { close(stopping) }))
 
 	return h.cfg.Access.ShowPublicCertificate(h.people.TLSConfig, h.log)
 }

@@ -87,6 +87,9 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.ClusterService/InviteCluster":     hub(access.Admin),
 	"/waterwheel.admin.v1.ClusterService/RemoveCluster":     hub(access.Admin),
 
+	"/grpc.reflection.v1.ServerReflection/ServerReflectionInfo":      {caller: Admin, scope: anyTenant},
+	"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": {caller: Admin, scope: anyTenant},
+
 	"/waterwheel.admin.v1.FleetService/GetOverview": in(tenantFilter, access.Viewer),
 	"/waterwheel.admin.v1.FleetService/WatchJobs":   in(listed, access.Viewer),
 
@@ -128,8 +131,9 @@ var rules = map[string]rule{
 func anyTenant(any) string        { return "" }
 func tenantFilter(req any) string { return req.(interface{ GetTenant() string }).GetTenant() }
 func tenantField(req any) string  { return orDefault(tenantFilter(req)) }
-func tenantName(req any) string   { return orDefault(req.(interface{ GetName() string }).GetName()) }
-func grantScope(req any) string   { return tenantOrHub(req.(*adminv1.CreateTokenRequest).GetGrant()) }
+func tenantName(req any) string { return orDefault(req.(interface{ GetName() string }).GetName()) }
+
+func grantScope(req any) string { return tenantOrHub(req.(*adminv1.CreateTokenRequest).GetGrant()) }
 
 func manifest(req any) string {
 	return orDefault(req.(interface{ GetJob() *flinkv1.Job }).GetJob().GetMetadata().GetTenant())

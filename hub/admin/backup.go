@@ -23,24 +23,32 @@ const (
 
 type deadlinesKey struct{}
 
-// withDeadlines lets a backup move the deadlines of its request: it may take longer than other calls.
+// withDeadlines lets a backup or a watch move the deadlines of its request: it may take longer than other calls.
 func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == adminv1connect.RecoveryServiceCreateBackupProcedure {
+		if r.URL.Path == adminv1connect.RecoveryServiceCreateBackupProcedure || r.URL.Path == adminv1connect.FleetServiceWatchJobsProcedure {
 			r = r.WithContext(context.WithValue(r.Context(), deadlinesKey{}, http.NewResponseController(w)))
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
+// extend gives the request of a stream so much more time.
+func extend(ctx context.Context, by time.Duration) error {
+	c, ok := ctx.Value(deadlinesKey{}).(*http.ResponseController)
+	if !ok {
+		return nil
+	}
+	end := time.Now().Add(by)
+
+	return errors.Join(c.SetReadDeadline(end), c.SetWriteDeadline(end))
+}
+
 // CreateBackup implements RecoveryService.
 func (s *service) CreateBackup(ctx context.Context, _ *adminv1.CreateBackupRequest, stream adminv1connect.RecoveryServiceCreateBackupServerStream) error {
 	send := func(m adminv1.CreateBackupResponse_builder) error {
-		if c, ok := ctx.Value(deadlinesKey{}).(*http.ResponseController); ok {
-			end := time.Now().Add(backupStall)
-			if err := errors.Join(c.SetReadDeadline(end), c.SetWriteDeadline(end)); err != nil {
-				return err
-			}
+		if err := extend(ctx, backupStall); err != nil {
+			return err
 		}
 
 		return stream.Send(m.Build())

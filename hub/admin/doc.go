@@ -20,5 +20,5 @@
 //	PermissionDenied    the caller lacks the role
 //	Internal            a fault of the hub; its log says more
 //
-// It imports hub/store, the admin part of proto/gen, internal/{access,wire,identity,telemetry}, flink and Connect.
+// It imports hub/store, the admin part of proto/gen, internal/{access,choose,identity,manifest,summary,telemetry,wire}, flink and Connect.
 package admin

@@ -423,7 +423,7 @@ func TestStatusTellsItsAgeAndIsReadyOnlyWhileLive(t *testing.T) {
 	d := newDesk(t, nil)
 	d.fill(1)
 	ready := flink.Status{
-		State: flink.Running, Message: "Running", Term: 1,
+		State: flink.Running, Message: "Running", Term: 1, ObservedGeneration: 1, RecordedGeneration: 1,
 		Conditions: []flink.Condition{{Type: flink.ConditionReady, Status: flink.True, Reason: "Running"}},
 	}
 	get := func() (freshness, state, isReady, cluster string) {

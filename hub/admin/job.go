@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -132,60 +131,6 @@ func (s *service) namedJob(view *store.View, tenant, name string) (store.Job, er
 	}
 
 	return job, nil
-}
-
-// ListJobs implements JobService: by name, a page at a time. The pages are of the moments they are asked for.
-func (s *service) ListJobs(_ context.Context, req *adminv1.ListJobsRequest) (*adminv1.ListJobsResponse, error) {
-	view := s.cfg.Store.View()
-	tenant, err := tenantOf(&view, req.GetTenant())
-	if err != nil {
-		return nil, err
-	}
-	after, err := readPageToken(req.GetPageToken())
-	if err != nil {
-		return nil, err
-	}
-	size := int(req.GetPageSize())
-	switch {
-	case size < 0:
-		return nil, Refusal{Kind: Invalid, Text: "page_size must not be negative"}
-	case size == 0:
-		size = defaultPage
-	}
-	size = min(size, maxPage)
-	var jobs []store.Job // one more than a page, to know whether there is a next one
-	if name := req.GetCluster(); name == "" {
-		jobs = view.Jobs(tenant, after, size+1)
-	} else if jobs, err = s.jobsOf(&view, tenant, name, after, size+1); err != nil {
-		return nil, err
-	}
-	var resp adminv1.ListJobsResponse_builder
-	if len(jobs) > size {
-		jobs = jobs[:size]
-		resp.NextPageToken = pageToken(jobs[size-1].Name)
-	}
-	one := s.once()
-	for _, j := range jobs {
-		resp.Items = append(resp.Items, one.showAt(&view, j))
-	}
-
-	return resp.Build(), nil
-}
-
-// jobsOf are the jobs of a cluster in the order and form of View.Jobs.
-func (s *service) jobsOf(view *store.View, tenant, cluster, after string, limit int) ([]store.Job, error) {
-	c, ok := view.ClusterByName(cluster)
-	if !ok {
-		return nil, noCluster(view, cluster)
-	}
-	names := slices.DeleteFunc(view.JobNamesOf(c.UID, tenant), func(name string) bool { return name <= after })
-	slices.Sort(names)
-	jobs := make([]store.Job, min(len(names), limit))
-	for i := range jobs {
-		jobs[i], _ = view.JobByName(tenant, names[i])
-	}
-
-	return jobs, nil
 }
 
 // GetJobFigures implements JobService.

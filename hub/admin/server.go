@@ -10,6 +10,7 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"connectrpc.com/connect/v2/connectproto"
+	"connectrpc.com/grpcreflect/v2"
 	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -94,6 +95,9 @@ type Config struct {
 	// Explain says what kind of refusal an error of the funcs above is.
 	Explain func(error) Refusal
 
+	// Stopping is closed when the server shuts down. That ends the watches. nil: they end with their connections.
+	Stopping <-chan struct{}
+
 	// Count is told the code of every call, "ok" or as Connect spells it.
 	Count  func(method, code string)
 	Logger *slog.Logger
@@ -147,7 +151,7 @@ func Handler(cfg Config) http.Handler {
 	if cfg.Callers == nil {
 		cfg.Callers = certificatesOnly{}
 	}
-	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}}
+	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards()}
 	server := connect.NewServer(s.guard)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
@@ -157,6 +161,10 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterClusterServiceHandler(server, s)
 	adminv1connect.RegisterRootServiceHandler(server, s)
 	adminv1connect.RegisterJobServiceHandler(server, s)
+	adminv1connect.RegisterJobActionServiceHandler(server, s)
+	adminv1connect.RegisterManifestServiceHandler(server, s)
+	adminv1connect.RegisterFleetServiceHandler(server, s)
+	grpcreflect.Register(server)
 	adminv1connect.RegisterRecoveryServiceHandler(server, s)
 	// A misspelt field in JSON is refused, as it is in a manifest: dropping it would do something else than was asked.
 	json := connectproto.NewJSONCodec()
@@ -172,6 +180,8 @@ func Handler(cfg Config) http.Handler {
 type service struct {
 	cfg   Config
 	noisy *rate.Sometimes // bounds the log of refusals that anybody can cause
+
+	boards *boards
 }
 
 // once is the service for one request: it looks at each cluster's session once, however many jobs are shown.
@@ -187,5 +197,5 @@ func (s *service) once() *service {
 		return known
 	}
 
-	return &service{cfg: cfg, noisy: s.noisy}
+	return &service{cfg: cfg, noisy: s.noisy, boards: s.boards}
 }

@@ -80,7 +80,10 @@ func confine(view *store.View, p access.Principal, tenant string, req any) error
 		if to := req.GetCluster(); !req.GetCancel() && !owns(view, tenant, to) {
 			return notOwned(view, tenant, "cluster", to)
 		}
-	case *adminv1.ListJobsRequest:
+	case interface { // a list or a watch
+		GetFilter() *adminv1.JobFilter
+		GetCluster() string
+	}:
 		if c, ok := view.ClusterByName(req.GetCluster()); req.GetCluster() != "" && (!ok || !sees(p, c)) {
 			return noClusterFor(p, view, req.GetCluster())
 		}

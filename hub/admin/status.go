@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	summaries "github.com/waterwheel-io/waterwheel/internal/summary"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -49,11 +50,22 @@ func (s *service) show(job store.Job) *flinkv1.Job {
 
 // showAt is a job with its status: the agent's newest word on it, and what the hub adds.
 func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
+	return s.showAs(view, job, false)
+}
+
+// showAs is showAt, or the light view of lists: without the spec, and without what only the page of one job shows.
+func (s *service) showAs(view *store.View, job store.Job, light bool) *flinkv1.Job {
 	a, _ := view.Assignment(job.UID)
 	c, _ := view.Cluster(a.ClusterUID)
 	row, said := s.cfg.Store.Status(job.UID)
 	if said && row.Term < a.Term {
 		said = false // the last holder's word is not this one's
+	}
+	decisions := row.Status.Decisions
+	if light {
+		st := &row.Status
+		st.Transitions, st.Decisions, st.Links, st.Restored, st.Check.Report = nil, nil, flink.Links{}, flink.RestoredStatus{}, ""
+		job.Moves, job.Homes = nil, nil
 	}
 	session, now := s.cfg.Session(a.ClusterUID), time.Now()
 	fresh := Freshness(c, session, now)
@@ -78,6 +90,8 @@ func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
 		doubt(p, "RestartAsked", "Restart requested; the agent has not confirmed it yet")
 	case job.Deleting:
 		doubt(p, "Deleting", "Deletion requested; the agent has not confirmed it yet")
+	case p.GetRecordedGeneration() < job.Generation || p.GetObservedGeneration() != job.Generation:
+		notNewest(p, job.Generation)
 	}
 	if why := needsPerson(c, session, now); why != "" && c.State == store.ClusterJoined {
 		p.SetConditions(append(p.GetConditions(), flinkv1.Condition_builder{
@@ -90,12 +104,31 @@ func (s *service) showAt(view *store.View, job store.Job) *flinkv1.Job {
 	showDecisions(job, row, now, p)
 	s.showMoves(view, job, p)
 	s.advise(view, job, c, p)
+	message := p.GetMessage()
 	if now, ok := s.cfg.Now(job.UID); ok && fresh == Live {
 		p.SetFigures(wire.FiguresToProto(now))
-		p.SetMessage(withLag(p.GetMessage(), job.Spec.Autoscale, now, row.Status.Decisions))
+		p.SetMessage(withLag(message, job.Spec.Autoscale, now, decisions))
+	}
+	if light {
+		job.Spec, job.Annotations = flink.Spec{State: job.Spec.State}, nil
+	}
+	shown := wire.JobToProto(job.Job, strconv.FormatInt(int64(job.Revision), 10), job.DeletedAt, p)
+	p.SetSummary(summaries.Of(shown, p.GetMessage() != message))
+	if light {
+		shown.ClearSpec()
+		p.SetSettledGenerations(nil)
 	}
 
-	return wire.JobToProto(job.Job, strconv.FormatInt(int64(job.Revision), 10), job.DeletedAt, p)
+	return shown
+}
+
+// notNewest takes back that a job is ready: its agent said that of an earlier spec.
+func notNewest(p *flinkv1.JobStatus, generation int32) {
+	if c := summaries.Condition(p, flink.ConditionReady); c.GetStatus() == flink.True {
+		c.SetStatus(flink.False)
+		c.SetReason("SpecChanged")
+		c.SetMessage(fmt.Sprintf("Generation %d does not run yet; the last report is of generation %d", generation, p.GetObservedGeneration()))
+	}
 }
 
 // unheard is the status of a job that no agent has said anything about.

@@ -32,6 +32,8 @@ type shard struct {
 type said struct {
 	newest *StatusRow            // by the cluster that holds the job; nil: nothing, neither here nor on disk
 	beside map[string]*StatusRow // by clusters that do not hold it: it moves. Agents say it again, so it is not on disk
+
+	reports uint64 // how many rows were kept
 }
 
 func newObserved() *observed {
@@ -132,6 +134,7 @@ func (s *Store) say(jobUID string, fn func(*said) *StatusRow) {
 		return
 	}
 	sh.jobs[jobUID] = w
+	w.reports++
 	if kept := w.by(r.ClusterUID); r.Nack != nil || kept != nil && kept.Nack != nil {
 		s.observed.nacks.set(r.ClusterUID, jobUID, r.Nack != nil)
 	}

@@ -21,7 +21,8 @@ const messages = module + "/proto/gen"
 // knowers says, by import path, who may import it. The end-to-end programs may import anything.
 var knowers = map[string][]string{
 	messages: {
-		"proto/gen", "internal/wire", "internal/cli", "hub/session", "hub/admin", "hub/ca", "agent/session", "agent/enrol",
+		"proto/gen", "internal/wire", "internal/cli", "internal/summary", "internal/choose", "proto/client",
+		"hub/session", "hub/admin", "hub/ca", "agent/session", "agent/enrol",
 	},
 	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
 	"github.com/hashicorp/go-memdb": {"hub/store"},
@@ -79,6 +80,10 @@ func forbids(from, to string) string {
 	case "internal":
 		if !underAny(to, []string{"internal", "flink"}) {
 			return "internal is below hub and agent"
+		}
+	case "proto":
+		if !underAny(to, []string{"proto", "internal/identity", "internal/access"}) {
+			return "the client is for other programs, and stays small"
 		}
 	case "hub", "agent":
 		return forbidsPart(top, from, to)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -82,6 +83,15 @@ func (f Faults) Error() string {
 		lines[i] = fault.Error()
 	}
 	return strings.Join(lines, "\n")
+}
+
+// Cause reports whether a fault that was found later in a field comes of one of these: in the same place, or of a field that was
+// misspelt.
+func (f Faults) Cause(field string, line, col int) bool {
+	name := field[strings.LastIndexByte(field, '.')+1:]
+	return slices.ContainsFunc(f, func(o *Fault) bool {
+		return o.Line == line && o.Col == col || strings.Contains(o.Text, fmt.Sprintf("%q", name)) || strings.HasPrefix(o.Text, field+":")
+	})
 }
 
 // Read reads the documents of one file, whose name is used in messages only. A

@@ -21,6 +21,12 @@ func (d Document[M]) Within(field string, line, col int) (string, bool) {
 	return fmt.Sprintf("%s:%d:%d", t.file, t.before+line, t.indent+col), ok
 }
 
+// Text says where the text of a field is written line by line: in which file, after how many lines, and how far indented.
+func (d Document[M]) Text(field string) (file string, before, indent int, ok bool) {
+	t, ok := d.texts[field]
+	return t.file, t.before, t.indent, ok
+}
+
 // Include has Within name the file that the text of a field was read from.
 func (d Document[M]) Include(field, file string) { d.texts[field] = textAt{file: file} }
 

@@ -537,7 +537,7 @@ func (b0 WatchJobsRequest_builder) Build() *WatchJobsRequest {
 	return m0
 }
 
-// The first message comes at once. Without changes, one with only a token comes every 15 seconds.
+// The first message comes at once. Without changes, one without jobs comes every 5 seconds.
 type WatchJobsResponse struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Snapshot bool                   `protobuf:"varint,1,opt,name=snapshot"`

@@ -3793,7 +3793,7 @@ type Summary_builder struct {
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
 	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
-	// Disconnected or Lagging.
+	// Disconnected (a change waits for the cluster) or Lagging.
 	Reason string
 	// With needs_person: since when. Absent: not known.
 	Since *timestamppb.Timestamp

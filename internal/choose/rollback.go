@@ -1,0 +1,75 @@
+package choose
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+// Rollback is the manifest that takes a job back to a generation; nil: to the one before. The only error is that there is no such
+// version.
+func Rollback(j *flinkv1.Job, versions []*adminv1.JobVersion, to *int32) (manifest *flinkv1.Job, generation int32, err error) {
+	name, target := j.GetMetadata().GetName(), before(j, versions)
+	if to != nil {
+		target = version(versions, *to)
+	}
+	switch {
+	case target == nil && to != nil:
+		return nil, 0, fmt.Errorf("job %s has no generation %d: see waterwheel history %[1]s", name, *to)
+	case target == nil:
+		return nil, 0, fmt.Errorf("job %s has no earlier version: see waterwheel history %[1]s", name)
+	}
+	manifest = wire.Declared(j)
+	manifest.SetSpec(wire.SpecToProto(restored(j, versions, target)))
+	return manifest, target.GetGeneration(), nil
+}
+
+// before is the version that a job goes back to when no other is named: the one that runs, if that is not the newest,
+// else the last one that differs. nil: there is none. A move or a suspension makes no version to go back to.
+func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion {
+	differs := func(v *adminv1.JobVersion) bool {
+		return v != nil && v.GetGeneration() < j.GetMetadata().GetGeneration() &&
+			!flink.SpecEqual(flink.Default(restored(j, versions, v)), flink.Default(wire.SpecFromProto(j.GetSpec())))
+	}
+	if running := version(versions, j.GetStatus().GetObservedGeneration()); differs(running) {
+		return running
+	}
+	worked := j.GetStatus().GetSettledGenerations() // none: its agent does not say
+	for _, v := range slices.Backward(versions) {
+		if differs(v) && (len(worked) == 0 || slices.Contains(worked, v.GetGeneration())) {
+			return v
+		}
+	}
+	return nil
+}
+
+// restored is the spec that runs the program of an earlier version where the job is now.
+func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
+	last := wire.SpecFromProto(to.GetSpec())
+	spec := last.At(wire.SpecFromProto(j.GetSpec()))
+	for _, v := range versions[slices.Index(versions, to)+1:] {
+		next := wire.SpecFromProto(v.GetSpec())
+		moved := next.Cluster != last.Cluster || !next.Placement.Equal(last.Placement)
+		if moved && next.StateStorage != last.StateStorage {
+			spec.StateStorage = next.StateStorage // it belongs to the new cluster
+		}
+		if s := j.GetStatus(); v.GetGeneration() == s.GetObservedGeneration() && s.HasSnapshot() {
+			spec.StartFrom = next.StartFrom // the first start is over, and an earlier path may no longer exist
+		}
+		last = next
+	}
+	return spec
+}
+
+func version(versions []*adminv1.JobVersion, generation int32) *adminv1.JobVersion {
+	for _, v := range versions {
+		if v.GetGeneration() == generation {
+			return v
+		}
+	}
+	return nil
+}
