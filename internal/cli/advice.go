@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -45,8 +45,4 @@ func reworded(err error, change func(string) string) error {
 	return err
 }
 
-// moving reports whether it is still open in which cluster a job runs next.
-func moving(j *flinkv1.Job) bool {
-	m := j.GetStatus().GetMove()
-	return m != nil && !arrived(j) && m.GetPhase() != string(move.Undoing)
-}
+func moving(j *flinkv1.Job) bool { return summary.Moving(j.GetStatus()) }

@@ -28,24 +28,37 @@ func (a *app) applyCmd() *cobra.Command {
 	var files []string
 	var dry, check bool
 	var wait rollout
+	var prune pruning
 	cmd := &cobra.Command{
 		Use: "apply -f FILE", Short: "Create or update jobs from manifests", Args: args(0, 0),
-		Example: "  waterwheel apply -f job.yaml --wait\n  waterwheel get job clicks -o yaml | waterwheel apply -f -",
+		Example: "  waterwheel apply -f job.yaml --wait\n  waterwheel get job clicks -o yaml | waterwheel apply -f -\n" +
+			"  waterwheel apply -f jobs/ --prune -l team=ads",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.withManifests(cmd, args, files, func(h *hub, docs []document) error {
-				switch {
+			if err := prune.check(cmd); err != nil {
+				return err
+			}
+			return a.withManifests(cmd, args, files, func(h *hub, all []document) error {
+				docs, err := prune.chosen(cmd, all)
+				if err != nil {
+					return err
+				}
+				switch pruned, many, err := h.undeclared(cmd.Context(), prune, all, docs); {
+				case err != nil:
+					return err
 				case dry:
-					return h.previewAll(cmd, docs, checking{check, wait.timeout})
+					return previewPruned(cmd, pruned, h.previewAll(cmd, docs, checking{check, wait.timeout}))
 				case check:
 					return usagef("--check needs --dry-run")
+				default:
+					return a.applyAndPrune(cmd, h, docs, wait, pruned, many && !prune.yes)
 				}
-				return h.applyAll(cmd, docs, wait)
 			})
 		},
 	}
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file, directory, or - for stdin; can be repeated")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
 	wait.flags(cmd, "each job")
+	prune.flags(cmd)
 	checkFlags(cmd, &check, nil)
 	return cmd
 }
@@ -112,11 +125,7 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 			}
 			continue
 		}
-		say(cmd, "job/%s %s", d.Value.GetMetadata().GetName(), a.GetResult())
-		for _, note := range a.GetNotes() {
-			say(cmd, "  %s", oneLine(note))
-		}
-		sayReplaced(cmd, a.ApplyJobResponse)
+		sayApplied(cmd, d.Value.GetMetadata().GetName(), a.ApplyJobResponse)
 		applied, from[a.GetJob()] = append(applied, a.GetJob()), d
 	}
 	for _, j := range applied {
@@ -128,6 +137,14 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 		}
 	}
 	return failed.err()
+}
+
+func sayApplied(cmd *cobra.Command, name string, resp *adminv1.ApplyJobResponse) {
+	say(cmd, "job/%s %s", name, resp.GetResult())
+	for _, note := range resp.GetNotes() {
+		say(cmd, "  %s", oneLine(note))
+	}
+	sayReplaced(cmd, resp)
 }
 
 // apply sends one manifest. Without a generation in it, the one that the job

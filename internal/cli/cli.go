@@ -23,13 +23,15 @@ type app struct {
 	dial    func(contextName string) (*hub, error)
 	colour  func(io.Writer) bool
 
+	attended func(io.Reader) bool // a person can answer a question; nil: nobody can
+
 	context string // flag
 	tenant  string // flag
 }
 
 // New is the waterwheel command, with the verbs of other rooms added.
 func New(version string, extra ...*cobra.Command) *cobra.Command {
-	a := &app{version: version, os: runtime.GOOS, now: time.Now, colour: terminal}
+	a := &app{version: version, os: runtime.GOOS, now: time.Now, colour: terminal, attended: atTerminal}
 	a.dial = func(name string) (*hub, error) {
 		cfg, err := loadConfig()
 		if err != nil {
@@ -78,11 +80,13 @@ func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
 		a.failoverCmd(), a.drCmd(), a.deleteCmd(), a.clusterCmd(), a.tenantCmd(), a.adminCmd(), a.backupCmd(), a.recoverCmd(), configCmd(a), schemaCmd(), completionCmd())
 	root.AddCommand(a.loginCmd(), a.logoutCmd(), a.whoamiCmd(), a.tokenCmd())
 	root.AddCommand(a.rootCmd())
+	root.AddCommand(a.editCmd(), a.stateCmd(suspension), a.stateCmd(resumption))
 	extra = append(extra, build.Command("waterwheel", a.version))
 	for _, c := range extra {
 		adopt(c)
 	}
 	root.AddCommand(extra...)
+	groupCommands(root)
 	return root
 }
 
@@ -174,7 +178,7 @@ func named(kind, arg string) (string, error) {
 }
 
 func say(cmd *cobra.Command, format string, args ...any) {
-	fmt.Fprintf(cmd.OutOrStdout(), format+"\n", args...)
+	fmt.Fprintln(cmd.OutOrStdout(), asText(fmt.Sprintf(format, args...)))
 }
 
 // terminal reports whether colour may be written.

@@ -57,7 +57,7 @@ func report(w io.Writer, err error) int {
 		return ExitInterrupted
 	}
 	if faults, ok := errors.AsType[manifest.Faults](err); ok {
-		fmt.Fprintln(w, faults.Error())
+		fmt.Fprintln(w, asText(faults.Error()))
 		return ExitUsage
 	}
 	e, ok := errors.AsType[*exitError](err)
@@ -65,7 +65,7 @@ func report(w io.Writer, err error) int {
 		e = &exitError{code: ExitError, text: err.Error()}
 	}
 	for _, line := range e.bare {
-		fmt.Fprintln(w, line)
+		fmt.Fprintln(w, asText(line))
 	}
 	if e.text != "" {
 		fmt.Fprintln(w, "error: "+oneLine(e.text))
@@ -84,6 +84,16 @@ func oneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool {
 		return unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)
 	}), " ")
+}
+
+// asText keeps the lines of a text, and has a space in place of all else that would command the terminal.
+func asText(s string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && r != '\t' && unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return ' '
+		}
+		return r
+	}, s)
 }
 
 // explain turns an error of a call into one that says what to do.

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"connectrpc.com/connect/v2"
@@ -45,7 +43,7 @@ func (a *app) allFaults(ctx context.Context, docs []document, found manifest.Fau
 			continue
 		}
 		for _, f := range badFields(call) {
-			if line, col := d.Place(f.GetField()); !follows(f, line, col, own) {
+			if line, col := d.Place(f.GetField()); !own.Cause(f.GetField(), line, col) {
 				all = append(all, &manifest.Fault{File: d.File, Line: line, Col: col, Text: faultLine(f)})
 			}
 		}
@@ -57,13 +55,4 @@ func (a *app) allFaults(ctx context.Context, docs []document, found manifest.Fau
 		return cmp.Or(a.Line-b.Line, a.Col-b.Col)
 	})
 	return all
-}
-
-// follows reports whether a fault that the hub found comes of one that the file has: in the same place, or of a field that was
-// misspelt.
-func follows(f *adminv1.BadField, line, col int, own manifest.Faults) bool {
-	name := f.GetField()[strings.LastIndexByte(f.GetField(), '.')+1:]
-	return slices.ContainsFunc(own, func(o *manifest.Fault) bool {
-		return o.Line == line && o.Col == col || strings.Contains(o.Text, fmt.Sprintf("%q", name)) || strings.HasPrefix(o.Text, f.GetField()+":")
-	})
 }

@@ -34,6 +34,7 @@ const (
 	asWide  output = "wide"
 	asJSON  output = "json"
 	asYAML  output = "yaml"
+	asName  output = "name"
 )
 
 func (o *output) check() error {
@@ -61,26 +62,30 @@ type getter struct {
 	form  output
 	kind  string // jobs, clusters, tenants or moves
 	name  string // empty: all
-	inner string // cluster whose jobs are wanted
+	among selection
 
 	// Of a watch only:
 	errs io.Writer
+	jobs *mirror
 	last []proto.Message // what was there at the last look
 	away bool            // the hub does not answer since, and that was said
 }
 
 func (a *app) getCmd() *cobra.Command {
-	g := getter{app: a}
+	g := getter{app: a, jobs: new(mirror)}
 	var watch bool
 	cmd := &cobra.Command{
 		Use: "get jobs|clusters|tenants|moves [NAME]", Short: "List jobs, clusters, tenants or moves, or show one of them", Args: args(1, 2),
-		Example: "  waterwheel get jobs -o wide\n  waterwheel get job clicks -o yaml\n  waterwheel get clusters -w",
+		Example: "  waterwheel get jobs -o wide\n  waterwheel get job clicks -o yaml\n  waterwheel get jobs -A -l team=ads\n  waterwheel get clusters -w",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := g.form.check(); err != nil {
-				return err
+			if g.form != asName && g.form.check() != nil {
+				return usagef("-o %s: must be wide, json or yaml, or name", g.form)
 			}
 			var err error
 			if g.kind, g.name, err = object(args, "tenants", "moves"); err != nil {
+				return err
+			}
+			if err := g.checkSelection(cmd); err != nil {
 				return err
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
@@ -92,10 +97,23 @@ func (a *app) getCmd() *cobra.Command {
 			})(cmd, args)
 		},
 	}
-	cmd.Flags().StringVarP((*string)(&g.form), "output", "o", "", "wide, json or yaml")
+	cmd.Flags().StringVarP((*string)(&g.form), "output", "o", "", "wide, json, yaml or name")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "keep running and print changes")
-	cmd.Flags().StringVar(&g.inner, "cluster", "", "only jobs of this cluster")
+	cmd.Flags().StringVar(&g.among.cluster, "cluster", "", "only jobs of this cluster")
+	cmd.Flags().BoolVarP(&g.among.allTenants, "all-tenants", "A", false, "jobs or moves of all tenants that you may see")
+	g.among.labelFlag(cmd, "only jobs or clusters")
 	return cmd
+}
+
+func (g *getter) checkSelection(cmd *cobra.Command) error {
+	g.among.allTenants = g.among.allTenants && (g.kind == "jobs" || g.kind == "moves") // the others belong to no tenant
+	switch {
+	case g.name != "" && (g.among.labels != "" || g.among.allTenants):
+		return usagef("use a name without -l and -A")
+	case g.kind == "tenants" && g.among.labels != "":
+		return usagef("tenants have no labels: use -l with jobs, moves or clusters")
+	}
+	return g.among.check(cmd)
 }
 
 // object reads "jobs", "job NAME", "job/NAME" and the same of clusters, and of more kinds.
@@ -123,6 +141,9 @@ func (g *getter) once(ctx context.Context) error {
 	if g.form == asJSON || g.form == asYAML {
 		return g.machine(items)
 	}
+	if g.form == asName {
+		return g.names(g.table(items).rows)
+	}
 	if len(items) == 0 {
 		_, err := fmt.Fprintln(g.out, g.none())
 		return err
@@ -137,7 +158,31 @@ func (g *getter) once(ctx context.Context) error {
 	return nil
 }
 
+// names writes KIND/NAME for each row, as other commands take it.
+func (g *getter) names(rows [][]cell) error {
+	var b bytes.Buffer
+	for _, row := range rows {
+		fmt.Fprintf(&b, "%s/%s\n", strings.TrimSuffix(g.kind, "s"), row[g.keyCells()-1].text)
+	}
+	_, err := g.out.Write(b.Bytes())
+	return err
+}
+
+// keyCells is how many cells at the start of a row tell it from others. The last of them is the name.
+func (g *getter) keyCells() int {
+	if g.among.allTenants {
+		return 2
+	}
+	return 1
+}
+
 func (g *getter) none() string {
+	switch {
+	case g.among.labels != "":
+		return fmt.Sprintf("No %s match -l %s", g.kind, g.among.labels)
+	case g.among.allTenants:
+		return fmt.Sprintf("No %s in any tenant", g.kind)
+	}
 	switch g.kind {
 	case "clusters":
 		return "No clusters. Add one with: waterwheel cluster invite NAME"
@@ -165,20 +210,23 @@ func (g *getter) items(ctx context.Context) ([]proto.Message, error) {
 	case g.kind == "tenants":
 		return g.hub.allTenants(ctx, g.name)
 	case g.kind == "moves":
-		jobs, err := g.hub.movedJobs(ctx, g.name, g.inner)
+		jobs, err := g.hub.movedJobs(ctx, g.name, g.among)
 		return messages(jobs), err
 	case g.kind == "jobs" && g.name != "":
-		j, err := g.hub.job(ctx, g.name)
+		j, err := g.hub.jobIn(ctx, g.jobs, g.name)
 		return []proto.Message{j}, err
 	case g.kind == "jobs":
-		jobs, err := g.hub.allJobs(ctx, g.inner)
+		if jobs, ok := g.jobs.now(); ok {
+			return messages(jobs), nil
+		}
+		jobs, err := g.hub.selected(ctx, g.among)
 		return messages(jobs), err
 	case g.name != "":
 		c, err := g.hub.clusters.GetCluster(ctx, adminv1.GetClusterRequest_builder{Name: g.name}.Build())
 		return []proto.Message{c.GetCluster()}, err
 	}
 	resp, err := g.hub.clusters.ListClusters(ctx, new(adminv1.ListClustersRequest))
-	return messages(resp.GetItems()), err
+	return messages(slices.DeleteFunc(resp.GetItems(), func(c *adminv1.Cluster) bool { return !g.among.selector.Matches(c.GetLabels()) })), err
 }
 
 func messages[M proto.Message](in []M) []proto.Message {
@@ -196,9 +244,21 @@ func (g *getter) table(items []proto.Message) *table {
 	case "tenants":
 		return g.hub.tenantTable(of[*adminv1.Tenant](items))
 	case "moves":
-		return g.moveTable(of[*flinkv1.Job](items))
+		return g.withTenants(g.moveTable(of[*flinkv1.Job](items)), items)
 	}
-	return g.jobTable(of[*flinkv1.Job](items), g.form == asWide)
+	return g.withTenants(g.jobTable(of[*flinkv1.Job](items), g.form == asWide), items)
+}
+
+// withTenants puts the tenant in front of each row of jobs, if they are of all tenants.
+func (g *getter) withTenants(t *table, items []proto.Message) *table {
+	if !g.among.allTenants {
+		return t
+	}
+	wider := newTable(append([]string{"TENANT"}, t.header...)...)
+	for i, j := range of[*flinkv1.Job](items) {
+		wider.add(append([]cell{plain(j.GetMetadata().GetTenant())}, t.rows[i]...)...)
+	}
+	return wider
 }
 
 func of[M proto.Message](in []proto.Message) []M {
@@ -219,36 +279,44 @@ func (g *getter) watch(ctx context.Context) error {
 		return err
 	}
 	g.last = items
+	switch {
+	case g.kind == "jobs" && g.name != "":
+		g.jobs = g.hub.mirrorJob(ctx, g.name)
+		defer g.jobs.stop()
+	case g.kind == "jobs":
+		g.jobs = g.hub.mirror(ctx, adminv1.WatchJobsRequest_builder{Tenant: g.among.tenant(g.hub), Cluster: g.among.cluster, Filter: g.among.filter()}.Build())
+		defer g.jobs.stop()
+	}
 	if g.form == asJSON || g.form == asYAML {
 		return g.watchMachine(ctx, items)
 	}
 	t := g.table(items)
-	if err := t.write(g.out, g.colour(g.out)); err != nil {
+	if g.form == asName {
+		err = g.names(t.rows)
+	} else {
+		err = t.write(g.out, g.colour(g.out))
+	}
+	if err != nil {
 		return err
 	}
-	seen := keys(t.rows)
-	return poll(ctx, func() (bool, error) {
+	seen := t.rows
+	return g.jobs.each(ctx, func() (bool, error) {
 		items, err := g.again(ctx)
 		if err != nil {
 			return false, err
 		}
 		rows := g.table(items).rows
-		now := keys(rows)
+		changed := changedRows(seen, rows, g.keyCells())
+		seen = rows
+		if g.form == asName {
+			return false, g.names(changed)
+		}
 		var b bytes.Buffer
-		for _, row := range rows {
-			if name := row[0].text; seen[name] != now[name] {
-				t.add(row...)
-				t.line(&b, row, g.colour(g.out))
-			}
+		for _, row := range changed {
+			t.add(row...)
+			t.line(&b, row, g.colour(g.out))
 		}
-		for name := range seen {
-			if _, ok := now[name]; !ok {
-				gone := slices.Repeat([]cell{plain("-")}, len(t.header))
-				gone[0], gone[1] = plain(name), plain("Gone")
-				t.line(&b, gone, false)
-			}
-		}
-		seen = now
+		t.rows = nil // only its widths are needed
 		_, err = g.out.Write(b.Bytes())
 		return false, err
 	})
@@ -274,7 +342,7 @@ func (g *getter) watchMachine(ctx context.Context, items []proto.Message) error 
 	if err := write(); err != nil {
 		return err
 	}
-	return poll(ctx, func() (bool, error) {
+	return g.jobs.each(ctx, func() (bool, error) {
 		var err error
 		if items, err = g.again(ctx); err != nil {
 			return false, err
@@ -303,23 +371,46 @@ func (g *getter) again(ctx context.Context) ([]proto.Message, error) {
 	return items, nil
 }
 
-// keys are the rows by their first cell, without what ages.
-func keys(rows [][]cell) map[string]string {
-	out := make(map[string]string, len(rows))
-	for _, row := range rows {
-		var b strings.Builder
-		for _, c := range row {
-			if !c.ages {
-				b.WriteString(c.text + "\x00")
-			}
-		}
-		out[row[0].text] = b.String()
+// changedRows are the rows that are new or differ by more than their ages, and a row for each that is gone.
+func changedRows(before, now [][]cell, keyCells int) (changed [][]cell) {
+	old := make(map[string]string, len(before))
+	for _, row := range before {
+		old[ageless(row[:keyCells])] = ageless(row)
 	}
-	return out
+	for _, row := range now {
+		key := ageless(row[:keyCells])
+		if old[key] != ageless(row) {
+			changed = append(changed, row)
+		}
+		delete(old, key)
+	}
+	for _, row := range before {
+		if _, ok := old[ageless(row[:keyCells])]; ok {
+			gone := slices.Repeat([]cell{plain("-")}, len(row))
+			gone[copy(gone, row[:keyCells])] = plain("Gone")
+			changed = append(changed, gone)
+		}
+	}
+	return changed
+}
+
+func ageless(cells []cell) string {
+	var b strings.Builder
+	for _, c := range cells {
+		if !c.ages {
+			b.WriteString(c.text + "\x00")
+		}
+	}
+	return b.String()
 }
 
 // poll looks every pollEvery until look is done, fails, or ctx ends.
 func poll(ctx context.Context, look func() (done bool, err error)) error {
+	return pollOr(ctx, nil, look)
+}
+
+// pollOr also looks whenever it is woken.
+func pollOr(ctx context.Context, wake <-chan struct{}, look func() (done bool, err error)) error {
 	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for {
@@ -327,6 +418,7 @@ func poll(ctx context.Context, look func() (done bool, err error)) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
+		case <-wake:
 		}
 		if done, err := look(); done || err != nil {
 			return err
@@ -346,17 +438,5 @@ func (h *hub) job(ctx context.Context, name string) (*flinkv1.Job, error) {
 
 // allJobs are all jobs of the tenant, page by page.
 func (h *hub) allJobs(ctx context.Context, cluster string) ([]*flinkv1.Job, error) {
-	var jobs []*flinkv1.Job
-	for token := ""; ; {
-		resp, err := h.jobs.ListJobs(ctx, adminv1.ListJobsRequest_builder{
-			Tenant: h.tenant, Cluster: cluster, PageSize: page, PageToken: token,
-		}.Build())
-		if err != nil {
-			return nil, err
-		}
-		jobs = append(jobs, resp.GetItems()...)
-		if token = resp.GetNextPageToken(); token == "" {
-			return jobs, nil
-		}
-	}
+	return h.selected(ctx, selection{cluster: cluster})
 }

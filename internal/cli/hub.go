@@ -30,6 +30,8 @@ const maxAnswer = 256 << 20
 // hub is the API of one hub as one context calls it.
 type hub struct {
 	jobs     adminv1connect.JobServiceClient
+	actions  adminv1connect.JobActionServiceClient
+	watches  adminv1connect.FleetServiceClient // its calls may take any time; nil: commands poll
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
 	tenancy  adminv1connect.TenancyServiceClient
@@ -72,6 +74,8 @@ func connectTo(c Context, proof credentials) *hub {
 	h := newHub(client)
 	h.backups = adminv1connect.NewRecoveryServiceClient(connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
+	h.watches = adminv1connect.NewFleetServiceClient(connect.NewClient(connecthttp.NewTransport(
+		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
 	return h
@@ -97,6 +101,7 @@ func knock(ctx context.Context, address string, config *tls.Config) error {
 func newHub(client *connect.Client) *hub {
 	return &hub{
 		jobs:     adminv1connect.NewJobServiceClient(client),
+		actions:  adminv1connect.NewJobActionServiceClient(client),
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		tenancy:  adminv1connect.NewTenancyServiceClient(client),

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -95,50 +94,6 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without any state, as if the job had never run")
 	cmd.Flags().BoolVar(&unsaved, "no-savepoint", false, "take no savepoint; continue from the newest checkpoint")
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is Ready again")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait")
-	return cmd
-}
-
-func (a *app) deleteCmd() *cobra.Command {
-	var policy string
-	var wait bool
-	var timeout time.Duration
-	cmd := &cobra.Command{
-		Use: "delete job NAME", Short: "Delete a job; run it again with another --policy to change how the job is stopped", Args: args(1, 2),
-		Example: "  waterwheel delete job clicks --policy savepoint --wait",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			kind, name, err := object(args)
-			if err != nil {
-				return err
-			}
-			policies := []string{"", string(flink.DeleteSavepoint), string(flink.DeleteCancel), string(flink.DeleteOrphan)}
-			switch {
-			case kind != "jobs":
-				return usagef("to remove a cluster, use waterwheel cluster remove NAME")
-			case name == "":
-				return usagef("usage: waterwheel delete job NAME")
-			case !slices.Contains(policies, policy):
-				return usagef("--policy %s: must be savepoint, cancel or orphan%s", policy, flink.Meant(policy, policies))
-			}
-			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
-				req := adminv1.DeleteJobRequest_builder{Tenant: h.tenant, Name: name, Policy: policy}.Build()
-				if _, err := h.jobs.DeleteJob(cmd.Context(), req); err != nil {
-					return err
-				}
-				say(cmd, "job/%s deleting", name)
-				if !wait {
-					return nil
-				}
-				if err := h.await(cmd.Context(), name, deleted(), timeout); err != nil {
-					return err
-				}
-				say(cmd, "job/%s deleted", name)
-				return nil
-			})(cmd, args)
-		},
-	}
-	cmd.Flags().StringVar(&policy, "policy", "", "savepoint: stop with a savepoint (default); cancel: stop without one (default for stateless jobs); orphan: leave Flink running, unmanaged")
-	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is gone")
 	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait")
 	return cmd
 }

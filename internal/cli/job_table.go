@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -78,24 +79,19 @@ func readyCell(j *flinkv1.Job) cell {
 	return out
 }
 
-// isReady reports whether a job is known, now, to run what it was last asked to.
-func isReady(j *flinkv1.Job) bool {
-	return current(j) && runsNewest(j) && condition(j.GetStatus(), flink.ConditionReady).GetStatus() == flink.True
-}
-
-// runsNewest reports whether the current run, or the last one, was started from the newest spec.
-func runsNewest(j *flinkv1.Job) bool {
-	return j.GetStatus().GetObservedGeneration() == j.GetMetadata().GetGeneration()
-}
-
-func condition(s *flinkv1.JobStatus, typ string) *flinkv1.Condition {
-	for _, c := range s.GetConditions() {
-		if c.GetType() == typ {
-			return c
-		}
+// summaryOf is what the hub concludes about a job. For an older hub it is concluded here.
+func summaryOf(j *flinkv1.Job) *flinkv1.Summary {
+	if s := j.GetStatus(); s.HasSummary() {
+		return s.GetSummary()
 	}
-	return nil
+	return summary.Of(j, false)
 }
+
+func isReady(j *flinkv1.Job) bool { return summaryOf(j).GetReady() }
+
+func current(j *flinkv1.Job) bool { return summaryOf(j).GetCurrent() }
+
+func condition(s *flinkv1.JobStatus, typ string) *flinkv1.Condition { return summary.Condition(s, typ) }
 
 func tasks(s *flinkv1.JobStatus) string {
 	if s.GetFlink().GetTasksTotal() == 0 {
@@ -111,19 +107,15 @@ func runName(s *flinkv1.JobStatus) string {
 	return flink.Run{Term: s.GetTerm(), Run: s.GetRun()}.String()
 }
 
-// sentence is the one sentence about a job; a refusal by its agent comes first.
 func sentence(s *flinkv1.JobStatus) string {
-	if n := s.GetNack(); n != nil {
-		return fmt.Sprintf("The agent refused the newest version of the job: %s (%s)", n.GetText(), n.GetCode())
-	}
-	return s.GetMessage()
+	return orElse(s.GetSummary().GetMessage(), summary.Sentence(s))
 }
 
 // clusterNotes say of each cluster of the jobs why a person has to look after its agent.
 func clusterNotes(jobs ...*flinkv1.Job) (notes []string) {
 	for _, j := range jobs {
 		if c := condition(j.GetStatus(), flink.ConditionAgentRefused); c != nil {
-			notes = append(notes, fmt.Sprintf("Cluster %s: %s", j.GetStatus().GetCluster(), c.GetMessage()))
+			notes = append(notes, oneLine(fmt.Sprintf("Cluster %s: %s", j.GetStatus().GetCluster(), c.GetMessage())))
 		}
 	}
 	slices.Sort(notes)

@@ -17,12 +17,12 @@ import (
 )
 
 // movedJobs are the jobs that move or have moved, the last one first. name empty: of the whole tenant.
-func (h *hub) movedJobs(ctx context.Context, name, cluster string) ([]*flinkv1.Job, error) {
+func (h *hub) movedJobs(ctx context.Context, name string, s selection) ([]*flinkv1.Job, error) {
 	if name != "" {
 		j, err := h.job(ctx, name)
 		return []*flinkv1.Job{j}, err
 	}
-	jobs, err := h.allJobs(ctx, cluster)
+	jobs, err := h.selected(ctx, s)
 	jobs = slices.DeleteFunc(jobs, func(j *flinkv1.Job) bool { return !j.GetStatus().HasMove() })
 	slices.SortStableFunc(jobs, func(a, b *flinkv1.Job) int {
 		return b.GetStatus().GetMove().GetBeganAt().AsTime().Compare(a.GetStatus().GetMove().GetBeganAt().AsTime())

@@ -1,12 +1,11 @@
 package cli
 
 import (
-	"slices"
+	"context"
 
 	"github.com/spf13/cobra"
 
-	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/internal/wire"
+	"github.com/waterwheel-io/waterwheel/internal/choose"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -28,32 +27,25 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 			if err != nil {
 				return err
 			}
-			j, versions, err := h.versions(cmd.Context(), name)
-			if err != nil {
-				return err
-			}
-			target := before(j, versions)
+			var target *int32
 			if cmd.Flags().Changed("to") {
-				target = version(versions, to)
+				target = &to
 			}
-			switch {
-			case target == nil && cmd.Flags().Changed("to"):
-				return exitf(ExitNotFound, "job %s has no generation %d: see waterwheel history %[1]s", name, to)
-			case target == nil:
-				return exitf(ExitConflict, "job %s has no earlier version: see waterwheel history %[1]s", name)
-			}
-			j.SetSpec(wire.SpecToProto(restored(j, versions, target)))
 			if dry {
+				j, _, err := h.planRollback(cmd.Context(), name, target)
+				if err != nil {
+					return err
+				}
 				return h.previewAll(cmd, []document{{File: "rollback", Value: j}}, checking{})
 			}
-			resp, err := h.jobs.ApplyJob(cmd.Context(), adminv1.ApplyJobRequest_builder{Job: j}.Build())
+			resp, generation, err := h.rollBack(cmd.Context(), name, target)
 			if err != nil {
 				return err
 			}
 			if resp.GetResult() == "unchanged" {
-				say(cmd, "job/%s already has the spec of generation %d", name, target.GetGeneration())
+				say(cmd, "job/%s already has the spec of generation %d", name, generation)
 			} else {
-				say(cmd, "job/%s goes back to the spec of generation %d", name, target.GetGeneration())
+				say(cmd, "job/%s goes back to the spec of generation %d", name, generation)
 				sayReplaced(cmd, resp)
 			}
 			return h.followRollout(cmd, resp.GetJob(), wait)
@@ -65,48 +57,36 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 	return cmd
 }
 
-// before is the version that a job goes back to when no other is named: the one that runs, if that is not the newest,
-// else the last one that differs. nil: there is none. A move or a suspension makes no version to go back to.
-func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion {
-	differs := func(v *adminv1.JobVersion) bool {
-		return v != nil && v.GetGeneration() < j.GetMetadata().GetGeneration() &&
-			!flink.SpecEqual(flink.Default(restored(j, versions, v)), flink.Default(wire.SpecFromProto(j.GetSpec())))
+// rollBack takes a job back to a generation; nil: to the one that the hub chooses.
+func (h *hub) rollBack(ctx context.Context, name string, to *int32) (*adminv1.ApplyJobResponse, int32, error) {
+	resp, err := h.actions.RollBackJob(ctx, adminv1.RollBackJobRequest_builder{Tenant: h.tenant, Name: name, Generation: to}.Build())
+	if !unknownCall(err) {
+		return resp.GetApplied(), resp.GetGeneration(), err
 	}
-	if running := version(versions, j.GetStatus().GetObservedGeneration()); differs(running) {
-		return running
+	j, generation, err := h.planRollback(ctx, name, to)
+	if err != nil {
+		return nil, 0, err
 	}
-	worked := j.GetStatus().GetSettledGenerations() // none: its agent does not say
-	for _, v := range slices.Backward(versions) {
-		if differs(v) && (len(worked) == 0 || slices.Contains(worked, v.GetGeneration())) {
-			return v
-		}
-	}
-	return nil
+	applied, err := h.jobs.ApplyJob(ctx, adminv1.ApplyJobRequest_builder{Job: j}.Build())
+	return applied, generation, err
 }
 
-// restored is the spec that runs the program of an earlier version where the job is now.
-func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
-	last := wire.SpecFromProto(to.GetSpec())
-	spec := last.At(wire.SpecFromProto(j.GetSpec()))
-	for _, v := range versions[slices.Index(versions, to)+1:] {
-		next := wire.SpecFromProto(v.GetSpec())
-		moved := next.Cluster != last.Cluster || !next.Placement.Equal(last.Placement)
-		if moved && next.StateStorage != last.StateStorage {
-			spec.StateStorage = next.StateStorage // it belongs to the new cluster
-		}
-		if s := j.GetStatus(); v.GetGeneration() == s.GetObservedGeneration() && s.HasSnapshot() {
-			spec.StartFrom = next.StartFrom // the first start is over, and an earlier path may no longer exist
-		}
-		last = next
+// planRollback is the manifest of a rollback, and its generation. For an older hub it is chosen here.
+func (h *hub) planRollback(ctx context.Context, name string, to *int32) (*flinkv1.Job, int32, error) {
+	plan, err := h.actions.PlanRollback(ctx, adminv1.PlanRollbackRequest_builder{Tenant: h.tenant, Name: name, Generation: to}.Build())
+	if !unknownCall(err) {
+		return plan.GetJob(), plan.GetGeneration(), err
 	}
-	return spec
-}
-
-func version(versions []*adminv1.JobVersion, generation int32) *adminv1.JobVersion {
-	for _, v := range versions {
-		if v.GetGeneration() == generation {
-			return v
-		}
+	j, versions, err := h.versions(ctx, name)
+	if err != nil {
+		return nil, 0, err
 	}
-	return nil
+	j, generation, err := choose.Rollback(j, versions, to)
+	switch {
+	case err != nil && to != nil:
+		return nil, 0, exitf(ExitNotFound, "%v", err)
+	case err != nil:
+		return nil, 0, exitf(ExitConflict, "%v", err)
+	}
+	return j, generation, nil
 }

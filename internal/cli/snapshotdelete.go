@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/choose"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -138,7 +139,10 @@ those taken with "waterwheel snapshot create".`,
 
 // prune deletes the listed snapshots by name, which every agent can do, and leaves the older ones to the agent.
 func (h *hub) prune(cmd *cobra.Command, name string, have *flinkv1.Inventory, keep int, wait bool, timeout time.Duration) error {
-	old, _ := prunable(have, keep)
+	old, _, err := h.oldSnapshots(cmd.Context(), name, have, keep)
+	if err != nil {
+		return err
+	}
 	count := len(old)
 	if count > 0 {
 		if err := h.deleteSnapshots(cmd.Context(), name, old, have, wait, timeout); err != nil {
@@ -164,7 +168,10 @@ func (h *hub) prune(cmd *cobra.Command, name string, have *flinkv1.Inventory, ke
 }
 
 func (h *hub) previewPrune(cmd *cobra.Command, name string, have *flinkv1.Inventory, keep int, timeout time.Duration) error {
-	old, bytes := prunable(have, keep)
+	old, bytes, err := h.oldSnapshots(cmd.Context(), name, have, keep)
+	if err != nil {
+		return err
+	}
 	count := len(old)
 	if have.GetMore() > 0 {
 		result, err := h.pruneByAgent(cmd.Context(), name, keep, true, true, timeout)
@@ -211,16 +218,14 @@ func (h *hub) pruneByAgent(ctx context.Context, name string, keep int, dry, wait
 	return result, err
 }
 
-// prunable are the snapshots that go when the newest so many stay, and their size.
-func prunable(have *flinkv1.Inventory, keep int) (names []string, bytes int64) {
-	for _, s := range have.GetItems() {
-		switch {
-		case s.GetInUse() || s.GetAsked():
-		case s.GetPath() != "" && keep > 0:
-			keep--
-		default:
-			names, bytes = append(names, s.GetName()), bytes+s.GetBytes()
-		}
+// oldSnapshots are the listed snapshots that a prune deletes, and their size. For an older hub they are chosen here.
+func (h *hub) oldSnapshots(ctx context.Context, name string, have *flinkv1.Inventory, keep int) (names []string, bytes int64, err error) {
+	plan, err := h.actions.PlanSnapshotPrune(ctx, adminv1.PlanSnapshotPruneRequest_builder{
+		Tenant: h.tenant, Name: name, Keep: int32(min(keep, math.MaxInt32)),
+	}.Build())
+	if !unknownCall(err) {
+		return plan.GetSnapshots(), plan.GetBytes(), err
 	}
-	return names, bytes
+	names, bytes = choose.OldSnapshots(have, keep)
+	return names, bytes, nil
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -79,23 +78,11 @@ func inCondition(s, value string) (goal, error) {
 	}}, nil
 }
 
-// current reports whether a status is live and knows the newest spec and the last restart.
-func current(j *flinkv1.Job) bool {
-	s, m := j.GetStatus(), j.GetMetadata()
-	return s.GetFreshness() == freshnessLive && s.GetRecordedGeneration() >= m.GetGeneration() && s.GetRecordedRestart() >= m.GetRestart()
-}
-
 // settled is what apply waits for: the spec of a generation is carried out, as far as it goes by itself.
 func settled(generation int32) goal {
 	return goal{
 		text: "to be up to date",
-		met: func(j *flinkv1.Job) bool {
-			state := flink.JobState(j.GetStatus().GetState())
-			if j.GetSpec().GetState() == flink.StateSuspended {
-				return current(j) && (state == flink.Suspended || state == flink.Finished)
-			}
-			return isReady(j) || current(j) && state == flink.Finished && runsNewest(j)
-		},
+		met:  func(j *flinkv1.Job) bool { return summaryOf(j).GetUpToDate() },
 		lost: func(j *flinkv1.Job) *string {
 			if now := j.GetMetadata().GetGeneration(); generation > 0 && now > generation {
 				return new(fmt.Sprintf("job/%s was changed again: generation %d took the place of %d", j.GetMetadata().GetName(), now, generation))
@@ -107,18 +94,12 @@ func settled(generation int32) goal {
 
 // unsettled says why the spec of a job that is not settled will not be carried out by itself; nil: it may yet be.
 func unsettled(j *flinkv1.Job) *string {
-	s := j.GetStatus()
-	how := "is not up to date"
-	switch {
-	case s.GetFreshness() == freshnessLive && s.GetNack().GetClass() == feed.ClassPermanent:
-	case !current(j):
+	if !summaryOf(j).GetStuck() {
 		return nil
-	case s.GetState() == string(flink.Failed):
+	}
+	s, how := j.GetStatus(), "is not up to date"
+	if s.GetState() == string(flink.Failed) && s.GetNack().GetClass() != feed.ClassPermanent {
 		how = "Failed"
-	case s.GetSituation() == string(plan.PreflightRefused): // and the old run goes on
-	case s.GetSituation() == string(plan.JobFinished): // before it was edited: what runs it again is in the sentence
-	default:
-		return nil
 	}
 	return new(fmt.Sprintf("job/%s %s: %s", j.GetMetadata().GetName(), how, sentence(s)))
 }
@@ -170,8 +151,9 @@ func (h *hub) await(ctx context.Context, name string, g goal, timeout time.Durat
 	}
 	var last *flinkv1.Job
 	var failure error
+	watched := new(mirror)
 	look := func(ctx context.Context) (bool, error) {
-		j, err := h.job(ctx, name)
+		j, err := h.jobIn(ctx, watched, name)
 		switch {
 		case notFound(err) && g.gone:
 			return true, nil
@@ -198,7 +180,9 @@ func (h *hub) await(ctx context.Context, name string, g goal, timeout time.Durat
 	defer cancel()
 	done, err := look(limited)
 	if !done && err == nil {
-		err = poll(limited, func() (bool, error) { return look(limited) })
+		watched = h.mirrorJob(limited, name)
+		defer watched.stop()
+		err = watched.each(limited, func() (bool, error) { return look(limited) })
 	}
 	switch {
 	case err == nil, ctx.Err() != nil, limited.Err() == nil:
