@@ -63,7 +63,7 @@ package: ## build a release into dist/: programs, charts and images; RELEASE=0.2
 	go run ./internal/tools/release package -version '$(RELEASE)' -arch '$(ARCH)' -out dist
 
 .PHONY: generate
-generate: proto-plugins ## Go code and descriptions of fields from proto/, and the launcher's jar from its Java sources
+generate: proto-plugins ## Go code, OpenAPI and descriptions of fields from proto/, and the launcher's jar from its Java sources
 	$(BUF) generate
 	go run ./internal/tools/generate launcher
 	go test ./internal/cli -run Comments -update

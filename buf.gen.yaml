@@ -10,6 +10,9 @@ managed:
 inputs:
   - directory: proto
 plugins:
+  - local: [go, run, ./internal/tools/openapi]
+    out: proto/gen
+    strategy: all
   - local: [go, tool, -modfile=.ci/tools/gen.mod, protoc-gen-go]
     out: proto/gen
     opt: [paths=source_relative, default_api_level=API_OPAQUE]

@@ -247,7 +247,21 @@ func (c caller) post(ctx context.Context, method, contentType string, body io.Re
 	}
 	defer resp.Body.Close()
 
+	if strings.HasSuffix(method, "/WatchJobs") { // it never ends by itself
+		return firstMessage(resp.Body)
+	}
+
 	return io.ReadAll(resp.Body)
+}
+
+func firstMessage(stream io.Reader) ([]byte, error) {
+	head := make([]byte, 5)
+	if _, err := io.ReadFull(stream, head); err != nil {
+		return nil, err
+	}
+	message, err := io.ReadAll(io.LimitReader(stream, int64(binary.BigEndian.Uint32(head[1:]))))
+
+	return append(head, message...), err
 }
 
 // call returns the answer to a request in JSON.

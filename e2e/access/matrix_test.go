@@ -99,12 +99,17 @@ func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string)
 		switch f := fields.Get(i); {
 		case f.Name() == "tenant", f.Name() == "name" && strings.HasPrefix(string(m.Name()), "SetTenant"):
 			req[f.JSONName()] = tenant
-		case f.Name() == "name" && m.Parent().Name() == "JobService":
+		case f.Name() == "name" && slices.Contains([]protoreflect.Name{"JobService", "JobActionService", "ManifestService"}, m.Parent().Name()):
 			req["name"] = name
 		case f.Name() == "job" && f.Message() != nil:
 			req["job"] = job
 		case f.Name() == "jobs" && f.IsList():
 			req["jobs"] = []any{job}
+		case f.Name() == "manifest":
+			job["apiVersion"], job["kind"] = "waterwheel.dev/v1", "Job"
+			text, err := json.Marshal(job)
+			check(t, err)
+			req["manifest"] = map[string]any{"yaml": string(text)}
 		case f.Name() == "grant":
 			req["grant"] = map[string]any{"tenant": tenant, "hub": tenant == "", "role": "admin"}
 		}
