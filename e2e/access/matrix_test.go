@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -106,6 +107,7 @@ func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string)
 		case f.Name() == "jobs" && f.IsList():
 			req["jobs"] = []any{job}
 		case f.Name() == "manifest":
+			job["metadata"] = map[string]any{"tenant": cmp.Or(tenant, "acme"), "name": name}
 			job["apiVersion"], job["kind"] = "waterwheel.dev/v1", "Job"
 			text, err := json.Marshal(job)
 			check(t, err)
