@@ -19,9 +19,12 @@ type Border struct {
 	IsTenant func(name string) bool
 }
 
-// jobDirectory matches the start of TENANT/UID/savepoints and TENANT/UID/tTERM. That needs no root, so it holds for every storage
-// and every spelling of one.
-var jobDirectory = regexp.MustCompile(`^([^/]+)/[0-9a-f]{32}/(?:savepoints|t\d+)(?:/|$)`)
+// A job's directory is known by TENANT/UID/savepoints or TENANT/UID/tTERM. That needs no root, so it holds for every storage and
+// every spelling of one.
+var (
+	uidForm  = regexp.MustCompile(`^[0-9a-f]{32}$`)
+	partForm = regexp.MustCompile(`^(savepoints|t\d+)$`)
+)
 
 // sameStorage maps the schemes that open one storage to one of them.
 var sameStorage = strings.NewReplacer("s3a:", "s3:", "s3p:", "s3:", "s3n:", "s3:", "abfss:", "abfs:", "wasbs:", "abfs:", "wasb:", "abfs:", ".blob.core.", ".dfs.core.")
@@ -41,9 +44,10 @@ func (b Border) Crosses(p string) bool {
 
 // jobDirectories says whose job directories a path leads through.
 func (b Border) jobDirectories(p string) (own, foreign bool) {
-	for rest, more := path.Clean(p), true; more; _, rest, more = strings.Cut(rest, "/") {
-		if m := jobDirectory.FindStringSubmatch(rest); m != nil {
-			own, foreign = own || m[1] == b.Tenant, foreign || m[1] != b.Tenant
+	names := strings.Split(path.Clean(p), "/")
+	for i := range len(names) - 2 {
+		if tenant := names[i]; tenant != "" && uidForm.MatchString(names[i+1]) && partForm.MatchString(names[i+2]) {
+			own, foreign = own || tenant == b.Tenant, foreign || tenant != b.Tenant
 		}
 	}
 	return own, foreign

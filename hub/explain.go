@@ -38,6 +38,7 @@ func explain(err error) admin.Refusal {
 		{jobs.ErrNoTenant, admin.NotFound},
 		{jobs.ErrNoCluster, admin.NotFound},
 		{jobs.ErrQuota, admin.State},
+		{store.ErrAuditChain, admin.State},
 		{store.ErrNotServed, admin.State},
 		{store.ErrForeignJobs, admin.State},
 		{ca.ErrNotFound, admin.NotFound},

@@ -83,7 +83,8 @@ func (f *fleet) shows(line string, words ...string) string {
 
 func TestAClosedClusterLooksLikeNone(t *testing.T) {
 	withTenants(t, func(f *fleet) {
-		f.join("north", "acme")
+		f.shows("cluster invite north --tenants acme", "tenants[0].name=acme", "tenants[0].namespace=waterwheel-acme", "!Warning")
+		f.join("north") // invited again, it keeps its tenants
 		f.join("south", "acme2")
 		closed := f.applies(sized(f, "acme/j", "south"), cli.ExitUsage, "tenant acme has no such cluster")
 		if none := f.applies(sized(f, "acme/j", "soutx"), cli.ExitUsage, "!south"); strings.ReplaceAll(none, "soutx", "south") != closed {

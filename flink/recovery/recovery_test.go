@@ -15,22 +15,24 @@ func TestJudgeOffer(t *testing.T) {
 		offer offer
 		want  recovery.Step
 	}{
-		"edited":                       {offer{Signed: true, Term: 2, Job: here}, recovery.Adopt},
-		"moved here":                   {offer{Signed: true, Term: 3, Job: elsewhere}, recovery.Adopt},
-		"created":                      {offer{Signed: true, Term: 1}, recovery.Adopt},
-		"changed since the restore":    {offer{Signed: true, Term: 2, Job: here, Overruled: true}, recovery.Keep},
-		"an earlier term here":         {offer{Signed: true, Term: 1, Job: here}, recovery.Keep},
-		"failed over from here":        {offer{Signed: true, Term: 1, Job: elsewhere}, recovery.Stop},
-		"the same term elsewhere":      {offer{Signed: true, Term: 2, Job: elsewhere}, recovery.Stop},
-		"deleted since the restore":    {offer{Signed: true, Term: 3, Job: &recovery.Job{Term: 2, Deleting: true}}, recovery.Stop},
-		"stands by for a lost move":    {offer{Signed: true, Term: 3, Job: elsewhere, StandBy: true}, recovery.Stop},
-		"stands by for an unknown job": {offer{Signed: true, Term: 3, StandBy: true}, recovery.Stop},
-		"stands by for a known move":   {offer{Signed: true, Term: 3, Job: elsewhere, StandBy: true, Preparing: true}, recovery.Resend},
-		"name taken":                   {offer{Signed: true, Term: 1, NameTaken: true}, recovery.Queue},
-		"name of a missing job":        {offer{Signed: true, Term: 1, NameTaken: true, NameMissing: true}, recovery.Replace},
-		"a refused edit":               {offer{Term: 2, Job: here}, recovery.Keep},
-		"unsigned, with a later term":  {offer{Term: 3, Job: elsewhere}, recovery.Flag},
-		"unsigned and unknown":         {offer{Term: 1, NameTaken: true, NameMissing: true}, recovery.Flag},
+		"edited":                         {offer{Signed: true, Term: 2, Job: here}, recovery.Adopt},
+		"moved here":                     {offer{Signed: true, Term: 3, Job: elsewhere}, recovery.Adopt},
+		"created":                        {offer{Signed: true, Term: 1}, recovery.Adopt},
+		"changed since the restore":      {offer{Signed: true, Term: 2, Job: here, Overruled: true}, recovery.Keep},
+		"an earlier term here":           {offer{Signed: true, Term: 1, Job: here}, recovery.Keep},
+		"failed over from here":          {offer{Signed: true, Term: 1, Job: elsewhere}, recovery.Stop},
+		"the same term elsewhere":        {offer{Signed: true, Term: 2, Job: elsewhere}, recovery.Stop},
+		"deleted since the restore":      {offer{Signed: true, Term: 3, Job: &recovery.Job{Term: 2, Deleting: true}}, recovery.Stop},
+		"stands by for a lost move":      {offer{Signed: true, Term: 3, Job: elsewhere, StandBy: true}, recovery.Stop},
+		"stands by for an unknown job":   {offer{Signed: true, Term: 3, StandBy: true}, recovery.Stop},
+		"stands by for a known move":     {offer{Signed: true, Term: 3, Job: elsewhere, StandBy: true, Preparing: true}, recovery.Resend},
+		"name taken":                     {offer{Signed: true, Term: 1, NameTaken: true}, recovery.Queue},
+		"name of a missing job":          {offer{Signed: true, Term: 1, NameTaken: true, NameMissing: true}, recovery.Replace},
+		"of another tenant":              {offer{Signed: true, Term: 1, Closed: true}, recovery.Flag},
+		"of another tenant, failed over": {offer{Signed: true, Term: 1, Job: elsewhere, Closed: true}, recovery.Stop},
+		"a refused edit":                 {offer{Term: 2, Job: here}, recovery.Keep},
+		"unsigned, with a later term":    {offer{Term: 3, Job: elsewhere}, recovery.Flag},
+		"unsigned and unknown":           {offer{Term: 1, NameTaken: true, NameMissing: true}, recovery.Flag},
 	} {
 		if got := recovery.JudgeOffer(c.offer); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
@@ -45,14 +47,16 @@ func TestJudgeOrder(t *testing.T) {
 		order order
 		want  recovery.Step
 	}{
-		"the agent has it":            {order{Offered: true, Job: here}, recovery.Keep},
-		"it was never delivered":      {order{Unseen: true, Job: here}, recovery.Keep},
-		"missing":                     {order{Job: here}, recovery.Hold},
-		"missing, and created again":  {order{Job: here, Namesakes: true}, recovery.Forget},
-		"missing at an end of a move": {order{Job: elsewhere, InMove: true}, recovery.Withdraw},
-		"an end of a move":            {order{Offered: true, Job: elsewhere, InMove: true}, recovery.Keep},
-		"left from an abandoned move": {order{Offered: true, Job: elsewhere}, recovery.Stop},
-		"queued for its name":         {order{Offered: true}, recovery.Keep},
+		"the agent has it":             {order{Offered: true, Job: here}, recovery.Keep},
+		"it was never delivered":       {order{Unseen: true, Job: here}, recovery.Keep},
+		"for a cluster given away":     {order{Unseen: true, Job: here, Closed: true}, recovery.Hold},
+		"left in a cluster given away": {order{Offered: true, Job: here, Closed: true}, recovery.Stop},
+		"missing":                      {order{Job: here}, recovery.Hold},
+		"missing, and created again":   {order{Job: here, Namesakes: true}, recovery.Forget},
+		"missing at an end of a move":  {order{Job: elsewhere, InMove: true}, recovery.Withdraw},
+		"an end of a move":             {order{Offered: true, Job: elsewhere, InMove: true}, recovery.Keep},
+		"left from an abandoned move":  {order{Offered: true, Job: elsewhere}, recovery.Stop},
+		"queued for its name":          {order{Offered: true}, recovery.Keep},
 	} {
 		if got := recovery.JudgeOrder(c.order); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)

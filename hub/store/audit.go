@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ const (
 	auditSearched = 10_000  // records
 	auditBytes    = 1 << 20 // of the details that are found
 )
+
+// ErrAuditChain: an audit record was changed or taken out.
+var ErrAuditChain = errors.New("the audit log is damaged")
 
 // Subject is the tenant and the job that a change concerns; empty: none.
 func (a Audit) Subject() (tenant, job string) {
@@ -81,5 +85,8 @@ func (s *Store) readAudit(from, before Revision) ([]AuditRecord, error) {
 		return nil, fmt.Errorf("read the audit log: %w", err)
 	}
 	records, err := chained(rows)
-	return slices.DeleteFunc(records, func(r AuditRecord) bool { return r.Revision >= before }), err
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrAuditChain, err)
+	}
+	return slices.DeleteFunc(records, func(r AuditRecord) bool { return r.Revision >= before }), nil
 }
