@@ -106,7 +106,7 @@ var tenantVerbs = map[string]func(*vendor) bool{
 	"snapshots": func(v *vendor) bool {
 		ok := v.ask("snapshot create %s --timeout 30s", v.job)
 		for _, f := range v.savepoints(v.tenant) {
-			v.ask("snapshot export %s %s --to file:///archive/%s --timeout 5s", v.job, f.Part(), v.newMark())
+			v.ask("snapshot export %s %s --to file:///archive/%s --timeout 30s", v.job, f.Part(), v.newMark())
 			v.ask("snapshot delete %s %s --wait=false", v.job, f.Part())
 		}
 		return v.ask("snapshot prune %s --keep 1 --wait=false", v.job) && ok

@@ -71,7 +71,7 @@ func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking) er
 			return exitf(ExitError, "the hub at %s is too old to show changes beforehand: upgrade it", h.server)
 		}
 		if err != nil {
-			failed.add(h.explain(cmd.Context(), h.refusedManifest(cmd.Context(), d, err)))
+			failed.add(h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), h.refusedManifest(cmd.Context(), d, err))))
 			if failed.fatal() {
 				break
 			}
@@ -93,6 +93,8 @@ func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking) er
 
 // checkChange checks a change in the job's cluster. One that the job has, and that was refused there, is refused again.
 func (h *hub) checkChange(cmd *cobra.Command, job *flinkv1.Job, result string, timeout time.Duration) error {
+	own := *h // the manifest may name another tenant than the context
+	own.tenant, h = cmp.Or(job.GetMetadata().GetTenant(), h.tenant), &own
 	switch result {
 	case "configured":
 		return h.check(cmd, job, timeout)
