@@ -30,6 +30,9 @@ func explain(err error) admin.Refusal {
 	if e, ok := errors.AsType[recovery.Refusal](err); ok {
 		return admin.Refusal{Kind: admin.State, Text: e.Error()}
 	}
+	if e, ok := errors.AsType[jobs.OverQuota](err); ok {
+		return admin.Refusal{Kind: admin.State, Text: e.Error()}
+	}
 	for _, known := range []struct {
 		err  error
 		kind admin.Kind
@@ -37,7 +40,6 @@ func explain(err error) admin.Refusal {
 		{jobs.ErrNotFound, admin.NotFound},
 		{jobs.ErrNoTenant, admin.NotFound},
 		{jobs.ErrNoCluster, admin.NotFound},
-		{jobs.ErrQuota, admin.State},
 		{store.ErrAuditChain, admin.State},
 		{store.ErrNotServed, admin.State},
 		{store.ErrForeignJobs, admin.State},

@@ -18,9 +18,6 @@ var ErrNoTenant = errors.New("no such tenant")
 // ErrNoCluster: no cluster has this name.
 var ErrNoCluster = errors.New("no such cluster")
 
-// ErrQuota is wrapped by each refusal of a change that a tenant's quota does not allow.
-var ErrQuota = errors.New("quota exceeded")
-
 // ErrNotDeleting: an agent reported a job gone that nobody deleted, or not in this term. Nothing was dropped.
 var ErrNotDeleting = errors.New("the job is not being deleted in that cluster")
 

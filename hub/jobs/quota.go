@@ -3,12 +3,23 @@ package jobs
 import (
 	"context"
 	"fmt"
+	"iter"
 	"math"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
+
+// OverQuota refuses a change that a tenant's quota does not allow.
+type OverQuota string
+
+// Error implements error.
+func (e OverQuota) Error() string { return string(e) }
+
+func overQuota(format string, args ...any) error {
+	return OverQuota("quota exceeded: " + fmt.Sprintf(format, args...) + ", or ask an admin of the hub for a higher quota")
+}
 
 // SetQuota changes the limits of a tenant; nil: as it is, 0: no limit. A limit below what the tenant uses stops no job.
 func (s *Service) SetQuota(ctx context.Context, who, name string, jobs *int32, memory *int64) error {
@@ -56,7 +67,7 @@ func quotaText(q flink.Quota) string {
 
 // quotaReader is a view, or a write under way.
 type quotaReader interface {
-	Jobs(tenant, afterName string, limit int) []store.Job
+	EachJob(tenant string) iter.Seq[store.Job]
 	Assignment(uid string) (flink.Assignment, bool)
 }
 
@@ -67,7 +78,7 @@ func (s *Service) MemoryOf(view *store.View, tenant store.Tenant) int64 {
 
 // memoryOf leaves out the job with the uid except.
 func (s *Service) memoryOf(r quotaReader, tenant store.Tenant, except string) (sum int64) {
-	for _, j := range r.Jobs(tenant.Name, "", 0) {
+	for j := range r.EachJob(tenant.Name) {
 		if j.UID != except {
 			sum = min(sum+s.taken(r, tenant, j), math.MaxInt64/2)
 		}
@@ -104,7 +115,7 @@ func (s *Service) withinQuota(t *store.Txn, have store.Job, want flink.Job) erro
 	q := tenant.Quota
 	if q.Jobs > 0 && have.UID == "" {
 		if n := t.CountJobs(tenant.Name); n >= int(q.Jobs) {
-			return fmt.Errorf("%w: tenant %s has %d of %d jobs. Delete a job, or ask an admin of the hub for a higher quota", ErrQuota, tenant.Name, n, q.Jobs)
+			return overQuota("tenant %s has %d of %d jobs. Delete a job", tenant.Name, n, q.Jobs)
 		}
 	}
 	if q.Memory == 0 {
@@ -124,9 +135,8 @@ func (s *Service) withinQuota(t *store.Txn, have store.Job, want flink.Job) erro
 	}); fixed.QuotaMemory(nil) < needs {
 		grown = " at the limits of its autoscaling and healing rules"
 	}
-	return fmt.Errorf("%w: the job needs %s of memory%s, and the other jobs of tenant %s take %s of %s. "+
-		"Make it smaller, suspend another job, or ask an admin of the hub for a higher quota",
-		ErrQuota, place.Size(needs), grown, tenant.Name, place.Size(others), place.Size(q.Memory))
+	return overQuota("the job needs %s of memory%s, and the other jobs of tenant %s take %s of %s. Make it smaller, suspend another job",
+		place.Size(needs), grown, tenant.Name, place.Size(others), place.Size(q.Memory))
 }
 
 // rulesWithinQuota refuses healing rules with which the jobs of a tenant could grow beyond its quota.
@@ -137,8 +147,8 @@ func (s *Service) rulesWithinQuota(t *store.Txn, tenant store.Tenant, rules []fl
 	before := s.memoryOf(t, tenant, "")
 	tenant.HealingRules = rules
 	if after := s.memoryOf(t, tenant, ""); after > before && after > tenant.Quota.Memory {
-		return fmt.Errorf("%w: with the values of these rules the tenant's jobs can take %s of memory, and its quota is %s. "+
-			"Set smaller values, or ask an admin of the hub for a higher quota", ErrQuota, place.Size(after), place.Size(tenant.Quota.Memory))
+		return overQuota("with these rules the tenant's jobs can take %s of memory, and its quota is %s. Set smaller values",
+			place.Size(after), place.Size(tenant.Quota.Memory))
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -47,6 +48,17 @@ func (r reads) SeveralTenants() bool {
 		}
 	}
 	return n > 1
+}
+
+// EachJob gives the jobs of a tenant by name, without the memory that a list of them takes.
+func (r reads) EachJob(tenant string) iter.Seq[Job] {
+	return func(yield func(Job) bool) {
+		for row := range rowsUnder(r.txn, tableJobs, indexName, prefix(tenant)) {
+			if !yield(valueOf[Job](row)) {
+				return
+			}
+		}
+	}
 }
 
 // MayHave reports whether the cluster of an order serves the tenant of its job. An order of an unknown tenant is for open clusters
