@@ -262,7 +262,7 @@ func (c caller) call(method, request string) string {
 // stream returns the last message of a stream, which has its error.
 func (c caller) stream(method, request string) string {
 	c.t.Helper()
-	body := append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(request))), request...) //nolint:gosec // it is short
+	body := append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(request))), request...)
 	all, err := c.post(c.t.Context(), method, "application/connect+json", bytes.NewReader(body))
 	check(c.t, err)
 	var last []byte

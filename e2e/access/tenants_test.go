@@ -83,8 +83,8 @@ func TestATenantSeesAndUsesOnlyItsOwnClusters(t *testing.T) {
 
 				return text[strings.LastIndex(text, "/")+1:] // without the manifest's directory
 			}
-			if real, none := answer(cluster), answer(near); real != none {
-				t.Errorf("%s tells that the cluster exists:\n%s\n%s", line(cluster), real, none)
+			if hidden, none := answer(cluster), answer(near); hidden != none {
+				t.Errorf("%s tells that the cluster exists:\n%s\n%s", line(cluster), hidden, none)
 			}
 		}
 	}

@@ -36,8 +36,10 @@ type rule struct {
 func in(scope func(any) string, role access.Role) rule {
 	return rule{caller: Admin, role: role, scope: scope}
 }
-func hub(role access.Role) rule    { return rule{caller: Admin, role: role} }
-func person(role access.Role) rule { return rule{caller: Admin, role: role, people: true} }
+func hub(role access.Role) rule { return rule{caller: Admin, role: role} }
+
+// hubPerson is an admin of the hub with a certificate or a login.
+func hubPerson() rule { return rule{caller: Admin, role: access.Admin, people: true} }
 
 // rules is who may call what, on both ports. A method that is missing here cannot be called.
 var rules = map[string]rule{
@@ -48,13 +50,13 @@ var rules = map[string]rule{
 	"/waterwheel.agent.v1.WorkloadService/Join":  {caller: Nobody},
 
 	"/waterwheel.admin.v1.RootService/GetRoots":    hub(access.Admin),
-	"/waterwheel.admin.v1.RootService/RotateRoot":  person(access.Admin),
-	"/waterwheel.admin.v1.RootService/RetireRoots": person(access.Admin),
+	"/waterwheel.admin.v1.RootService/RotateRoot":  hubPerson(),
+	"/waterwheel.admin.v1.RootService/RetireRoots": hubPerson(),
 
-	"/waterwheel.admin.v1.AdminService/IssueAdmin":   person(access.Admin),
+	"/waterwheel.admin.v1.AdminService/IssueAdmin":   hubPerson(),
 	"/waterwheel.admin.v1.AccessService/ListAdmins":  hub(access.Admin),
-	"/waterwheel.admin.v1.AccessService/RevokeAdmin": person(access.Admin),
-	"/waterwheel.admin.v1.AccessService/SignOutUser": person(access.Admin),
+	"/waterwheel.admin.v1.AccessService/RevokeAdmin": hubPerson(),
+	"/waterwheel.admin.v1.AccessService/SignOutUser": hubPerson(),
 	"/waterwheel.admin.v1.AccessService/GetLogin":    {caller: Nobody},
 	"/waterwheel.admin.v1.AccessService/WhoAmI":      {caller: Admin, scope: anyTenant},
 	"/waterwheel.admin.v1.AccessService/CreateToken": in(grantScope, access.Admin),
@@ -109,7 +111,8 @@ func anyTenant(any) string        { return "" }
 func tenantFilter(req any) string { return req.(interface{ GetTenant() string }).GetTenant() }
 func tenantField(req any) string  { return orDefault(tenantFilter(req)) }
 func tenantName(req any) string   { return orDefault(req.(interface{ GetName() string }).GetName()) }
-func grantScope(req any) string   { return tenantOrHub(req.(*adminv1.CreateTokenRequest).GetGrant()) }
+
+func grantScope(req any) string { return tenantOrHub(req.(*adminv1.CreateTokenRequest).GetGrant()) }
 
 func manifest(req any) string {
 	return orDefault(req.(interface{ GetJob() *flinkv1.Job }).GetJob().GetMetadata().GetTenant())

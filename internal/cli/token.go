@@ -78,7 +78,7 @@ func (o tokenOptions) request(name, tenant string) (*adminv1.CreateTokenRequest,
 	if days, ok := strings.CutSuffix(o.expires, "d"); ok {
 		var n uint64
 		n, err = strconv.ParseUint(days, 10, 16)
-		lifetime = time.Duration(n) * 24 * time.Hour //nolint:gosec // it has 16 bits
+		lifetime = time.Duration(n) * 24 * time.Hour
 	}
 	_, _, addressErr := net.SplitHostPort(o.address)
 	switch {

@@ -37,7 +37,7 @@ type File string
 
 // Save writes the file for its owner alone, at once or not at all.
 func (f File) Save(s Session) error {
-	data, err := json.MarshalIndent(s, "", "  ")
+	data, err := json.MarshalIndent(s, "", "  ") //nolint:gosec // the file is where the tokens belong
 	if err != nil {
 		return fmt.Errorf("saving the login: %w", err)
 	}
