@@ -149,19 +149,3 @@ func ReportRestoredDatabase(ctx context.Context, cfg Config) error {
 		return e.To.ReportLoss(ctx)
 	})
 }
-
-// NewKeys makes the keys of a new hub, in the form of ExportKeys. The hub then needs InitDatabase.
-func NewKeys(ctx context.Context, trustDomain string) (text []byte, err error) {
-	err = inScratch(func(dir string) error {
-		cfg := DefaultConfig()
-		cfg.Dir, cfg.TrustDomain = dir, trustDomain
-		if _, _, err := Init(ctx, cfg, "admin", slog.New(slog.DiscardHandler)); err != nil {
-			return err
-		}
-		text, err = ExportKeys(dir)
-
-		return err
-	})
-
-	return text, err
-}

@@ -94,9 +94,7 @@ func makeHub(ctx context.Context, cfg Config, admin string, log *slog.Logger) er
 	if err != nil {
 		return err
 	}
-	key := make([]byte, macBytes)
-	rand.Read(key) // never fails: the process ends instead
-	if err := writeNew(filepath.Join(draft.Dir, macFile), []byte(hex.EncodeToString(key)+"\n")); err != nil {
+	if err := writeNew(filepath.Join(draft.Dir, macFile), newMAC()); err != nil {
 		return err
 	}
 	if err := initStore(ctx, filepath.Join(draft.Dir, storeDir), log); err != nil {
@@ -117,6 +115,14 @@ func makeHub(ctx context.Context, cfg Config, admin string, log *slog.Logger) er
 	}
 
 	return syncDir(cfg.Dir)
+}
+
+// newMAC is the content of a new macFile.
+func newMAC() []byte {
+	key := make([]byte, macBytes)
+	rand.Read(key) // never fails: the process ends instead
+
+	return []byte(hex.EncodeToString(key) + "\n")
 }
 
 // moveOut moves what is left in a directory to another, and removes it. The configuration goes last: where it is, all is.

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/waterwheel-io/waterwheel/hub/ca"
 )
 
 // keyFiles are the files of a hub that never change, and that no backup has. ExportKeys puts each into a PEM block.
@@ -42,6 +44,22 @@ func ExportKeys(dir string) ([]byte, error) {
 	}
 
 	return text, nil
+}
+
+// NewKeys makes the keys of a new hub, in the form of ExportKeys, without writing them anywhere. The hub then needs InitDatabase.
+func NewKeys(trustDomain string) (text []byte, err error) {
+	root, key, err := ca.NewRoot(trustDomain)
+	if err != nil {
+		return nil, err
+	}
+	cfg := DefaultConfig()
+	cfg.TrustDomain = trustDomain
+	config, err := yaml.Marshal(cfg)
+	for i, content := range [][]byte{root, key, newMAC(), config} { // in the order of keyFiles
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: keyFiles[i].block, Bytes: content})...)
+	}
+
+	return text, err
 }
 
 func checkKeys(dir string) error {

@@ -95,7 +95,7 @@ func createKeysCommand() *cobra.Command {
 	c := &cobra.Command{Use: "create", Short: "Print the private keys of a new hub on PostgreSQL. Whoever has them can act as the hub", Args: cobra.NoArgs}
 	domain := c.Flags().String("trust-domain", "waterwheel", "SPIFFE trust domain of the hub and its agents")
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		text, err := hub.NewKeys(c.Context(), *domain)
+		text, err := hub.NewKeys(*domain)
 		if err == nil {
 			_, err = c.OutOrStdout().Write(text)
 		}

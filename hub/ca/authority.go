@@ -42,36 +42,43 @@ type Authority struct {
 
 // Create makes the root of a trust domain and writes it to dir, which must not hold one yet.
 func Create(dir, trustDomain string) (*Authority, error) {
-	if _, err := identity.HubID(trustDomain); err != nil {
-		return nil, fmt.Errorf("creating the root of trust domain %q: %w", trustDomain, err)
+	rootPEM, keyPEM, err := NewRoot(trustDomain)
+	if err != nil {
+		return nil, err
 	}
 	if _, err := os.Stat(filepath.Join(dir, keyFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("creating a root in %s: %w", dir, fs.ErrExist)
-	}
-	key, err := identity.NewKey()
-	if err != nil {
-		return nil, err
-	}
-	root, err := selfSign(trustDomain, rootName, key)
-	if err != nil {
-		return nil, err
-	}
-	keyPEM, err := identity.EncodeKey(key)
-	if err != nil {
-		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("creating the CA's directory: %w", err)
 	}
 	// The certificate first: a key without a root would be refused by Open and by the next Create.
-	if err := writeNew(filepath.Join(dir, rootFile), identity.EncodeCertificates(root), 0o644); err != nil {
+	if err := writeNew(filepath.Join(dir, rootFile), rootPEM, 0o644); err != nil {
 		return nil, err
 	}
 	if err := writeNew(filepath.Join(dir, keyFile), keyPEM, 0o600); err != nil {
 		return nil, err
 	}
 
-	return &Authority{domain: trustDomain, root: root, key: key}, nil
+	return Open(dir)
+}
+
+// NewRoot returns the contents of the two files that Create writes.
+func NewRoot(trustDomain string) (rootPEM, keyPEM []byte, err error) {
+	if _, err := identity.HubID(trustDomain); err != nil {
+		return nil, nil, fmt.Errorf("creating the root of trust domain %q: %w", trustDomain, err)
+	}
+	key, err := identity.NewKey()
+	if err != nil {
+		return nil, nil, err
+	}
+	root, err := selfSign(trustDomain, rootName, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	keyPEM, err = identity.EncodeKey(key)
+
+	return identity.EncodeCertificates(root), keyPEM, err
 }
 
 // Open reads what Create wrote. The trust domain is the one of the root.
