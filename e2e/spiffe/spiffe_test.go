@@ -164,7 +164,7 @@ func life(t *testing.T, vendor, customer provider) {
 	for _, name := range []string{"far", "near", "token"} {
 		w.connects(name)
 	}
-	if c := w.cluster("prefix"); c.GetState() != "invited" {
+	if c := w.cluster("prefix"); !strings.HasPrefix(c.GetMessage(), "Waiting for the agent with the SPIFFE ID") {
 		t.Errorf("a prefix of the ID has matched: %v", c)
 	}
 	undisturbed := w.runs(far, "j")

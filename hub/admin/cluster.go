@@ -156,6 +156,8 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 		return fmt.Sprintf("Removed on %s; the hub refuses its agent", c.RemovedAt.UTC().Format(time.DateOnly))
 	case c.Awaited():
 		return explainUnconfirmed(c, s)
+	case c.State == store.ClusterInvited && c.InvitedID != "":
+		return "Waiting for the agent with the SPIFFE ID " + c.InvitedID
 	case c.State == store.ClusterInvited:
 		return cmp.Or(s.Message, "Waiting for the agent to join")
 	case needsPerson(c, s, now) != "":

@@ -59,7 +59,8 @@ type Source struct {
 	mu      sync.Mutex // guards what follows
 	svid    *x509svid.SVID
 	bundles *x509bundle.Set
-	failure string // why there are no updates; empty: there are, or Run has only just begun
+	overdue *time.Timer // warns when the SVID is overdue; nil: there is none
+	failure string      // why there are no updates; empty: there are, or Run has only just begun
 }
 
 // New makes a source that has nothing until Run or Fetch.
@@ -83,6 +84,11 @@ func (s *Source) Fetch(ctx context.Context) {
 
 // Run follows the Workload API until ctx ends. No trouble with it ends Run.
 func (s *Source) Run(ctx context.Context) error {
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.stopWarning()
+	}()
 	for {
 		// Each try has a client of its own: gRPC would wait up to two minutes before it dials again.
 		once, stop := context.WithCancel(ctx)
@@ -134,6 +140,10 @@ func (s *Source) use(svid *x509svid.SVID, bundles *x509bundle.Set) {
 	s.mu.Lock()
 	fresh, back := s.svid == nil || !s.svid.Certificates[0].Equal(svid.Certificates[0]), s.failure != ""
 	s.svid, s.bundles, s.failure = svid, bundles, ""
+	if fresh {
+		s.stopWarning()
+		s.overdue = time.AfterFunc(time.Until(overdueAt(svid)), func() { s.log.Warn("the SVID was not renewed", telemetry.KeyError, s.Trouble()) })
+	}
 	s.mu.Unlock()
 	if fresh || back {
 		s.log.Info("received an SVID from the Workload API", "id", svid.ID.String(), "until", svid.Certificates[0].NotAfter)
@@ -143,6 +153,20 @@ func (s *Source) use(svid *x509svid.SVID, bundles *x509bundle.Set) {
 		case s.changed <- struct{}{}:
 		default:
 		}
+	}
+}
+
+// overdueAt is when a quarter of an SVID's lifetime is left. Issuers renew at about half of it.
+func overdueAt(svid *x509svid.SVID) time.Time {
+	leaf := svid.Certificates[0]
+
+	return leaf.NotAfter.Add(-leaf.NotAfter.Sub(leaf.NotBefore) / 4)
+}
+
+// stopWarning needs mu.
+func (s *Source) stopWarning() {
+	if s.overdue != nil {
+		s.overdue.Stop()
 	}
 }
 
@@ -193,12 +217,14 @@ func (s *Source) Valid() bool {
 func (s *Source) Trouble() string {
 	_, notAfter := s.Current()
 	s.mu.Lock()
-	failure := s.failure
+	failure, overdue := s.failure, s.svid != nil && !time.Now().Before(overdueAt(s.svid))
 	s.mu.Unlock()
 	api, end := "the Workload API at "+s.cfg.Socket, notAfter.UTC().Format(time.RFC3339)
 	switch valid := time.Now().Before(notAfter); {
-	case failure == "" && valid:
+	case failure == "" && valid && !overdue:
 		return ""
+	case failure == "" && valid:
+		return fmt.Sprintf("the SVID expires %s, and %s has not renewed it: check the SPIFFE agent and its server", end, api)
 	case failure == "" && notAfter.IsZero():
 		return "waiting for the first SVID from " + api
 	case failure == "":

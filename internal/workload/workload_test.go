@@ -126,6 +126,8 @@ func TestTroubleSaysWhatToDo(t *testing.T) {
 	says(fetch(t, api, hubID+"2"), false, "only for "+hubID)
 	good := fetch(t, api, "")
 	says(good, true, "")
+	api.RenewFor(15 * time.Minute) // of 75
+	says(fetch(t, api, ""), true, "has not renewed it")
 	api.RenewFor(-time.Minute)
 	says(fetch(t, api, ""), false, "has sent no new one")
 	api.Stop()

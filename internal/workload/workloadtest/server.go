@@ -87,7 +87,7 @@ func (s *Server) Register(id string) {
 // Renew sends new SVIDs that are valid for an hour.
 func (s *Server) Renew() { s.RenewFor(time.Hour) }
 
-// RenewFor sends new SVIDs that are valid for so long.
+// RenewFor sends new SVIDs that have been valid for an hour, and are for so much longer.
 func (s *Server) RenewFor(life time.Duration) {
 	var svids []*workload.X509SVID
 	for _, id := range s.ids {
