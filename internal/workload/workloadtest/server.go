@@ -1,4 +1,3 @@
-// Package workloadtest is a SPIFFE Workload API for tests: one trust domain, on a socket of its own.
 package workloadtest
 
 import (
@@ -137,7 +136,8 @@ func (s *Server) must(err error) {
 }
 
 type api struct {
-	workload.UnimplementedSpiffeWorkloadAPIServer
+	workload.SpiffeWorkloadAPIServer // nil: hub and agent call only FetchX509SVID
+
 	server *Server
 }
 
