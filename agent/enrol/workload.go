@@ -158,7 +158,7 @@ func (w *Workload) join(ctx context.Context) error {
 		return err
 	})
 	if err != nil {
-		return errors.New(w.explain(err))
+		return w.explain(err, old.UID != "")
 	}
 	got := binding{Cluster: resp.GetClusterName(), UID: resp.GetClusterUid(), JoinedAt: resp.GetJoinedAt().AsTime(), Receipt: resp.GetReceipt()}
 	fresh := got.UID != old.UID || !got.JoinedAt.Equal(old.JoinedAt)
@@ -207,18 +207,29 @@ func (w *Workload) save(change func(*binding)) error {
 	return nil
 }
 
-// explain adds to a failed request what TLS cannot tell a client: why the server refused its certificate.
-func (w *Workload) explain(err error) string {
-	why := text(err)
-	if !strings.Contains(why, "remote error: tls") {
-		return why
-	}
-	id, _ := w.source.Current()
+// explain is what a person has to know of a failed request. It is nil if a member only has no connection: the session says that.
+func (w *Workload) explain(err error, member bool) error {
+	switch why := text(err); {
+	case permanent(err):
+		return refusalError(why)
+	case strings.Contains(why, "remote error: tls"): // TLS cannot tell a client why
+		id, _ := w.source.Current()
 
-	return fmt.Sprintf("the hub refused the SVID of %s: its Workload API needs the bundle of that trust domain; see the hub's log (%s)", id, why)
+		return refusalError(fmt.Sprintf("the hub refused the SVID of %s: its Workload API needs the bundle of that trust domain; see the hub's log", id))
+	case member:
+		return nil
+	default:
+		return errors.New(why)
+	}
 }
 
-// say keeps the outcome of a request to join for Status, and logs when trouble begins.
+// refusalError is an answer of the hub that trying again does not change.
+type refusalError string
+
+// Error implements error.
+func (r refusalError) Error() string { return string(r) }
+
+// say keeps the outcome of a request to join for Status, and logs when trouble begins and each new refusal.
 func (w *Workload) say(err error) {
 	message := ""
 	if err != nil {
@@ -228,7 +239,7 @@ func (w *Workload) say(err error) {
 	before := w.message
 	w.message = message
 	w.mu.Unlock()
-	if before == "" && message != "" {
+	if _, refused := errors.AsType[refusalError](err); message != "" && (before == "" || refused && message != before) {
 		w.cfg.Logger.Warn("membership needs attention", "message", message)
 	}
 }
