@@ -82,9 +82,9 @@ type place struct {
 	enrol     enrol.Config // where its identity and its token are
 	stateRoot func(tenant string) string
 	allows    func(tenant string, s flink.Spec) error // by jobs.allow; nil: there is no such list here
-	hold      func(uid string) *flink.Hold           // nil: nobody can hold anything here
-	shown     func(uid string, st flink.Status)      // nil: nobody looks
-	tasks     func(wake func(uid string)) []run.Task // nil: none
+	hold      func(uid string) *flink.Hold            // nil: nobody can hold anything here
+	shown     func(uid string, st flink.Status)       // nil: nobody looks
+	tasks     func(wake func(uid string)) []run.Task  // nil: none
 }
 
 // New opens the agent's records and builds its parts. It touches no network but its own listeners, and in a cluster the

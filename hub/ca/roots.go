@@ -212,7 +212,7 @@ func (a *Authority) next(earlier []root, number int) (store.Root, error) {
 	if err != nil {
 		return store.Root{}, err
 	}
-	made.SealedKey = aead.Seal(nil, nil, text, sealedWith(made))
+	made.SealedKey = aead.Seal(nil, nil, text, sealedWith(made)) //nolint:gosec // this AEAD draws a random nonce itself
 
 	return made, nil
 }

@@ -58,11 +58,8 @@ func (a *app) inviteCmd() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if len(tenants) > 0 && len(inv.GetCluster().GetTenants()) == 0 {
-					return exitf(ExitError, "the hub at %s is too old for --tenants, and has invited cluster %s for all tenants: upgrade the hub, and invite again", h.server, name)
-				}
-				if inv.spiffeID != "" && inv.GetHubSpiffeId() == "" {
-					return exitf(ExitError, "the hub at %s is too old for --spiffe-id, and has invited cluster %s with a token: upgrade the hub, and invite again", h.server, name)
+				if err := inv.understood(h.server, name, tenants); err != nil {
+					return err
 				}
 				defer warnOfClusters(cmd.ErrOrStderr(), inv.GetCluster())
 				if address != "" {
@@ -85,6 +82,17 @@ func (a *app) inviteCmd() *cobra.Command {
 	f.StringVar(&inv.chart, "chart", "charts/waterwheel-agent", "the agent's Helm chart: a directory, a file or a URL")
 	f.StringVar(&inv.namespace, "namespace", "waterwheel-agent", "namespace for the agent")
 	return cmd
+}
+
+// understood refuses the answer of an older hub, which ignores the fields that it does not know.
+func (v invitation) understood(server, name string, tenants []string) error {
+	switch {
+	case len(tenants) > 0 && len(v.GetCluster().GetTenants()) == 0:
+		return exitf(ExitError, "the hub at %s is too old for --tenants, and has invited cluster %s for all tenants: upgrade the hub, and invite again", server, name)
+	case v.spiffeID != "" && v.GetHubSpiffeId() == "":
+		return exitf(ExitError, "the hub at %s is too old for --spiffe-id, and has invited cluster %s with a token: upgrade the hub, and invite again", server, name)
+	}
+	return nil
 }
 
 // write tells first how to join in Kubernetes, then how on a host.
