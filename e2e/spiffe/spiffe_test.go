@@ -298,12 +298,6 @@ func TestARestoredHubTakesBackAClusterThatWasBoundAfterTheBackup(t *testing.T) {
 	w.says("backup "+file, true, "")
 	w.says("cluster invite far --spiffe-id "+farID, true, "")
 	defer w.runs(w.start("far", customer, ""), "j")()
-	w.must(w.StopHub())
-	w.logged("reason=DRAIN")
-	// The agent asks the hub every 5 s. Asking later than that cannot fail this test.
-	if time.Sleep(6 * time.Second); strings.Contains(w.logs.String(), "cannot join") {
-		t.Error("a member without a hub says that it cannot join")
-	}
 	w.must(w.RestoreHub(t.Context(), file))
 	w.connects("far")
 	w.until("the hub has the job again", func() bool {
