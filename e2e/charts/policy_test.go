@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/policy"
@@ -20,5 +22,16 @@ func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
 	got := agentConfig(t, c, c.render(t, "--set-json", `jobs={"images":["registry.example.org/flink"],"jars":["maven:org.example"],"stateRoots":[],"failureTexts":"class"}`)).Jobs
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestTheAgentHasNoServiceAndItsOwnerCanStopIt(t *testing.T) {
+	t.Parallel()
+	objects := chart{"agent", "minimal"}.render(t, "--set", "replicas=0")
+	if services := of[*corev1.Service](objects); len(services) > 0 {
+		t.Errorf("Service %s opens a port", services[0].Name)
+	}
+	if all := of[*appsv1.Deployment](objects); len(all) != 1 || *all[0].Spec.Replicas != 0 {
+		t.Errorf("got %v, want one Deployment without replicas", all)
 	}
 }

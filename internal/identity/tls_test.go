@@ -317,3 +317,18 @@ func TestGRPCOverBufconnInABubble(t *testing.T) {
 		srv.Stop()
 	})
 }
+
+func TestNeitherEndSpeaksAnOlderTLS(t *testing.T) {
+	for end := range 2 {
+		ca := identitytest.New(t, domain)
+		both := []*tls.Config{
+			identity.ServerTLS(identity.Server{Source: ca.Source(ca.Hub(time.Hour)), TrustDomain: domain, Check: accept}),
+			identity.ClientTLS(identity.Client{Source: ca.Source(ca.Cluster("abc", time.Hour)), TrustDomain: domain}),
+		}
+		both[end].MinVersion, both[end].MaxVersion, both[end].GetConfigForClient = tls.VersionTLS12, tls.VersionTLS12, nil
+		_, _, serverErr, clientErr := handshake(t, both[0], both[1])
+		if err := errors.Join(serverErr, clientErr); err == nil || !strings.Contains(err.Error(), "protocol version") {
+			t.Errorf("with TLS 1.2 at end %d: %v", end, err)
+		}
+	}
+}
