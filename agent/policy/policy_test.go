@@ -39,13 +39,13 @@ func TestImages(t *testing.T) {
 			"registry.example.org/team:1 registry.example.org/team/flink:2",
 			"registry.example.org/team2/flink registry.example.org/team/../other/flink registry.example.org/team//x registry.example.org/Team/x",
 		},
-		"localhost:5000":  {"localhost:5000/flink", "localhost/flink"},
-		"registry:5000/":  {"registry:5000/flink", "registry:5000"},
-		"flink":           {"flink flink:1.20 library/flink:2 index.docker.io/library/flink", "flink/other flinkx example.org/flink"},
-		"apache/":         {"apache/flink:2 docker.io/apache/flink", "apache apache2/flink"},
-		"flink:1.20":      {"docker.io/flink:1.20", "flink flink:1.20.1 flink:1.20" + digest},
-		"flink" + digest:  {"flink" + digest + " flink:any" + digest, "flink"},
-		policy.Any:        {"anything", ""},
+		"localhost:5000": {"localhost:5000/flink", "localhost/flink"},
+		"registry:5000/": {"registry:5000/flink", "registry:5000"},
+		"flink":          {"flink flink:1.20 library/flink:2 index.docker.io/library/flink", "flink/other flinkx example.org/flink"},
+		"apache/":        {"apache/flink:2 docker.io/apache/flink", "apache apache2/flink"},
+		"flink:1.20":     {"docker.io/flink:1.20", "flink flink:1.20.1 flink:1.20" + digest},
+		"flink" + digest: {"flink" + digest + " flink:any" + digest, "flink"},
+		policy.Any:       {"anything", ""},
 	}, func(entry, image string) error {
 		lists := policy.Lists{Images: []string{entry}}
 		if err := lists.Validate(); err != nil {
@@ -66,19 +66,22 @@ func TestJars(t *testing.T) {
 				`https://example.net\@repo.example.org/flink/a.jar https://repo.example.org/flink/$(TOKEN).jar https://repo.example.org/flink/$(UP)/a.jar ` +
 				"https://$(HOST)@repo.example.org/flink/a.jar file:///tmp/a.jar local:///tmp/a.jar local:///opt/flink/../a.jar org.example:a:1",
 		},
-		"s3://jars":                     {"s3://jars/a.jar s3a://jars/b/a.jar", "s3://jars2/a.jar gs://jars/a.jar"},
-		"abfs://jars@acme.example.org":  {"abfs://jars@acme.example.org/a.jar", "abfs://other@acme.example.org/a.jar"},
-		"file:///srv/jars":              {"file:///srv/jars/a.jar local:///srv/jars/a.jar", "file:///srv/a.jar file://host/srv/jars/a.jar"},
-		"maven:org.example":             {"org.example:a:1 maven:org.example.sub:b:jar:2", "org.examples:a:1 org:example:1"},
-		"maven:org.example:a":           {"org.example:a:1", "org.example:ab:1 org.example.a:b:1"},
-		"maven:org.example:a:1.2":       {"org.example:a:1.2 org.example:a:1.2:all", "org.example:a:1.2.1"},
+		"s3://jars":                    {"s3://jars/a.jar s3a://jars/b/a.jar", "s3://jars2/a.jar gs://jars/a.jar"},
+		"abfs://jars@acme.example.org": {"abfs://jars@acme.example.org/a.jar", "abfs://other@acme.example.org/a.jar"},
+		"file:///srv/jars":             {"file:///srv/jars/a.jar local:///srv/jars/a.jar", "file:///srv/a.jar file://host/srv/jars/a.jar"},
+		"maven:org.example":            {"org.example:a:1 maven:org.example.sub:b:jar:2", "org.examples:a:1 org:example:1"},
+		"maven:org.example:a":          {"org.example:a:1", "org.example:ab:1 org.example.a:b:1"},
+		"maven:org.example:a:1.2":      {"org.example:a:1.2 org.example:a:1.2:all", "org.example:a:1.2.1"},
 	}, func(entry, uri string) error {
 		lists := policy.Lists{Jars: []string{entry}}
 		if err := lists.Validate(); err != nil {
 			t.Error(err)
 		}
 		return of(lists).CheckSpec(flink.Spec{Jar: flink.Jar{URI: uri}, Env: []flink.Variable{
-			{Name: "USER", Value: "me"}, {Name: "VERSION", Value: "1.2"}, {Name: "UP", Value: ".."}, {Name: "HOST", Value: "example.net/a.jar?"},
+			{Name: "USER", Value: "me"},
+			{Name: "VERSION", Value: "1.2"},
+			{Name: "UP", Value: ".."},
+			{Name: "HOST", Value: "example.net/a.jar?"},
 			{Name: "TOKEN", Secret: flink.KeyOf{Name: "repo", Key: "token"}},
 		}})
 	})
@@ -95,7 +98,9 @@ func TestSnapshotPaths(t *testing.T) {
 
 func TestEachFieldThatNamesCodeOrStateIsChecked(t *testing.T) {
 	strict := of(policy.Lists{Images: []string{}, Jars: []string{"s3://jars", "maven:org.apache.flink"}, StateRoots: []string{"s3://state"}})
-	option := func(key, value string) flink.Spec { return flink.Spec{FlinkConfiguration: map[string]string{key: value}} }
+	option := func(key, value string) flink.Spec {
+		return flink.Spec{FlinkConfiguration: map[string]string{key: value}}
+	}
 	statement := func(text string, env ...flink.Variable) flink.Spec {
 		return flink.Spec{SQL: "\n" + text + ";\nINSERT INTO t SELECT * FROM a JOIN b USING (jar)", Env: env}
 	}

@@ -58,8 +58,8 @@ func TestNoObservationHasASecret(t *testing.T) {
 		guard *redact.Guard
 		left  string
 	}{
-		"the JobManager tells":  {redact.New(&jobManager{}, nil), "Java heap space at ***"},
-		"it does not answer":    {redact.New(&jobManager{err: errors.New("timeout")}, nil), "Java heap space (the text stays in the log"},
+		"the JobManager tells":    {redact.New(&jobManager{}, nil), "Java heap space at ***"},
+		"it does not answer":      {redact.New(&jobManager{err: errors.New("timeout")}, nil), "Java heap space (the text stays in the log"},
 		"the agent has the value": {redact.New(nil, onHost), "Java heap space at ***"},
 	} {
 		seen := c.guard.Observed(t.Context(), withSecrets, failing())

@@ -57,11 +57,11 @@ func knowing(values ...string) secret.Known {
 func TestKnownSecretsAreMaskedWhereverTheyStand(t *testing.T) {
 	k := knowing("correct horse\nbattery", "p@ss/wörd!", "flink", "abc")
 	for text, want := range map[string]string{
-		"For input string: xcorrect horse batteryx":      "For input string: x***x",
+		"For input string: xcorrect horse batteryx":        "For input string: x***x",
 		"p@ss/wörd!p@ss/wörd! in ?a=p%40ss%2Fw%C3%B6rd%21": "*** in ?a=***",
-		"shortened: correct horse b…":                    "shortened: ***…",
-		"correct horses stay, and so does abc":           "correct horses stay, and so does abc",
-		"user 'flink' in org.apache.flink.util, flinks":  "user '***' in org.apache.flink.util, flinks",
+		"shortened: correct horse b…":                      "shortened: ***…",
+		"correct horses stay, and so does abc":             "correct horses stay, and so does abc",
+		"user 'flink' in org.apache.flink.util, flinks":    "user '***' in org.apache.flink.util, flinks",
 	} {
 		if got := k.Mask(text); got != want {
 			t.Errorf("got %q, want %q", got, want)
