@@ -119,14 +119,14 @@ func (g *Guard) masking(ctx context.Context, uid string, r flink.RunObserved) ma
 	}
 }
 
-const mayHaveSecret = "(the text stays in the log, since it may have a secret)"
+const staysInLog = "(the text stays in the log, since it may have a secret)"
 
 // text is a foreign text without the run's secrets. If those are not known, only the kind of its failure is left.
 func (m masking) text(text string) string {
 	if text == "" || m.learned() {
 		return m.mask(text)
 	}
-	return strings.TrimSpace(failure.Essence(text) + " " + mayHaveSecret)
+	return strings.TrimSpace(failure.Essence(text) + " " + staysInLog)
 }
 
 func (m masking) cause(old *flink.Cause) *flink.Cause {

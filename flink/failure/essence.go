@@ -36,6 +36,6 @@ func Essence(text string) string {
 			}
 		}
 	}
-	parts := append(sentences, exitCode.FindString(text), clip(class, maxContext), strings.Join(phrases, " … "))
+	parts := slices.Concat(sentences, []string{exitCode.FindString(text), clip(class, maxContext), strings.Join(phrases, " … ")})
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 }

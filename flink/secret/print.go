@@ -28,7 +28,7 @@ type Print struct {
 func sum(salt, text string) int64 {
 	var buffer [64]byte
 	digest := sha256.Sum256(append(append(buffer[:0], salt...), text...))
-	return int64(binary.BigEndian.Uint64(digest[:])) //nolint:gosec // as Java's long
+	return int64(binary.BigEndian.Uint64(digest[:])) // as Java's long
 }
 
 // PrintsOf are those of a value as it stands in one line, and in a URL.
