@@ -1,4 +1,3 @@
-// Package workloadtest is a SPIFFE Workload API for tests: one trust domain, on a socket of its own.
 package workloadtest
 
 import (
@@ -87,7 +86,7 @@ func (s *Server) Register(id string) {
 // Renew sends new SVIDs that are valid for an hour.
 func (s *Server) Renew() { s.RenewFor(time.Hour) }
 
-// RenewFor sends new SVIDs that are valid for so long.
+// RenewFor sends new SVIDs that have been valid for an hour, and are for so much longer.
 func (s *Server) RenewFor(life time.Duration) {
 	var svids []*workload.X509SVID
 	for _, id := range s.ids {
@@ -137,7 +136,8 @@ func (s *Server) must(err error) {
 }
 
 type api struct {
-	workload.UnimplementedSpiffeWorkloadAPIServer
+	workload.SpiffeWorkloadAPIServer // nil: hub and agent call only FetchX509SVID
+
 	server *Server
 }
 
