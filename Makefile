@@ -107,7 +107,8 @@ e2e: need-docker-flink-tests ## tests against a real API server, and Helm with r
 	@$(STEPS) test-apiserver test-kind
 
 # A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
-FAULTS := Partition|Recovery|Random|Failover|Move
+MOVES := Failover|Move
+FAULTS := Partition|Recovery|Random|$(MOVES)
 STATE := SQL|Snapshots|ACutOff|RunningVersion|Program
 TUNING := Healing|Scaling
 KAFKA := Kafka|Connectors
@@ -126,11 +127,12 @@ scenarios.versions := -tags e2e -short -run '^TestFlinkVersion'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
-scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))'
+scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))' -skip '^Test($(MOVES))'
+scenarios.kind-moves := -tags e2e,kind -run '^Test($(MOVES))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
-PARTS := packages postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-kafka kind-cluster kind-install kind-replicas
+PARTS := packages postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas
 PART ?= $(PARTS)
 
 .PHONY: test-long

@@ -191,17 +191,17 @@ func (r *Replica) withoutDatabase(ctx context.Context, since time.Time, err erro
 	}
 }
 
-// say logs a message unless it was the last one.
-func (r *Replica) say(message string, err error, attrs ...any) {
-	now := fmt.Sprint(message, err, attrs)
+// say logs the replica's state when it changes.
+func (r *Replica) say(state string, err error, attrs ...any) {
+	now := fmt.Sprint(state, err, attrs)
 	if now == r.said {
 		return
 	}
 	r.said = now
-	if err != nil {
-		r.deps.Logger.Error(message, append(attrs, telemetry.Err(err))...)
+	if log := r.deps.Logger.With("state", state).With(attrs...); err != nil {
+		log.Error("replica", telemetry.Err(err))
 	} else {
-		r.deps.Logger.Info(message, attrs...)
+		log.Info("replica")
 	}
 }
 

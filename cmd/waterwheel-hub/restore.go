@@ -25,7 +25,8 @@ Lost for good, if it happened after the backup:
   - changes that had not reached an agent, and spec.placement and spec.priority: apply your manifests again
   - moves and failovers whose target was not starting the job yet
   - earlier versions of jobs, their moves, and the audit log
-  - labels and cordons of clusters, healing rules of tenants, and tenants without jobs
+  - labels and cordons of clusters, quotas and healing rules of tenants, and tenants without jobs
+  - new tokens, and revocations: revoked tokens and admins work again, until you revoke them again
   - removals of clusters: their agents can connect again, until you remove them again
 `
 

@@ -38,14 +38,8 @@ func (a *app) inviteCmd() *cobra.Command {
 			if err := form.check(); err != nil {
 				return err
 			}
-			if err := identity.CheckWorkloadID(inv.spiffeID); cmd.Flags().Changed("spiffe-id") && err != nil {
-				return usagef("--spiffe-id %v", err)
-			}
-			if cmd.Flags().Changed("tenants") && len(tenants) == 0 {
-				return usagef("--tenants is empty: name the tenants that own the cluster, or leave the flag out")
-			}
-			if _, _, err := net.SplitHostPort(address); address != "" && err != nil {
-				return usagef("--hub-address %q: must be host:port", address)
+			if err := checkInviteFlags(cmd, inv.spiffeID, tenants, address); err != nil {
+				return err
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 				name, err := named("cluster", args[0])
@@ -82,6 +76,19 @@ func (a *app) inviteCmd() *cobra.Command {
 	f.StringVar(&inv.chart, "chart", "charts/waterwheel-agent", "the agent's Helm chart: a directory, a file or a URL")
 	f.StringVar(&inv.namespace, "namespace", "waterwheel-agent", "namespace for the agent")
 	return cmd
+}
+
+func checkInviteFlags(cmd *cobra.Command, spiffeID string, tenants []string, address string) error {
+	if err := identity.CheckWorkloadID(spiffeID); cmd.Flags().Changed("spiffe-id") && err != nil {
+		return usagef("--spiffe-id %v", err)
+	}
+	if cmd.Flags().Changed("tenants") && len(tenants) == 0 {
+		return usagef("--tenants is empty: name the tenants that own the cluster, or leave the flag out")
+	}
+	if _, _, err := net.SplitHostPort(address); address != "" && err != nil {
+		return usagef("--hub-address %q: must be host:port", address)
+	}
+	return nil
 }
 
 // understood refuses the answer of an older hub, which ignores the fields that it does not know.
