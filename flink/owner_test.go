@@ -14,32 +14,37 @@ func acmeBorder() flink.Border {
 }
 
 func TestABorderKnowsAnotherTenantsPathInEverySpelling(t *testing.T) {
-	for path, want := range map[string]bool{
-		"s3://bucket/state/acme2/" + someUID + "/savepoints/t1-r1-0/savepoint-1":               true,
-		"gs://elsewhere/acme2/" + someUID + "/t1/r2/checkpoints/x/chk-3/_metadata":             true,
-		"/mnt/gone-tenant/" + someUID + "/savepoints":                                          true,
-		"gs://elsewhere/acme2//./" + someUID + "//t1":                                          true,
-		"gs://elsewhere/acme/" + someUID + "/t1/../../../acme2/" + someUID + "/t1":             true,
-		`gs://elsewhere/acme/` + someUID + `/t1\..\..\..\acme2\` + someUID + `\t1`:             true,
-		"gs://elsewhere/acme2%2F" + someUID + "/%74" + "1":                                     true,
-		"gs://elsewhere/acme2/" + someUID + "/savepoints/acme/" + someUID + "/savepoints/mine": true,
-		"s3://bucket/state/acme2":             true,
-		"s3a://BUCKET/state//acme2/exports/1": true,
-		"s3p://bucket/state/acme/../acme2/x":  true,
-
-		"": false,
-		"s3://bucket/state/acme/" + someUID + "/savepoints/t1-r1-0/savepoint-1": false,
-		"s3://bucket/state/acme2/acme/" + someUID + "/t1/r1":                    false, // its own job, under a root that was allowed
-		"s3://bucket/state/acme/exports/1":                                      false,
-		"s3://bucket/state":                                                     false,
-		"s3://bucket/state/acme22/x":                                            false,
-		"s3://bucket/state2/acme2/x":                                            false,
-		"s3://other/state/acme2/x":                                              false,
-		"s3://bucket/checkpoints/" + someUID + "/chk-5":                         false, // as Flink names them by itself
-		flink.FromNothing:                                                       false,
+	for _, path := range []string{
+		"s3://bucket/state/acme2/" + someUID + "/savepoints/t1-r1-0/savepoint-1",
+		"gs://elsewhere/acme2/" + someUID + "/t1/r2/checkpoints/x/chk-3/_metadata",
+		"/mnt/gone-tenant/" + someUID + "/savepoints",
+		"gs://elsewhere/acme2//./" + someUID + "//t1",
+		"gs://elsewhere/acme/" + someUID + "/t1/../../../acme2/" + someUID + "/t1",
+		`gs://elsewhere/acme/` + someUID + `/t1\..\..\..\acme2\` + someUID + `\t1`,
+		"gs://elsewhere/acme2%2F" + someUID + "/%74" + "1",
+		"gs://elsewhere/acme2/" + someUID + "/savepoints/acme/" + someUID + "/savepoints/mine",
+		"s3://bucket/state/acme2",
+		"s3a://BUCKET/state//acme2/exports/1",
+		"s3p://bucket/state/acme/../acme2/x",
 	} {
-		if got := acmeBorder().Crosses(path); got != want {
-			t.Errorf("%s: crosses %t, want %t", path, got, want)
+		if !acmeBorder().Crosses(path) {
+			t.Errorf("%q is allowed", path)
+		}
+	}
+	for _, path := range []string{
+		"",
+		"s3://bucket/state/acme/" + someUID + "/savepoints/t1-r1-0/savepoint-1",
+		"s3://bucket/state/acme2/acme/" + someUID + "/t1/r1", // its own job, under a root that was allowed
+		"s3://bucket/state/acme/exports/1",
+		"s3://bucket/state",
+		"s3://bucket/state/acme22/x",
+		"s3://bucket/state2/acme2/x",
+		"s3://other/state/acme2/x",
+		"s3://bucket/checkpoints/" + someUID + "/chk-5", // as Flink names them by itself
+		flink.FromNothing,
+	} {
+		if acmeBorder().Crosses(path) {
+			t.Errorf("%q is refused", path)
 		}
 	}
 }
