@@ -21,6 +21,7 @@ plugins:
     opt: paths=source_relative
     types:
       - waterwheel.agent.v1.SyncService
+      - waterwheel.agent.v1.TunnelService
       - waterwheel.agent.v1.EnrolService
       - waterwheel.agent.v1.WorkloadService
   - local: [go, tool, -modfile=.ci/tools/gen.mod, protoc-gen-connect-go]

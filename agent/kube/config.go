@@ -23,6 +23,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/kube/keys"
 	"github.com/waterwheel-io/waterwheel/agent/render"
+	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
 // Config says where a Runtime works and with what.
@@ -35,6 +36,8 @@ type Config struct {
 	// TenantOf says whose a job is. Nil, or false: not known, and a job is looked for everywhere.
 	TenantOf func(uid string) (tenant string, ok bool)
 	Logger   *slog.Logger // default: none
+	// KeepLogs keeps the end of the log of each deleted pod, in memory. It needs get on pods/log.
+	KeepLogs bool
 }
 
 // Limits of what has no deadline of its own: the API server may be silent.
@@ -57,6 +60,8 @@ type Runtime struct {
 	ring   *keys.Ring
 	events *events
 	wake   wakes
+	kept   lastLogs
+	dying  chan joblog.Log // of pods that are being deleted
 
 	memo memo
 
@@ -118,6 +123,7 @@ func New(cfg Config) (*Runtime, error) {
 	r := &Runtime{cfg: cfg, log: cfg.Logger, client: client, apply: apply, bell: newBell(), homes: map[string]home{}, spaces: map[string]*space{}}
 	r.ring = keys.NewRing(r.masterSecret)
 	r.events = newEvents(client)
+	r.dying = make(chan joblog.Log, keptLogs)
 	for tenant, place := range cfg.Tenants {
 		if r.homes[tenant], err = homeIn(place); err != nil {
 			return nil, fmt.Errorf("tenant %s: %w", tenant, err)

@@ -305,6 +305,7 @@ func (r *Runtime) Run(ctx context.Context, wake func(uid string)) error {
 	}
 	all.Go(func() { r.keepKeys(ctx) })
 	all.Go(func() { r.releaseLeases(ctx) })
+	all.Go(func() { r.keepLogs(ctx) })
 	all.Wait()
 	return context.Cause(ctx)
 }
@@ -312,6 +313,7 @@ func (r *Runtime) Run(ctx context.Context, wake func(uid string)) error {
 // changed is told of every event of every watch.
 func (r *Runtime) changed(before, now metav1.Object) {
 	defer r.bell.ring()
+	r.noteDeletion(before, now)
 	if cm, ok := now.(*corev1.ConfigMap); ok && cm.Labels[labelType] == haType {
 		r.memo.renewed(time.Now(), cm)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
 // The states of a session.
@@ -54,6 +55,8 @@ type Client struct {
 	kick  chan struct{} // size 1: the sender should look again
 	local chan struct{} // size 1: something was not put on record that may be soon
 
+	calls chan *agentv1.Call // that wait to be answered
+
 	mu     sync.Mutex // guards what follows
 	state  State
 	latest map[string]flink.Status // of each job, as last reported by the reconciler
@@ -73,7 +76,7 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{
 		cfg: cfg, log: cfg.Logger, instance: nonce(), kick: make(chan struct{}, 1), local: make(chan struct{}, 1),
-		latest: map[string]flink.Status{}, dirty: map[string]urgency{},
+		latest: map[string]flink.Status{}, dirty: map[string]urgency{}, calls: make(chan *agentv1.Call, maxCalls),
 	}
 	c.state.State, c.state.Since, c.state.Down = Connecting, time.Now(), time.Now()
 

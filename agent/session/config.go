@@ -101,6 +101,8 @@ type Config struct {
 	Figures func(most int) []Measured
 	// FiguresReady has them sent before the next Tick. It may be nil.
 	FiguresReady <-chan struct{}
+	// Answer answers a call for logs or a page of Flink. nil: the hub is not offered that.
+	Answer Answerer
 
 	AgentVersion string
 	Metrics      *telemetry.Agent // nil: none

@@ -109,6 +109,9 @@ func (s *stream) greet(progress func()) error {
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
 		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)),
 	}.Build()
+	if s.c.cfg.Answer != nil {
+		hello.SetFeatures(hello.GetFeatures() | feed.Calls)
+	}
 	if s.c.cfg.LiveRows != nil {
 		hello.SetFeatures(hello.GetFeatures() | feed.Offers)
 	}
@@ -209,6 +212,8 @@ func (s *stream) receive(patience time.Duration) error {
 			err = s.record(m.GetDelta(), proto.Size(m))
 		case agentv1.SyncResponse_Tock_case:
 			err = s.tock(m.GetTock())
+		case agentv1.SyncResponse_Call_case:
+			s.c.called(m.GetCall())
 		default:
 			err = fmt.Errorf("%w: %d", errBadFrame, frame)
 		}

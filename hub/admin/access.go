@@ -49,6 +49,8 @@ var rules = map[string]rule{
 	"/waterwheel.agent.v1.SyncService/Sync":      {caller: Cluster},
 	"/waterwheel.agent.v1.WorkloadService/Join":  {caller: Nobody},
 
+	"/waterwheel.agent.v1.TunnelService/Answer": {caller: Cluster},
+
 	"/waterwheel.admin.v1.RootService/GetRoots":    hub(access.Admin),
 	"/waterwheel.admin.v1.RootService/RotateRoot":  hubPerson(),
 	"/waterwheel.admin.v1.RootService/RetireRoots": hubPerson(),

@@ -30,6 +30,7 @@ func TestEveryMethodIsForExactlyTheRoleOfItsPackage(t *testing.T) {
 	methods := 0
 	files := []protoreflect.FileDescriptor{
 		agentv1.File_waterwheel_agent_v1_enrol_proto, agentv1.File_waterwheel_agent_v1_sync_proto, agentv1.File_waterwheel_agent_v1_workload_proto,
+		agentv1.File_waterwheel_agent_v1_tunnel_proto,
 	}
 	protoregistry.GlobalFiles.RangeFilesByPackage(adminv1.File_waterwheel_admin_v1_admin_proto.Package(), func(file protoreflect.FileDescriptor) bool {
 		files = append(files, file)

@@ -88,6 +88,9 @@ type Config struct {
 	// Session is what is known about the session of a cluster.
 	Session func(clusterUID string) Session
 
+	// CallAgent asks an agent for logs or a page of Flink.
+	CallAgent AgentCaller
+
 	// Now is what a job does; not ok: it is not known. Past is what it did: by minutes, and by ten minutes.
 	Now  func(uid string) (f flink.Figures, ok bool)
 	Past func(uid string) (hour, day []flink.Figures)
@@ -156,6 +159,8 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
 	adminv1connect.RegisterAuditServiceHandler(server, s)
+	inspect := newInspector(s)
+	adminv1connect.RegisterInspectServiceHandler(server, inspect)
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)
@@ -173,7 +178,7 @@ func Handler(cfg Config) http.Handler {
 	connecthttp.Mount(mux, server, connecthttp.WithReadMaxBytes(MaxRequestBytes),
 		connecthttp.WithCodecs(connectproto.NewBinaryCodec(), json))
 
-	return withDeadlines(mux)
+	return inspect.around(withDeadlines(mux))
 }
 
 // service implements the services.

@@ -42,8 +42,10 @@ func (sn *session) transmit() error {
 		if err := sn.sendTock(); err != nil {
 			return err
 		}
-		if sent, err := sn.sendDelta(); err != nil || !sent {
+		if sent, err := sn.sendDelta(); err != nil {
 			return err
+		} else if !sent {
+			return sn.sendCalls() // orders go first
 		}
 	}
 

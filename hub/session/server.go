@@ -30,8 +30,9 @@ type Server struct {
 	draining context.Context // ends with Drain
 	drain    context.CancelFunc
 
-	mu    sync.Mutex // guards sites and what is in them
+	mu    sync.Mutex // guards sites and what is in them, and calls
 	sites map[string]*site
+	calls map[string]*call // that wait for their answer, by id
 }
 
 type syncStream = grpc.BidiStreamingServer[agentv1.SyncRequest, agentv1.SyncResponse]
@@ -44,7 +45,7 @@ func New(cfg Config) (*Server, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Server{cfg: cfg, log: cfg.Logger, sites: map[string]*site{}}
+	s := &Server{cfg: cfg, log: cfg.Logger, sites: map[string]*site{}, calls: map[string]*call{}}
 	s.draining, s.drain = context.WithCancel(context.Background())
 
 	return s, nil

@@ -47,6 +47,7 @@ type session struct {
 	window window
 	tock   tock
 	heard  time.Time
+	calls  []*call // not sent yet
 
 	asked    bool          // a frame is to be sent, also without rows
 	answered chan struct{} // closed at the next ack; nil: nobody waits for one

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,6 +31,15 @@ func (a Audit) Subject() (tenant, job string) {
 		}
 	}
 	return a.Tenant, ""
+}
+
+// Record saves an audit record of something that changes no row, such as reading a log. Its errors are those of Write.
+func (s *Store) Record(ctx context.Context, a Audit) error {
+	_, err := s.Write(ctx, a, func(t *Txn) error {
+		t.auditOnly = true
+		return nil
+	})
+	return err
 }
 
 // AuditFilter selects audit records. Zero fields select all.

@@ -153,7 +153,7 @@ func (s *Store) run(b *batch, r request) reply {
 	}
 	t := newTxn(b.txn, &b.head, time.Now().UTC().Round(0), s.mac)
 	err := r.fn(t)
-	if err == nil && t.err == nil && len(t.edits) == 0 {
+	if err == nil && t.err == nil && len(t.edits) == 0 && !t.auditOnly {
 		return reply{rev: b.head.revision}
 	}
 	var auditHash []byte

@@ -33,6 +33,8 @@ type Txn struct {
 	detail   string // for the audit record
 	object   string // the same
 	err      error
+
+	auditOnly bool // it takes a revision without any row
 }
 
 // edit is a row put into a table of memdb, or deleted from it.

@@ -41,6 +41,7 @@ type hub struct {
 	roots    adminv1connect.RootServiceClient
 	recovery adminv1connect.RecoveryServiceClient
 	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
+	inspect  adminv1connect.InspectServiceClient  // the same
 	name     string                               // of the context
 	server   string
 	tenant   string
@@ -72,10 +73,10 @@ func connectTo(c Context, proof credentials) *hub {
 	client := connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: retrying{transport}, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
 	h := newHub(client)
-	h.backups = adminv1connect.NewRecoveryServiceClient(connect.NewClient(connecthttp.NewTransport(
-		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
-	h.watches = adminv1connect.NewFleetServiceClient(connect.NewClient(connecthttp.NewTransport(
-		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer))))
+	patient := connect.NewClient(connecthttp.NewTransport(
+		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)))
+	h.backups, h.inspect = adminv1connect.NewRecoveryServiceClient(patient), adminv1connect.NewInspectServiceClient(patient)
+	h.watches = adminv1connect.NewFleetServiceClient(patient)
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
 	return h
@@ -111,6 +112,7 @@ func newHub(client *connect.Client) *hub {
 		roots:    adminv1connect.NewRootServiceClient(client),
 		recovery: adminv1connect.NewRecoveryServiceClient(client),
 		backups:  adminv1connect.NewRecoveryServiceClient(client),
+		inspect:  adminv1connect.NewInspectServiceClient(client),
 		tenant:   flink.DefaultTenant,
 	}
 }

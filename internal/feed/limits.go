@@ -18,6 +18,8 @@ const (
 	// Heartbeats is the feature of a hub with replicas, which sends a Tock each HeartbeatEvery, and of an agent that then looks for
 	// the next leader within seconds.
 	Heartbeats uint64 = 64
+	// Calls is the feature of an agent that answers calls for logs and pages of Flink, if only with a refusal.
+	Calls uint64 = 128
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

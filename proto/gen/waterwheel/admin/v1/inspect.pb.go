@@ -130,12 +130,14 @@ type StreamLogsRequest_builder struct {
 	Tenant string
 	Name   string
 	// The number of a TaskManager, from 1. 0: the JobManager. Rows of a print sink are in the logs of TaskManagers.
+	// -1: the JobManager and the first 8 TaskManagers, with the process before each line, such as [tm1].
 	TaskManager int32
 	// Keep the stream open for new lines, until the process ends or for at most one hour.
 	Follow bool
-	// The end of the last such process that crashed or was replaced. It cannot be followed.
+	// The end of the last such process that crashed or was replaced. It cannot be followed. With task_manager -1 the agent chooses one
+	// process, a crashed one first.
 	Previous bool
-	// How many of the existing lines to give, from the end. 0: 1,000. At most 10,000. -1: none.
+	// How many of the existing lines of each process to give, from the end. 0: 1,000. At most 10,000. -1: none.
 	TailLines int32
 }
 
@@ -685,7 +687,7 @@ type ReadFlinkResponse_builder struct {
 	// Flink's HTTP status.
 	Status      int32
 	ContentType string
-	// At most 16 MiB.
+	// At most 8 MiB.
 	Body []byte
 }
 

@@ -702,6 +702,15 @@ func (x *SyncResponse) GetVerdicts() *Verdicts {
 	return nil
 }
 
+func (x *SyncResponse) GetCall() *Call {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Frame.(*syncResponse_Call); ok {
+			return x.Call
+		}
+	}
+	return nil
+}
+
 func (x *SyncResponse) SetWelcome(v *Welcome) {
 	if v == nil {
 		x.xxx_hidden_Frame = nil
@@ -740,6 +749,14 @@ func (x *SyncResponse) SetVerdicts(v *Verdicts) {
 		return
 	}
 	x.xxx_hidden_Frame = &syncResponse_Verdicts{v}
+}
+
+func (x *SyncResponse) SetCall(v *Call) {
+	if v == nil {
+		x.xxx_hidden_Frame = nil
+		return
+	}
+	x.xxx_hidden_Frame = &syncResponse_Call{v}
 }
 
 func (x *SyncResponse) HasFrame() bool {
@@ -789,6 +806,14 @@ func (x *SyncResponse) HasVerdicts() bool {
 	return ok
 }
 
+func (x *SyncResponse) HasCall() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Frame.(*syncResponse_Call)
+	return ok
+}
+
 func (x *SyncResponse) ClearFrame() {
 	x.xxx_hidden_Frame = nil
 }
@@ -823,12 +848,19 @@ func (x *SyncResponse) ClearVerdicts() {
 	}
 }
 
+func (x *SyncResponse) ClearCall() {
+	if _, ok := x.xxx_hidden_Frame.(*syncResponse_Call); ok {
+		x.xxx_hidden_Frame = nil
+	}
+}
+
 const SyncResponse_Frame_not_set_case case_SyncResponse_Frame = 0
 const SyncResponse_Welcome_case case_SyncResponse_Frame = 1
 const SyncResponse_Delta_case case_SyncResponse_Frame = 2
 const SyncResponse_Tock_case case_SyncResponse_Frame = 3
 const SyncResponse_Compare_case case_SyncResponse_Frame = 4
 const SyncResponse_Verdicts_case case_SyncResponse_Frame = 5
+const SyncResponse_Call_case case_SyncResponse_Frame = 6
 
 func (x *SyncResponse) WhichFrame() case_SyncResponse_Frame {
 	if x == nil {
@@ -845,6 +877,8 @@ func (x *SyncResponse) WhichFrame() case_SyncResponse_Frame {
 		return SyncResponse_Compare_case
 	case *syncResponse_Verdicts:
 		return SyncResponse_Verdicts_case
+	case *syncResponse_Call:
+		return SyncResponse_Call_case
 	default:
 		return SyncResponse_Frame_not_set_case
 	}
@@ -859,6 +893,8 @@ type SyncResponse_builder struct {
 	Tock     *Tock
 	Compare  *Compare
 	Verdicts *Verdicts
+	// Sent only to agents that offer the feature.
+	Call *Call
 	// -- end of xxx_hidden_Frame
 }
 
@@ -880,6 +916,9 @@ func (b0 SyncResponse_builder) Build() *SyncResponse {
 	}
 	if b.Verdicts != nil {
 		x.xxx_hidden_Frame = &syncResponse_Verdicts{b.Verdicts}
+	}
+	if b.Call != nil {
+		x.xxx_hidden_Frame = &syncResponse_Call{b.Call}
 	}
 	return m0
 }
@@ -918,6 +957,11 @@ type syncResponse_Verdicts struct {
 	Verdicts *Verdicts `protobuf:"bytes,5,opt,name=verdicts,oneof"`
 }
 
+type syncResponse_Call struct {
+	// Sent only to agents that offer the feature.
+	Call *Call `protobuf:"bytes,6,opt,name=call,oneof"`
+}
+
 func (*syncResponse_Welcome) isSyncResponse_Frame() {}
 
 func (*syncResponse_Delta) isSyncResponse_Frame() {}
@@ -927,6 +971,8 @@ func (*syncResponse_Tock) isSyncResponse_Frame() {}
 func (*syncResponse_Compare) isSyncResponse_Frame() {}
 
 func (*syncResponse_Verdicts) isSyncResponse_Frame() {}
+
+func (*syncResponse_Call) isSyncResponse_Frame() {}
 
 type Epoch struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
@@ -4503,7 +4549,7 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xff\x02\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xff\x02\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
@@ -4512,13 +4558,14 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\abuckets\x18\x05 \x01(\v2\x1c.waterwheel.agent.v1.BucketsH\x00R\abuckets\x12/\n" +
 	"\x04list\x18\x06 \x01(\v2\x19.waterwheel.agent.v1.ListH\x00R\x04list\x122\n" +
 	"\x05offer\x18\a \x01(\v2\x1a.waterwheel.agent.v1.OfferH\x00R\x05offerB\a\n" +
-	"\x05frame\"\xad\x02\n" +
+	"\x05frame\"\xde\x02\n" +
 	"\fSyncResponse\x128\n" +
 	"\awelcome\x18\x01 \x01(\v2\x1c.waterwheel.agent.v1.WelcomeH\x00R\awelcome\x122\n" +
 	"\x05delta\x18\x02 \x01(\v2\x1a.waterwheel.agent.v1.DeltaH\x00R\x05delta\x12/\n" +
 	"\x04tock\x18\x03 \x01(\v2\x19.waterwheel.agent.v1.TockH\x00R\x04tock\x128\n" +
 	"\acompare\x18\x04 \x01(\v2\x1c.waterwheel.agent.v1.CompareH\x00R\acompare\x12;\n" +
-	"\bverdicts\x18\x05 \x01(\v2\x1d.waterwheel.agent.v1.VerdictsH\x00R\bverdictsB\a\n" +
+	"\bverdicts\x18\x05 \x01(\v2\x1d.waterwheel.agent.v1.VerdictsH\x00R\bverdicts\x12/\n" +
+	"\x04call\x18\x06 \x01(\v2\x19.waterwheel.agent.v1.CallH\x00R\x04callB\a\n" +
 	"\x05frame\"/\n" +
 	"\x05Epoch\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x03R\x06number\x12\x0e\n" +
@@ -4783,12 +4830,13 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*Refusal)(nil),               // 36: waterwheel.agent.v1.Refusal
 	nil,                           // 37: waterwheel.agent.v1.Order.LabelsEntry
 	nil,                           // 38: waterwheel.agent.v1.Order.AnnotationsEntry
-	(*v1.JobSpec)(nil),            // 39: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 40: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 41: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 42: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 43: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 44: waterwheel.flink.v1.JobStatus
+	(*Call)(nil),                  // 39: waterwheel.agent.v1.Call
+	(*v1.JobSpec)(nil),            // 40: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 41: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 42: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 43: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 44: waterwheel.flink.v1.Figures
+	(*v1.JobStatus)(nil),          // 45: waterwheel.flink.v1.JobStatus
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	14, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
@@ -4803,54 +4851,55 @@ var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	32, // 9: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
 	33, // 10: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
 	35, // 11: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
-	8,  // 12: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
-	0,  // 13: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
-	37, // 14: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	39, // 15: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
-	13, // 16: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	40, // 17: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	41, // 18: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
-	38, // 19: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
-	11, // 20: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
-	12, // 21: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
-	12, // 22: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
-	39, // 23: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	40, // 24: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
-	42, // 25: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	39, // 26: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
-	7,  // 27: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
-	9,  // 28: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
-	7,  // 29: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
-	17, // 30: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
-	8,  // 31: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
-	20, // 32: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
-	21, // 33: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
-	22, // 34: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
-	19, // 35: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	43, // 36: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	44, // 37: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	42, // 38: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	7,  // 39: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	23, // 40: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 41: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	26, // 42: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 43: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 44: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	28, // 45: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 46: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 47: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	31, // 48: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 49: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 50: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	34, // 51: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 52: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 53: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 54: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	54, // [54:55] is the sub-list for method output_type
-	53, // [53:54] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	39, // 12: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
+	8,  // 13: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
+	0,  // 14: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
+	37, // 15: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
+	40, // 16: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	13, // 17: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
+	41, // 18: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	42, // 19: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	38, // 20: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
+	11, // 21: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
+	12, // 22: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
+	12, // 23: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
+	40, // 24: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	41, // 25: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	43, // 26: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	40, // 27: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	7,  // 28: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
+	9,  // 29: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
+	7,  // 30: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
+	17, // 31: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
+	8,  // 32: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
+	20, // 33: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
+	21, // 34: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
+	22, // 35: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
+	19, // 36: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
+	44, // 37: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	45, // 38: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	43, // 39: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	7,  // 40: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	23, // 41: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 42: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	26, // 43: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 44: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 45: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	28, // 46: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 47: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 48: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	31, // 49: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 50: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 51: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	34, // 52: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 53: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 54: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 55: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	55, // [55:56] is the sub-list for method output_type
+	54, // [54:55] is the sub-list for method input_type
+	54, // [54:54] is the sub-list for extension type_name
+	54, // [54:54] is the sub-list for extension extendee
+	0,  // [0:54] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -4858,6 +4907,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 	if File_waterwheel_agent_v1_sync_proto != nil {
 		return
 	}
+	file_waterwheel_agent_v1_tunnel_proto_init()
 	file_waterwheel_agent_v1_sync_proto_msgTypes[0].OneofWrappers = []any{
 		(*syncRequest_Hello)(nil),
 		(*syncRequest_Ack)(nil),
@@ -4873,6 +4923,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 		(*syncResponse_Tock)(nil),
 		(*syncResponse_Compare)(nil),
 		(*syncResponse_Verdicts)(nil),
+		(*syncResponse_Call)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -58,7 +58,8 @@ var (
 
 // InspectServiceClient is a client for the waterwheel.admin.v1.InspectService service.
 type InspectServiceClient interface {
-	// StreamLogs gives the output of one process of a job. The first message has the source and no lines.
+	// StreamLogs gives the output of a job's processes. The first message has the source and no lines. Empty messages keep a silent
+	// stream open.
 	StreamLogs(context.Context, *v1.StreamLogsRequest) (InspectServiceStreamLogsClientStream, error)
 	// OpenFlinkUI checks that the job's Flink can be read, and gives a link to its web UI.
 	OpenFlinkUI(context.Context, *v1.OpenFlinkUIRequest) (*v1.OpenFlinkUIResponse, error)
@@ -95,7 +96,8 @@ func (s InspectServiceStreamLogsClientStream) Close() error {
 
 // InspectServiceHandler is an implementation of the waterwheel.admin.v1.InspectService service.
 type InspectServiceHandler interface {
-	// StreamLogs gives the output of one process of a job. The first message has the source and no lines.
+	// StreamLogs gives the output of a job's processes. The first message has the source and no lines. Empty messages keep a silent
+	// stream open.
 	StreamLogs(context.Context, *v1.StreamLogsRequest, InspectServiceStreamLogsServerStream) error
 	// OpenFlinkUI checks that the job's Flink can be read, and gives a link to its web UI.
 	OpenFlinkUI(context.Context, *v1.OpenFlinkUIRequest) (*v1.OpenFlinkUIResponse, error)
