@@ -211,6 +211,7 @@ func (a *Agent) wire(p place) error {
 		return err
 	}
 	a.guard = a.newGuard(deps)
+	inspector := a.newInspector(deps)
 	var measured <-chan struct{}
 	if f, ok := deps.Flink.(figures.Flink); ok {
 		a.figures = figures.New(f, a.view.running, a.log)
@@ -232,11 +233,12 @@ func (a *Agent) wire(p place) error {
 		},
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
 		Encode: wire.StatusToProto, Censor: a.censor, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
-		AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
+		Answer: inspector.Answer, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {
 		return err
 	}
+	a.tasks = append(a.tasks, run.Task{Name: "calls", Run: a.session.AnswerCalls}, run.Task{Name: "secrets", Run: inspector.Run})
 	decides := tuner.New(func(uid string) []flink.Load {
 		if a.figures == nil {
 			return nil
@@ -249,6 +251,7 @@ func (a *Agent) wire(p place) error {
 	left := func(uid string) {
 		a.view.drop(uid)
 		decides.Forget(uid)
+		inspector.Forget(uid)
 		a.guard.Forget(uid)
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
@@ -262,7 +265,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.reconcile = reconcile.New(reconcile.Config{
 		Store:   jobs{a.records},
-		Observe: a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p),
+		Observe: inspected(a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p), inspector),
 		Act:     a.maskedOutcomes(act.New(deps.Runtime, deps.Flink).Do),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,

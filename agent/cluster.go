@@ -61,7 +61,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 		return place{}, err
 	}
 	rt, err := kube.New(kube.Config{
-		API: api, Namespace: k.Namespace, Keys: k.Secrets.Keys, Tenants: tenants, Logger: deps.Logger,
+		API: api, Namespace: k.Namespace, Keys: k.Secrets.Keys, Tenants: tenants, Logger: deps.Logger, KeepLogs: cfg.noLogs() == "",
 		Cluster: func() string { return a.enrol.Status().Cluster },
 		TenantOf: func(uid string) (string, bool) {
 			rec, ok, err := kept.Load(ctx, uid)

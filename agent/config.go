@@ -40,6 +40,7 @@ type Config struct {
 	Capacity     CapacityConfig `yaml:"capacity"`
 	Maven        MavenConfig    `yaml:"maven"`
 	Jobs         PolicyConfig   `yaml:"jobs"`
+	Inspect      InspectConfig  `yaml:"inspect"`
 	Log          LogConfig      `yaml:"log"`
 }
 

@@ -128,13 +128,17 @@ func noServer(err error) []doctor.Check {
 func examined(cfg Config, server *checks.Server) doctor.Kubernetes {
 	k := cfg.Runtime.Kubernetes
 	var tenants []doctor.Tenant
+	inTenants := rights(rbac.Tenant)
+	if g := rbac.Logs(); cfg.Inspect.Logs {
+		inTenants = append(inTenants, doctor.Right{Verb: g.Verbs[0], Resource: g.Resource})
+	}
 	for _, t := range k.Tenants {
 		root := t.StateStorage.Root
 		if root == "" {
 			root = cfg.StateStorage.Root
 		}
 		tenants = append(tenants, doctor.Tenant{
-			Namespace: t.Namespace, Rights: rights(rbac.Tenant), StateRoot: root, Endpoint: t.Settings["s3.endpoint"],
+			Namespace: t.Namespace, Rights: inTenants, StateRoot: root, Endpoint: t.Settings["s3.endpoint"],
 		})
 	}
 	accounts := []string{k.ServiceAccounts.JobManager, k.ServiceAccounts.TaskManager}

@@ -45,9 +45,14 @@ func Rules(h Holder, p Place) []Rule {
 // Roles are all Roles of an installation: the agent's own, and three for each tenant.
 func Roles(at Installation) []Role {
 	role := func(h Holder, p Place, namespace string) Role {
+		rules := Rules(h, p)
+		if at.Logs && h == Agent && p == Tenant {
+			rules = append(rules, Logs().Rule())
+		}
+
 		return Role{
 			APIVersion: "rbac.authorization.k8s.io/v1", Kind: "Role",
-			Metadata: Metadata{Name: string(h), Namespace: namespace}, Rules: Rules(h, p),
+			Metadata: Metadata{Name: string(h), Namespace: namespace}, Rules: rules,
 		}
 	}
 	out := []Role{role(Agent, Own, at.Namespace)}

@@ -92,6 +92,11 @@ func Grants() []Grant {
 	}
 }
 
+// Logs is the grant that the agent gets in each tenant's namespace only if the owner allows logs. Grants lacks it.
+func Logs() Grant {
+	return Grant{Agent, Tenant, "", "pods/log", nil, []string{"get"}, "for `waterwheel logs`, only with inspect.logs; the agent reads only the pods of its jobs"}
+}
+
 // Of are the grants of a holder in a place, in the table's order.
 func Of(h Holder, p Place) []Grant {
 	var out []Grant

@@ -9,6 +9,7 @@ import (
 type Installation struct {
 	Namespace string
 	Tenants   []TenantPlace
+	Logs      bool // the owner allows logs
 }
 
 // TenantPlace is a tenant and its namespace.
@@ -40,10 +41,14 @@ func Words(at Installation) string {
 		b.WriteString("\n")
 	}
 	section(fmt.Sprintf("The agent (%s) in its own namespace, %s, may", Agent, at.Namespace), Of(Agent, Own))
-	section("The agent in the namespaces of tenants, "+tenants+", may", Of(Agent, Tenant))
+	inTenants, logs := Of(Agent, Tenant), "no logs, "
+	if at.Logs {
+		inTenants, logs = append(inTenants, Logs()), ""
+	}
+	section("The agent in the namespaces of tenants, "+tenants+", may", inTenants)
 	section(fmt.Sprintf("JobManagers (%s) there may", JobManager), Of(JobManager, Tenant))
 	section(fmt.Sprintf("TaskManagers (%s) there may", TaskManager), Of(TaskManager, Tenant))
-	b.WriteString(`Nothing else: no ClusterRole, no other namespace, no nodes, no volumes, no exec, no logs, no creation of pods. Like every
+	b.WriteString(`Nothing else: no ClusterRole, no other namespace, no nodes, no volumes, no exec, ` + logs + `no creation of pods. Like every
 account, the agent may also ask the API server which APIs it serves and which permissions the agent has.
 
 Note: an account that may create Deployments in a namespace can run any image that admission allows there, as any account

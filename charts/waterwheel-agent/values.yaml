@@ -109,6 +109,13 @@ jobs:
   # What the hub gets of a failure. masked: its text without credentials, which can still quote a record. class: only its kind.
   failureTexts: masked
 
+# What operators of a tenant may read of its jobs through the hub. Secrets are masked, data is not: see docs/logs.md.
+inspect:
+  # `waterwheel logs`. It lets the agent get pods/log in the tenants' namespaces.
+  logs: false
+  # `waterwheel ui`: Flink's web UI, read-only.
+  flinkUI: false
+
 # Pod templates for jobs, merged by container name (jobmanager, taskmanager): nodeSelector, tolerations, volumes, sidecars.
 podTemplate:
   jobManager: {}

@@ -64,6 +64,7 @@ func installation(file string) (rbac.Installation, error) {
 		return rbac.Installation{}, fmt.Errorf("read config: %w", err)
 	}
 	var c struct {
+		Inspect struct{ Logs bool }
 		Runtime struct {
 			Kind       string
 			Kubernetes struct {
@@ -78,7 +79,7 @@ func installation(file string) (rbac.Installation, error) {
 	if c.Runtime.Kind != "kubernetes" {
 		return rbac.Installation{}, fmt.Errorf("%s: runtime.kind is %q: only kind kubernetes needs permissions", file, c.Runtime.Kind)
 	}
-	at := rbac.Installation{Namespace: c.Runtime.Kubernetes.Namespace}
+	at := rbac.Installation{Namespace: c.Runtime.Kubernetes.Namespace, Logs: c.Inspect.Logs}
 	for _, t := range c.Runtime.Kubernetes.Tenants {
 		at.Tenants = append(at.Tenants, rbac.TenantPlace{Name: t.Name, Namespace: t.Namespace})
 	}

@@ -17,6 +17,9 @@ type Place struct {
 	Storage *Storage // set it before the agent starts; its lock guards what follows
 
 	runs        map[flink.Run]*cluster
+	printed     []string // by each TaskManager
+	pages       []string // that Flink was asked for
+	readers     int      // of logs, now
 	needsMemory int64 // bytes below which a TaskManager runs out of heap
 	fault       Fault
 	acts        int // stops, cancels, ends of runs: what a user would call a disturbance

@@ -20,7 +20,8 @@ import (
 func TestHelmGrantsOnlyTheDocumentedRights(t *testing.T) {
 	node := kube.Node(setup(t).Clusters[0])
 	for namespace, documented := range map[string][]rbac.Rule{
-		fleet.AgentNamespace: rbac.Rules(rbac.Agent, rbac.Own), fleet.JobNamespace: rbac.Rules(rbac.Agent, rbac.Tenant), "kube-system": nil,
+		fleet.AgentNamespace: rbac.Rules(rbac.Agent, rbac.Own), "kube-system": nil,
+		fleet.JobNamespace: append(rbac.Rules(rbac.Agent, rbac.Tenant), rbac.Logs().Rule()), // the fleet allows logs
 	} {
 		review := fmt.Sprintf(`{"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectRulesReview", "spec": {"namespace": %q}}`, namespace)
 		out, err := node.KubectlWith(t.Context(), strings.NewReader(review), "create", "--validate=false", "-f", "-", "-o", "jsonpath={.status}", "--as="+agentUser)

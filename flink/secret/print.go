@@ -60,6 +60,9 @@ func (k Known) With(prints ...Print) Known {
 	return k
 }
 
+// Prints are those that are known, oldest first.
+func (k Known) Prints() []Print { return slices.Clone(k.prints) }
+
 // Mask replaces the known secrets in a text, and the beginning of one at which the text was shortened.
 func (k Known) Mask(text string) string {
 	c := cover{text: text}

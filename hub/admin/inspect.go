@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"connectrpc.com/connect/v2"
@@ -226,11 +225,11 @@ type logDeadlinesKey struct{}
 
 // patiently sends from any goroutine. Each message gets a deadline of its own, in place of the server's for a whole request.
 func patiently(ctx context.Context, send func(*adminv1.StreamLogsResponse) error) func(adminv1.StreamLogsResponse_builder) error {
-	var mu sync.Mutex
+	turn := make(chan struct{}, 1) // no mutex: a slow client can hold it for a minute
 
 	return func(m adminv1.StreamLogsResponse_builder) error {
-		mu.Lock()
-		defer mu.Unlock()
+		turn <- struct{}{}
+		defer func() { <-turn }()
 		if c, ok := ctx.Value(logDeadlinesKey{}).(*http.ResponseController); ok {
 			err := errors.Join(c.SetReadDeadline(time.Time{}), c.SetWriteDeadline(time.Now().Add(logStall)))
 			if err != nil && !errors.Is(err, http.ErrNotSupported) {

@@ -42,6 +42,9 @@ maven:
 {{- with omit (.Values.jobs | default dict) "allow" }}
 jobs: {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- if or (.Values.inspect).logs (.Values.inspect).flinkUI }}
+inspect: {{- toYaml .Values.inspect | nindent 2 }}
+{{- end }}
 runtime:
   kind: kubernetes
   kubernetes:

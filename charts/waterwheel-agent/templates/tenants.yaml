@@ -41,6 +41,12 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 rules:
   {{- $.Files.Get "files/rules/agent-tenant.yaml" | nindent 2 }}
+  {{- if ($.Values.inspect).logs }}
+  # for `waterwheel logs`, only with inspect.logs; the agent reads only the pods of its jobs
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -91,5 +91,6 @@ func (f *Fleet) AgentValues() map[string]any {
 	return map[string]any{
 		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
+		"inspect":      map[string]any{"logs": true, "flinkUI": true},
 	}
 }
