@@ -28,7 +28,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
-	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
 // world is one hub and its agents.
@@ -134,7 +133,7 @@ func (w *world) startHub(first bool) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	w.grpc = grpc.NewServer(hubsession.ServerOptions()...)
-	agentv1.RegisterSyncServiceServer(w.grpc, w.server)
+	w.server.Register(w.grpc)
 	listener := newWires()
 	w.mu.Lock()
 	w.listener = listener

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -51,10 +52,16 @@ INSERT INTO rows_out SELECT 'hello' || CHR(27), SPLIT_INDEX('$(`+plantedVariable
 		}
 	}
 
+	job.Refresh(t)
+	before := job.Status.Flink
 	job.Kill(t, framework.TaskManager, 1)
 	logsHave(row, "--previous")
 
-	job.WaitReady(t)
+	killed := time.Now()
+	job.Wait(t, "running again", func(o framework.Object) bool {
+		now := o.Status.Flink
+		return o.Ready() && o.Status.AsOf.After(killed) && (now.JobID != before.JobID || now.Checkpoints > before.Checkpoints)
+	})
 	job.Suspend(t) // in Kubernetes its pods are deleted
 	job.WaitProcesses(t, job.Spec.Cluster, 0)
 	logsHave(" INFO ", "--previous", "--jobmanager")
