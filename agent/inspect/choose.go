@@ -67,7 +67,9 @@ func previous(all []joblog.Log, number int) (joblog.Log, bool) {
 
 // choose gives the logs that a query asks for, all of one run, and how many TaskManagers that run has.
 func choose(all []joblog.Log, current flink.Run, number int, earlier bool) (logs []joblog.Log, taskManagers int, err error) {
-	count := func(logs []joblog.Log) int { return len(only(logs, func(l joblog.Log) bool { return l.TaskManager > 0 })) }
+	count := func(logs []joblog.Log) int {
+		return len(only(logs, func(l joblog.Log) bool { return l.TaskManager > 0 }))
+	}
 	if earlier {
 		l, ok := previous(all, number)
 		if !ok {

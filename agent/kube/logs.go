@@ -108,8 +108,8 @@ func (r *Runtime) reader(p *corev1.Pod, previous bool) func(context.Context, int
 
 // lastLogs keeps the end of each pod's log in memory, since Kubernetes deletes a log with its pod.
 type lastLogs struct {
-	mu      sync.Mutex // guards what follows
-	logs    []joblog.Log
+	mu   sync.Mutex // guards what follows
+	logs []joblog.Log
 }
 
 func (k *lastLogs) of(uid string) []joblog.Log {

@@ -31,8 +31,8 @@ func (s *scenario) allow(what agent.InspectConfig) *sim.Place {
 	return s.member("north").Place
 }
 
-// says runs a command, which must end with a code and print some texts.
-func (s *scenario) says(line string, code int, parts ...string) string {
+// prints runs a command, which must end with a code and print some texts.
+func (s *scenario) prints(line string, code int, parts ...string) string {
 	s.t.Helper()
 	out, got := s.world.Command(s.t.Context(), "", strings.Fields(line)...)
 	if got != code {
@@ -43,7 +43,7 @@ func (s *scenario) says(line string, code int, parts ...string) string {
 }
 
 func (s *scenario) operatorToken(name string) string {
-	return regexp.MustCompile(`\bww\w*_\S+`).FindString(s.says("token create "+name+" --tenant default --role operator", 0))
+	return regexp.MustCompile(`\bww\w*_\S+`).FindString(s.prints("token create "+name+" --tenant default --role operator", 0))
 }
 
 // follower is a `waterwheel logs -f` that runs.
@@ -96,8 +96,8 @@ func (s *scenario) readFlink(path string) (string, error) {
 func TestTheOwnerDecidesAboutLogsAndFlinksUI(t *testing.T) {
 	t.Parallel()
 	play(t, nil, func(s *scenario) {
-		s.says("logs clicks", cli.ExitConflict, "cluster north: its owner has not allowed logs: set inspect.logs: true")
-		s.says("ui clicks --no-browser", cli.ExitConflict, "set inspect.flinkUI: true")
+		s.prints("logs clicks", cli.ExitConflict, "cluster north: its owner has not allowed logs: set inspect.logs: true")
+		s.prints("ui clicks --no-browser", cli.ExitConflict, "set inspect.flinkUI: true")
 
 		s.allow(agent.InspectConfig{FlinkUI: true})
 		if _, err := s.readFlink("/jobmanager/log"); err == nil || !strings.Contains(err.Error(), "inspect.logs") {
@@ -106,13 +106,13 @@ func TestTheOwnerDecidesAboutLogsAndFlinksUI(t *testing.T) {
 
 		s.allow(logsAndUI)
 		s.own("north", agent.PolicyConfig{FailureTexts: agent.TextsClass})
-		s.says("logs clicks", cli.ExitConflict, "jobs.failureTexts is class")
-		s.says("ui clicks --no-browser", cli.ExitConflict, "jobs.failureTexts is class")
+		s.prints("logs clicks", cli.ExitConflict, "jobs.failureTexts is class")
+		s.prints("ui clicks --no-browser", cli.ExitConflict, "jobs.failureTexts is class")
 
 		s.stopAgent("north")
-		s.says("logs clicks", cli.ExitUnreachable, "the agent of cluster north is not connected")
-		s.says("logs clocks", cli.ExitNotFound, `did you mean "clicks"`)
-		if out := s.says("audit", 0); strings.Contains(out, "job.logs") || strings.Contains(out, "job.flink-ui") {
+		s.prints("logs clicks", cli.ExitUnreachable, "the agent of cluster north is not connected")
+		s.prints("logs clocks", cli.ExitNotFound, `did you mean "clicks"`)
+		if out := s.prints("audit", 0); strings.Contains(out, "job.logs") || strings.Contains(out, "job.flink-ui") {
 			s.t.Errorf("nothing was read, but the audit log has:\n%s", out)
 		}
 	})
@@ -126,19 +126,19 @@ func TestLogsAreMaskedAndAuditedAndStayOutOfTheHub(t *testing.T) {
 		place := s.allow(logsAndUI)
 		place.Print("+I[1]", plantedText, "\x1b]0;title\a<b>")
 
-		out := s.says("logs clicks", 0, "All processes of run t1/r1 in cluster north.\n[jm] run t1/r1 has started\n[tm1] +I[1]\n",
+		out := s.prints("logs clicks", 0, "All processes of run t1/r1 in cluster north.\n[jm] run t1/r1 has started\n[tm1] +I[1]\n",
 			plantedRecord, "password=*** for ***", `[tm1] \x1b]0;title\x07<b>`)
 		if strings.Contains(out, plantedInURL) || strings.Contains(out, plantedSecret) {
 			s.t.Errorf("a secret is not masked:\n%s", out)
 		}
-		if out := s.says("logs clicks --taskmanager 1 --tail 1", 0); out != "TaskManager 1 of run t1/r1 in cluster north.\n"+`\x1b]0;title\x07<b>` {
+		if out := s.prints("logs clicks --taskmanager 1 --tail 1", 0); out != "TaskManager 1 of run t1/r1 in cluster north.\n"+`\x1b]0;title\x07<b>` {
 			s.t.Errorf("the last line of one process is:\n%s", out)
 		}
-		s.says("logs clicks --taskmanager 2", cli.ExitConflict, "run t1/r1 has no TaskManager 2")
-		s.says("logs clicks --previous", cli.ExitConflict, "leave out --previous")
-		s.says("logs clicks --previous -f", cli.ExitUsage, "either --follow or --previous")
-		s.says("logs clicks --tail 10001", cli.ExitUsage, "--tail 10001: must be between 0 and 10000")
-		if n := strings.Count(s.says("audit clicks", 0), "job.logs"); n != 2 {
+		s.prints("logs clicks --taskmanager 2", cli.ExitConflict, "run t1/r1 has no TaskManager 2")
+		s.prints("logs clicks --previous", cli.ExitConflict, "leave out --previous")
+		s.prints("logs clicks --previous -f", cli.ExitUsage, "either --follow or --previous")
+		s.prints("logs clicks --tail 10001", cli.ExitUsage, "--tail 10001: must be between 0 and 10000")
+		if n := strings.Count(s.prints("audit clicks", 0), "job.logs"); n != 2 {
 			s.t.Errorf("two logs were opened, and the audit log has %d", n)
 		}
 		for where, text := range read() {
@@ -185,7 +185,7 @@ func TestAStalledReaderDelaysNoOrderAndNoOtherReader(t *testing.T) {
 		place.Print(slices.Repeat([]string{strings.Repeat("x", 8<<10)}, 1<<10)...) // more than all buffers on the way hold
 		s.wait(10 * time.Second)
 
-		s.says("logs clicks --jobmanager", 0, "run t1/r1 has started")
+		s.prints("logs clicks --jobmanager", 0, "run t1/r1 has started")
 		s.deploy(sim.Works)
 		s.wait(time.Second)
 		if len(place.Alive()) != 2 || place.Readers() != 2 {
@@ -207,7 +207,7 @@ func TestLogsAndLinksEndWithTheirCredential(t *testing.T) {
 			open = append(open, s.follow(token, true))
 		}
 		s.mentions(func() string { text, _, _ := s.follow(token, true).look(); return text }(), "too many logs are open: at most 8 for a caller")
-		s.says("logs clicks", 0) // another caller
+		s.prints("logs clicks", 0) // another caller
 
 		client, web := s.world.As(token)
 		ui, err := adminv1connect.NewInspectServiceClient(client).OpenFlinkUI(s.t.Context(), adminv1.OpenFlinkUIRequest_builder{Name: jobName}.Build())
@@ -216,7 +216,7 @@ func TestLogsAndLinksEndWithTheirCredential(t *testing.T) {
 			s.t.Errorf("the link gives %d", status)
 		}
 
-		s.says("token revoke ci --tenant default", 0)
+		s.prints("token revoke ci --tenant default", 0)
 		s.wait(2 * time.Second)
 		for _, f := range open {
 			if text, code, ended := f.look(); !ended || code == 0 {
@@ -265,7 +265,7 @@ func TestFlinksUIIsReadOnlySandboxedAndAuditedOnce(t *testing.T) {
 		if want := []string{"/config", "/jobmanager/config", "/main.0a1b.js"}; !slices.Equal(place.Pages(), want) {
 			s.t.Errorf("Flink was asked for %v, want %v", place.Pages(), want)
 		}
-		if n := strings.Count(s.says("audit clicks", 0), "job.flink-ui"); n != 1 {
+		if n := strings.Count(s.prints("audit clicks", 0), "job.flink-ui"); n != 1 {
 			s.t.Errorf("one UI was opened, and the audit log has %d", n)
 		}
 

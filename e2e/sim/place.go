@@ -20,7 +20,7 @@ type Place struct {
 	printed     []string // by each TaskManager
 	pages       []string // that Flink was asked for
 	readers     int      // of logs, now
-	needsMemory int64 // bytes below which a TaskManager runs out of heap
+	needsMemory int64    // bytes below which a TaskManager runs out of heap
 	fault       Fault
 	acts        int // stops, cancels, ends of runs: what a user would call a disturbance
 	stale       int // jobs that were handed in with a snapshot that was not the newest

@@ -94,7 +94,7 @@ func (s *inspector) ask(ctx context.Context, end context.CancelCauseFunc, t targ
 		case err != nil:
 			return nil, failure(connect.CodeUnavailable, "the connection to the agent of cluster %s has ended: try again", name)
 		case part.HasFailure():
-			return nil, agentFailure(name, part.GetFailure())
+			return nil, agentFailure(t, part.GetFailure())
 		}
 
 		return part, nil
@@ -114,7 +114,8 @@ func failure(code connect.Code, format string, args ...any) error {
 	return connect.NewError(code, fmt.Sprintf(format, args...))
 }
 
-func agentFailure(cluster string, f *agentv1.Failure) error {
+// agentFailure puts the job's name into advice, since the agent may not know it.
+func agentFailure(t target, f *agentv1.Failure) error {
 	code := connect.CodeUnavailable
 	switch f.GetKind() {
 	case agentv1.FailureKind_FAILURE_KIND_STATE:
@@ -124,7 +125,7 @@ func agentFailure(cluster string, f *agentv1.Failure) error {
 	case agentv1.FailureKind_FAILURE_KIND_UNSPECIFIED:
 	}
 
-	return failure(code, "cluster %s: %s", cluster, sentenceOf(f.GetText()))
+	return failure(code, "cluster %s: %s", t.cluster.Name, strings.ReplaceAll(sentenceOf(f.GetText()), " JOB`", " "+t.job.Name+"`"))
 }
 
 // sentenceOf bounds a text of an agent, and makes it safe to print.
