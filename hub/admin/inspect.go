@@ -222,8 +222,6 @@ func passLines(next func() (*agentv1.AnswerRequest, error), send func(adminv1.St
 	return errLogLimit
 }
 
-type logDeadlinesKey struct{}
-
 // patiently sends from any goroutine. Each message gets a deadline of its own, in place of the server's for a whole request.
 func patiently(ctx context.Context, send func(*adminv1.StreamLogsResponse) error) func(adminv1.StreamLogsResponse_builder) error {
 	turn := make(chan struct{}, 1) // no mutex: a slow client can hold it for a minute
@@ -231,11 +229,8 @@ func patiently(ctx context.Context, send func(*adminv1.StreamLogsResponse) error
 	return func(m adminv1.StreamLogsResponse_builder) error {
 		turn <- struct{}{}
 		defer func() { <-turn }()
-		if c, ok := ctx.Value(logDeadlinesKey{}).(*http.ResponseController); ok {
-			err := errors.Join(c.SetReadDeadline(time.Time{}), c.SetWriteDeadline(time.Now().Add(logStall)))
-			if err != nil && !errors.Is(err, http.ErrNotSupported) {
-				return err
-			}
+		if err := extend(ctx, logStall); err != nil {
+			return err
 		}
 
 		return send(m.Build())
@@ -249,7 +244,7 @@ func (s *inspector) around(api http.Handler) http.Handler {
 		case strings.HasPrefix(r.URL.Path, FlinkLinks):
 			s.serveLink(w, r)
 		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure:
-			api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), logDeadlinesKey{}, http.NewResponseController(w))))
+			api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), deadlinesKey{}, http.NewResponseController(w))))
 		default:
 			api.ServeHTTP(w, r)
 		}
