@@ -177,7 +177,7 @@ func TestOnlyJobsWithAnOrderAreServed(t *testing.T) {
 func TestSecretsAreLearnedBeforeAJobManagerCrashes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		in := newInspector(logOf("a", 1, 0, "secret of-a", nil))
-		go in.Run(t.Context()) //nolint:errcheck // it is always nil
+		go in.Run(t.Context())
 		in.sees("a", false, nil)
 		in.wants(t, "a", "job a uses Secrets, which the agent cannot mask")
 		in.sees("a", true, nil)

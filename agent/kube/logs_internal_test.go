@@ -18,7 +18,7 @@ import (
 
 func TestTheEndOfALogOutlivesItsPod(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprintf(w, "%s\n%s?%s\n", strings.Repeat("early\n", keptBytes), r.URL.Path, r.URL.RawQuery) //nolint:gosec // no browser reads it
+		fmt.Fprintf(w, "%s\n%s?%s\n", strings.Repeat("early\n", keptBytes), r.URL.Path, r.URL.RawQuery)
 	}))
 	defer api.Close()
 	r, err := New(Config{
