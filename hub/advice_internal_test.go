@@ -10,9 +10,12 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protojson"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 var cannotStart = flink.Status{State: flink.Failed, Message: "Cannot start: no such class. Change the spec or run `waterwheel restart`"}
@@ -243,6 +246,37 @@ func TestAdviceNamesTheTenantThatWasAskedFor(t *testing.T) {
 			if _, out := f.run(line + " --tenant shop"); !strings.Contains(out, "`waterwheel move clicks --cancel --tenant shop`") {
 				f.t.Errorf("%s: %s", line, out)
 			}
+		}
+	})
+}
+
+func TestEachAdvisedCommandIsARemedy(t *testing.T) {
+	check := func(f *fixture, where string) {
+		j := new(flinkv1.Job)
+		f.check(protojson.Unmarshal([]byte(f.must("get job clicks -o json")), j))
+		var remedies []string
+		for _, r := range j.GetStatus().GetSummary().GetRemedies() {
+			remedies = append(remedies, commandsIn(strings.TrimSuffix(r.GetCommand(), " --tenant default"))...)
+		}
+		for _, command := range commandsIn(j.GetStatus().GetMessage()) {
+			if !slices.Contains(remedies, command) {
+				f.t.Errorf("%s: %q is not among %q: add it to the table in internal/summary", where, command, remedies)
+			}
+		}
+	}
+	all := reports(t)
+	withFixture(t, func(f *fixture) {
+		seen := map[string]bool{}
+		for _, st := range all {
+			if kind := fmt.Sprint(commandsIn(st.Message)); !seen[kind] {
+				seen[kind] = true
+				f.says(source, st)
+				check(f, st.Message)
+			}
+		}
+		for stage := range stages {
+			f.reach(stage)
+			check(f, stage)
 		}
 	})
 }

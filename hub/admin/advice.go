@@ -54,6 +54,9 @@ func (s *service) advise(view *store.View, job store.Job, holder store.Cluster, 
 // waysOut are the sentences that say what a person can do about a job that moves, or has no cluster.
 func (s *service) waysOut(view *store.View, job store.Job, holder store.Cluster, freshness string) (ways []string) {
 	m := job.Move
+	if m == nil && freshness != Frozen {
+		return nil
+	}
 	cancel := fmt.Sprintf("To end the move: `waterwheel move %s --cancel`", job.Name)
 	elsewhere := fmt.Sprintf("To use another cluster: `waterwheel move %s --to CLUSTER`", job.Name)
 	down := fmt.Sprintf("If %s is down: `waterwheel failover %[1]s --to CLUSTER --confirm-it-is-down`", holder.Name)

@@ -186,6 +186,9 @@ func TestTheLightViewHasTheSameSummaryAndTheLag(t *testing.T) {
 	}
 	s.SetLagHistory(nil)
 	s.SetLagUnit("")
+	if m := d.list("").GetItems()[0].GetMetadata(); !proto.Equal(m, light.GetMetadata()) {
+		t.Errorf("light %v, full %v", light.GetMetadata(), m)
+	}
 	if !proto.Equal(s, full.GetSummary()) || !s.GetSuspended() || len(full.GetTransitions()) != 1 {
 		t.Errorf("light %v, full %v", s, full)
 	}

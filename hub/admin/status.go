@@ -109,15 +109,31 @@ func (s *service) showAs(view *store.View, job store.Job, light bool) *flinkv1.J
 		p.SetFigures(wire.FiguresToProto(now))
 		p.SetMessage(withLag(message, job.Spec.Autoscale, now, decisions))
 	}
+	revision, lagging := strconv.FormatInt(int64(job.Revision), 10), p.GetMessage() != message
 	if light {
-		job.Spec, job.Annotations = flink.Spec{State: job.Spec.State}, nil
+		return lightJob(&job, revision, p, lagging)
 	}
-	shown := wire.JobToProto(job.Job, strconv.FormatInt(int64(job.Revision), 10), job.DeletedAt, p)
-	p.SetSummary(summaries.Of(shown, p.GetMessage() != message))
-	if light {
-		shown.ClearSpec()
-		p.SetSettledGenerations(nil)
+	shown := wire.JobToProto(job.Job, revision, job.DeletedAt, p)
+	p.SetSummary(summaries.Of(shown, lagging))
+
+	return shown
+}
+
+// lightJob shares the labels with the store, and converts no spec: a list does this for thousands of jobs.
+func lightJob(job *store.Job, revision string, p *flinkv1.JobStatus, lagging bool) *flinkv1.Job {
+	shown := flinkv1.Job_builder{
+		ApiVersion: wire.APIVersion, Kind: wire.KindJob, Status: p,
+		Metadata: flinkv1.Metadata_builder{
+			Name: job.Name, Tenant: job.Tenant, Labels: job.Labels, Uid: job.UID, Generation: new(job.Generation), Revision: revision,
+			CreatedAt: stamp(job.CreatedAt), DeletedAt: stamp(job.DeletedAt), Restart: job.Restart,
+		}.Build(),
+	}.Build()
+	if job.Spec.State == flink.StateSuspended {
+		shown.SetSpec(flinkv1.JobSpec_builder{State: job.Spec.State}.Build())
 	}
+	p.SetSummary(summaries.Of(shown, lagging))
+	p.SetSettledGenerations(nil)
+	shown.ClearSpec()
 
 	return shown
 }
