@@ -139,6 +139,7 @@ func TestFaultsOfATextHaveTheirPlaces(t *testing.T) {
 		{"", "", "[yaml:0:0]"},
 		{"a: [", "", "[yaml:1:4]"},
 		{strings.Repeat("#", 256<<10+1), "", "[yaml:0:0]"},
+		{sqlJob + strings.Repeat("\n", 10_000), statements, "[yaml:0:0]"},
 		{sqlJob + "---\n" + sqlJob, statements, "[yaml:9:1]"},
 		{sqlJob + "  paralelism: 2\n  upgradeMode: none\n", statements, "[yaml:8:3 yaml:9:3]"},
 		{sqlJob + "  parallelism: 2000\n", statements + "  SELECT 'x", "[yaml:8:3 sql:4:10]"},

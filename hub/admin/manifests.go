@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"connectrpc.com/connect/v2"
 
@@ -22,6 +23,7 @@ import (
 // Limits of a manifest as text.
 const (
 	maxManifestBytes = 256 << 10
+	maxManifestLines = 10_000 // the parser takes time with the square of the keys
 	maxFaults        = 100
 )
 
@@ -99,7 +101,16 @@ func (s *service) ApplyManifest(ctx context.Context, req *adminv1.ApplyManifestR
 // withManifest reads a manifest and calls do with its job. A text with faults is only previewed, so that one answer has all faults.
 func (s *service) withManifest(ctx context.Context, tenant string, m *adminv1.Manifest, do func(*flinkv1.Job) error,
 ) (*flinkv1.Metadata, []*adminv1.ManifestFault, error) {
-	doc, unread := readManifest(tenant, m)
+	select {
+	case s.parsing <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
+	}
+	doc, unread := func() (manifests.Document[*flinkv1.Job], manifests.Faults) {
+		defer func() { <-s.parsing }()
+
+		return readManifest(tenant, m)
+	}()
 	var faults []*adminv1.ManifestFault
 	for _, f := range unread {
 		faults = append(faults, adminv1.ManifestFault_builder{Source: inYAML, Line: clamp(f.Line), Column: clamp(f.Col), Message: f.Text}.Build())
@@ -135,6 +146,9 @@ func (s *service) withManifest(ctx context.Context, tenant string, m *adminv1.Ma
 func readManifest(tenant string, m *adminv1.Manifest) (doc manifests.Document[*flinkv1.Job], faults manifests.Faults) {
 	if n := len(m.GetYaml()); n > maxManifestBytes {
 		return doc, manifests.Faults{{Text: fmt.Sprintf("the text has %d bytes, must be at most %d", n, maxManifestBytes)}}
+	}
+	if n := strings.Count(m.GetYaml(), "\n"); n > maxManifestLines {
+		return doc, manifests.Faults{{Text: fmt.Sprintf("the text has %d lines, must have at most %d", n, maxManifestLines)}}
 	}
 	docs, err := manifests.Form[*flinkv1.Job]{
 		APIVersion: wire.APIVersion, Kind: wire.KindJob, Ignored: []string{"status"}, New: func() *flinkv1.Job { return new(flinkv1.Job) },

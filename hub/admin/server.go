@@ -154,7 +154,7 @@ func Handler(cfg Config) http.Handler {
 	if cfg.Callers == nil {
 		cfg.Callers = certificatesOnly{}
 	}
-	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards()}
+	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards(), parsing: make(chan struct{}, 1)}
 	server := connect.NewServer(s.guard)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
@@ -186,7 +186,8 @@ type service struct {
 	cfg   Config
 	noisy *rate.Sometimes // bounds the log of refusals that anybody can cause
 
-	boards *boards
+	boards  *boards
+	parsing chan struct{} // one manifest is read at a time: a large one takes hundreds of times its size in memory
 }
 
 // once is the service for one request: it looks at each cluster's session once, however many jobs are shown.
@@ -202,5 +203,5 @@ func (s *service) once() *service {
 		return known
 	}
 
-	return &service{cfg: cfg, noisy: s.noisy, boards: s.boards}
+	return &service{cfg: cfg, noisy: s.noisy, boards: s.boards, parsing: s.parsing}
 }
