@@ -32,6 +32,7 @@ func TestTheEndOfALogOutlivesItsPod(t *testing.T) {
 		p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: "jobs", Labels: render.Selector(run, render.TaskManager), CreationTimestamp: metav1.NewTime(time.Now().Add(-age)),
 		}}
+		p.Labels[render.LabelManagedBy] = render.ManagedBy
 		if err := r.spaces["jobs"].pods.GetIndexer().Add(p); err != nil {
 			t.Fatal(err)
 		}
