@@ -83,7 +83,7 @@ func (a *app) edit(cmd *cobra.Command, h *hub, j *flinkv1.Job) (resp *adminv1.Ap
 		case err != nil:
 			return nil, err
 		case text == original, strings.TrimSpace(text) == "":
-			return nil, nil //nolint:nilnil // see above
+			return nil, nil
 		case text == withoutNotes([]byte(shown)):
 			return nil, refusal
 		}
