@@ -63,10 +63,21 @@ package: ## build a release into dist/: programs, charts and images; RELEASE=0.2
 	go run ./internal/tools/release package -version '$(RELEASE)' -arch '$(ARCH)' -out dist
 
 .PHONY: generate
-generate: proto-plugins ## Go code, OpenAPI and descriptions of fields from proto/, and the launcher's jar from its Java sources
+generate: proto-plugins console ## Go code, OpenAPI and descriptions of fields from proto/, the launcher's jar, and the console's pages
 	$(BUF) generate
 	go run ./internal/tools/generate launcher
 	go test ./internal/cli -run Comments -update
+
+WEB := hub/console/web
+$(WEB)/node_modules/.package-lock.json: $(WEB)/package-lock.json | need-node
+	@cd $(WEB); $(RETRY) npm ci
+
+.PHONY: console console-types
+console: console-types ## build the console's pages into hub/console/dist
+	node $(WEB)/build.mjs
+
+console-types: $(WEB)/node_modules/.package-lock.json
+	@$(BUF) generate --template $(WEB)/buf.gen.yaml
 
 # Built one after another: buf would have their common packages compiled several times.
 .PHONY: proto-plugins
@@ -82,9 +93,10 @@ api-baseline: ## save the current API for compatibility checks
 	$(BUF) build -o proto/waterwheel.binpb
 
 .PHONY: fmt
-fmt: ## format Go and proto
+fmt: $(WEB)/node_modules/.package-lock.json ## format Go, proto and the console
 	git ls-files '*.go' ':!proto/gen' | xargs $(GOFUMPT) -w
 	$(BUF) format -w
+	cd $(WEB) && node_modules/.bin/biome check --write
 
 ##@ Test
 
@@ -99,7 +111,7 @@ SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-tests-kafka ## linters, all packages, seven short tests on real Flink; needs no root and no Docker
+test: need-flink-tests-kafka-node ## linters, all packages, seven short tests on real Flink; needs no root and no Docker
 	@$(STEPS) modules test-unit test-flink $(CHECKS)
 
 .PHONY: e2e
@@ -132,7 +144,7 @@ scenarios.kind-moves := -tags e2e,kind -run '^Test($(MOVES))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
-PARTS := packages postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas
+PARTS := packages console postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas
 PART ?= $(PARTS)
 
 .PHONY: test-long
@@ -144,7 +156,8 @@ test-long: ## all scenarios on the oldest and the newest Flink; one part of at m
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release long-spire
+.PHONY: long-packages long-postgres long-explore long-release long-spire long-console
+long-console: test-console
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
@@ -174,6 +187,11 @@ test-unshortened:
 test-flink: ## edit, rollback, partition, move, failover, SQL and Kafka on real Flink; VERSION=1.20
 	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Move|Failover|SQL|Kafka)$$'
 
+.PHONY: test-console
+test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the console in headless Chromium; SHOTS=DIR saves a picture of each screen
+	@go build -o bin/console-world ./e2e/console
+	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/console.test.mjs
+
 .PHONY: test-apiserver
 test-apiserver: ## the tests against a real API server, which is compiled the first time; needs no Docker
 	@[[ -n $${WATERWHEEL_KUBE_BIN:-} ]] || export WATERWHEEL_KUBE_BIN=$$(go -C e2e/offline/node run . bin etcd kube-apiserver kube-controller-manager)
@@ -199,7 +217,7 @@ fuzz: ## each fuzz target, one after another; TIME=10m for each, PKG=./flink/sql
 		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(TIME),1m) "./$${file%/*}" </dev/null
 	done
 
-CHECKS := check-tidy check-generated lint
+CHECKS := check-tidy check-generated check-console lint
 
 .PHONY: check modules $(CHECKS)
 check: ## formatting, linters, tidy modules, generated code, API compatibility
@@ -218,6 +236,12 @@ check-generated: proto-plugins
 	diff -rq proto/gen "$$fresh/proto/gen" || { echo "Run: make generate"; exit 1; }
 	go run ./internal/tools/generate launcher -check
 	$(BUF) breaking --against proto/waterwheel.binpb
+
+check-console: console-types
+	@cd $(WEB)
+	node_modules/.bin/tsc
+	node_modules/.bin/biome ci --error-on-warnings
+	node build.mjs --check
 
 lint:
 	@$(LINT) run --build-tags apiserver,e2e,long,postgres

@@ -227,6 +227,7 @@ func (h *Hub) wire(deps Deps) error {
 	})
 	h.people = newAdminServer(source, domain, api, h.log)
 	h.people.RegisterOnShutdown(sync.OnceFunc(func() { close(stopping) }))
+	h.addConsole(callers, source)
 
 	return h.cfg.Access.ShowPublicCertificate(h.people.TLSConfig, h.log)
 }

@@ -70,4 +70,8 @@ Stop everything:
   %[3]s
 `, name, dev.CommandLine(g.dir, "status"), dev.CommandLine(g.dir, "down"),
 		dev.CommandLine(g.dir, "up", "--kafka"), strings.Join(dev.KafkaCommands(g.dir), "\n  "))
+	out, err := g.client.Run(ctx, "", "console", "--no-browser")
+	if at := strings.Index(out, "http://"); err == nil && at >= 0 {
+		fmt.Printf("See it all in the console. This link works once; `waterwheel console` gives another:\n  %s\n", strings.Fields(out[at:])[0])
+	}
 }

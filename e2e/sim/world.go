@@ -67,8 +67,10 @@ type Member struct {
 	Place   *Place
 	Host    *site.Host     // where it says that it runs; nil: where it does
 	Jitter  func() float64 // of its session; nil: random
-	cfg     agent.Config
-	stop    func() error
+	// Adapt changes what its agent starts with; nil: nothing.
+	Adapt func(*agent.Config, *agent.Deps)
+	cfg   agent.Config
+	stop  func() error
 }
 
 // Config is the agent's file: a change counts from its next start on.
@@ -148,6 +150,9 @@ func (w *World) StartHub(ctx context.Context) error {
 	w.stop = start(ctx, h.Run)
 	return nil
 }
+
+// DialAdmins connects to the hub's admin port.
+func (w *World) DialAdmins(ctx context.Context) (net.Conn, error) { return w.admins.dial(ctx) }
 
 // StopHub ends the hub and waits for its end.
 func (w *World) StopHub() error {
@@ -294,6 +299,9 @@ func (w *World) StartAgent(ctx context.Context, m *Member) error {
 	}
 	if m.Host != nil {
 		deps.Host = func(string) (site.Host, error) { return *m.Host, nil }
+	}
+	if m.Adapt != nil {
+		m.Adapt(&m.cfg, &deps)
 	}
 	a, err := agent.New(ctx, m.cfg, deps)
 	if err != nil {

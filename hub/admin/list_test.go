@@ -130,6 +130,7 @@ func TestListsAreFilteredSortedCountedAndPaged(t *testing.T) {
 		`"filter": {"labelSelector": "odd!=Yes"}`:       "024",
 		`"filter": {"states": ["Failed", "Starting"]}`:  "14",
 		`"filter": {"text": "odd=yES runn EU-1"}`:       "35",
+		`"filter": {"moving": true}`:                    "",
 		`"filter": {"needsPerson": true}`:               "24",
 		`"filter": {"name": "job-003"}`:                 "3",
 		`"filter": {"name": "job-00"}`:                  "",

@@ -29,6 +29,7 @@ type query struct {
 	states      []string
 	words       []string
 	needsPerson bool
+	moving      bool
 
 	name string
 	own  map[string]*board // by tenant, for the job of that name: so it costs the same in a large tenant
@@ -43,7 +44,7 @@ func badField(field, value, remedy string) error {
 func newQuery(view *store.View, caller access.Principal, tenant, cluster string, f *adminv1.JobFilter) (q *query, err error) {
 	q = &query{
 		caller: caller, states: slices.Compact(slices.Sorted(slices.Values(f.GetStates()))), needsPerson: f.GetNeedsPerson(),
-		name: f.GetName(), own: map[string]*board{},
+		moving: f.GetMoving(), name: f.GetName(), own: map[string]*board{},
 	}
 	if !f.GetAllTenants() {
 		if q.tenant, err = tenantOf(view, tenant); err != nil {
@@ -139,6 +140,7 @@ func (q *query) pick(sheets []sheet) ([]*entry, *adminv1.JobCounts) {
 func (q *query) matches(e *entry) bool {
 	return (q.cluster == "" || q.cluster == e.from.holder.uid) &&
 		(!q.needsPerson || e.job.GetStatus().GetSummary().GetNeedsPerson()) &&
+		(!q.moving || summaries.Moving(e.job.GetStatus())) &&
 		q.selector.Matches(e.job.GetMetadata().GetLabels()) &&
 		!slices.ContainsFunc(q.words, func(word string) bool { return !strings.Contains(e.text, word) })
 }

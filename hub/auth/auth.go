@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
@@ -18,11 +20,13 @@ type Service struct {
 	store    *store.Store
 	provider *provider // nil: people cannot sign in
 	limiter  *limiter
+	links    *limiter           // of the console
+	renewals singleflight.Group // of its sessions
 }
 
 // New makes a Service. It does not call the provider, so the hub starts while that is down.
 func New(cfg Config, s *store.Store, log *slog.Logger) (*Service, error) {
-	service := &Service{store: s, limiter: newLimiter(cfg.RateLimit)}
+	service := &Service{store: s, limiter: newLimiter(cfg.RateLimit), links: newLimiter(RateLimit{Tenant: linksPerSecond, Hub: linksPerSecond})}
 	if cfg.OIDC == nil {
 		return service, nil
 	}
@@ -54,6 +58,8 @@ func (s *Service) identify(ctx context.Context, authorization string, cert *x509
 		return access.OfCertificate(cert)
 	case authorization == "":
 		return access.Principal{}, refuse("the call has neither a token nor a client certificate")
+	case scheme == access.SessionScheme:
+		return s.ofSession(ctx, bearer)
 	case !strings.EqualFold(scheme, "Bearer"):
 		return access.Principal{}, refuse(`the header Authorization must be "Bearer TOKEN"`)
 	case s.provider != nil && strings.Count(bearer, ".") == 2:
@@ -77,6 +83,11 @@ var errNoToken = refuse("the token was revoked, or belongs to another hub; an ad
 
 // Check refuses a caller whose credential has expired or was revoked.
 func (s *Service) Check(p access.Principal) error {
+	if p.Session != "" {
+		if _, err := s.session(p.Session); err != nil {
+			return err
+		}
+	}
 	if !time.Now().Before(p.ExpiresAt) {
 		remedy := map[access.Kind]string{
 			access.ByCertificate: "an admin creates a new one with `waterwheel admin create`",

@@ -29,7 +29,8 @@ const (
 // provider verifies the ID tokens of one issuer for one audience.
 type provider struct {
 	cfg    OIDC
-	client *http.Client
+	client *http.Client // repeats answers: see throttle
+	direct *http.Client
 	log    *slog.Logger
 	warn   rate.Sometimes
 
@@ -47,10 +48,16 @@ func newProvider(cfg OIDC, log *slog.Logger) (*provider, error) {
 	return &provider{
 		cfg: cfg, log: log, warn: rate.Sometimes{Interval: time.Minute},
 		client: &http.Client{Transport: &throttle{next: transport}, Timeout: providerTimeout},
+		direct: &http.Client{Transport: transport, Timeout: providerTimeout},
 	}, nil
 }
 
 func (p *provider) verify(ctx context.Context, raw string) (access.Principal, error) {
+	return p.verifyNonce(ctx, raw, "")
+}
+
+// verifyNonce also requires a nonce, unless that is empty.
+func (p *provider) verifyNonce(ctx context.Context, raw, nonce string) (access.Principal, error) {
 	verifier, err := p.current(ctx)
 	if err != nil {
 		return access.Principal{}, p.down(err)
@@ -64,6 +71,8 @@ func (p *provider) verify(ctx context.Context, raw string) (access.Principal, er
 		return access.Principal{}, p.down(err)
 	case err != nil:
 		return access.Principal{}, refuse("the ID token is not valid for this hub (%.200s); run `waterwheel login`", err)
+	case nonce != "" && token.Nonce != nonce:
+		return access.Principal{}, refuse("the ID token belongs to another login; sign in again")
 	}
 	var claims map[string]any
 	if err := token.Claims(&claims); err != nil {

@@ -34,6 +34,7 @@ const (
 
 	tableServiceTokens = "servicetokens" // hash
 	tableSignOuts      = "signouts"      // name
+	tableBrowsers      = "browsers"      // hash
 )
 
 // Tables that are in the backend only.
@@ -89,6 +90,7 @@ var savedTables = map[string]map[string]indexer{
 	},
 	tableServiceTokens: {indexName: byJobName},
 	tableSignOuts:      nil,
+	tableBrowsers:      nil,
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.

@@ -71,6 +71,7 @@ type Principal struct {
 	ID        string    // of the credential: the serial of a certificate, or the hash of a token
 	IssuedAt  time.Time // ByLogin only
 	ExpiresAt time.Time
+	Session   string `json:",omitempty"` // hash of the console's session that it calls with
 }
 
 // Holds reports whether the caller has a role in a scope. A role in the hub counts in every tenant.

@@ -149,6 +149,7 @@ func setContextCmd() *cobra.Command {
 	f.StringVar(&set.CertFile, "cert", "", "file with your certificate (PEM)")
 	f.StringVar(&set.KeyFile, "key", "", "file with your private key (PEM)")
 	f.StringVar(&set.TokenFile, "token-file", "", "file with a token, instead of a certificate")
+	f.StringVar(&set.Console, "console", "", "URL at which a browser reaches the hub (default: found by waterwheel console)")
 	f.StringVar(&set.Tenant, "with-tenant", "", "default tenant")
 	f.BoolVar(&use, "use", false, "make it the current context")
 	return cmd
@@ -156,6 +157,9 @@ func setContextCmd() *cobra.Command {
 
 // change takes over what is set; files become absolute and must exist.
 func (c *Context) change(set Context) error {
+	if set.Console != "" {
+		c.Console = set.Console
+	}
 	if set.hasBearer() || set.CertFile != "" && c.hasBearer() {
 		c.dropCredentials()
 		c.Token = set.Token

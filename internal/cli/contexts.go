@@ -32,6 +32,7 @@ type Context struct {
 	Name     string `yaml:"name"`
 	Hub      string `yaml:"hub"` // host:port of the admin API
 	Tenant   string `yaml:"tenant,omitempty"`
+	Console  string `yaml:"console,omitempty"`  // URL at which a browser reaches the hub, if only this machine knows it
 	CAFile   string `yaml:"caFile,omitempty"`   // the hub's roots, PEM
 	CAData   string `yaml:"caData,omitempty"`   // the same, written out here
 	CertFile string `yaml:"certFile,omitempty"` // the own certificate, PEM

@@ -118,8 +118,8 @@ func (l layout) writeAgent(c cluster, inv invitation, g ground, w world) error {
 
 // writeContext writes a context of the waterwheel command for this world.
 func (l layout) writeContext(w world) error {
-	text := fmt.Sprintf("currentContext: dev\ncontexts:\n  - name: dev\n    hub: %s\n    caFile: %q\n    certFile: %q\n    keyFile: %q\n",
-		address(w.Hub.Admin), l.hubAdmin("ca.pem"), l.hubAdmin("cert.pem"), l.hubAdmin("key.pem"))
+	text := fmt.Sprintf("currentContext: dev\ncontexts:\n  - name: dev\n    hub: %s\n    console: %s\n    caFile: %q\n    certFile: %q\n    keyFile: %q\n",
+		address(w.Hub.Admin), w.consoleURL(), l.hubAdmin("ca.pem"), l.hubAdmin("cert.pem"), l.hubAdmin("key.pem"))
 	return replaceFile(l.context(), []byte(text), 0o600)
 }
 

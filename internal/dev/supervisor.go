@@ -34,6 +34,8 @@ type supervisor struct {
 	order   []string // of keepers, as started
 	relays  map[string]*relay.Relay
 	states  relays
+
+	forwards bool // the console's port
 }
 
 // errLeft says that it was asked to leave the processes to themselves.
@@ -104,7 +106,7 @@ func (s *supervisor) reload() error {
 	if s.ctx.Err() != nil {
 		return errLeft
 	}
-	var errs []error
+	errs := []error{s.console(w)}
 	for _, c := range w.Clusters {
 		errs = append(errs, s.relay(w, c))
 	}

@@ -30,7 +30,8 @@ func (d dev) shareContext(ctx context.Context, p *progress, w world) bool {
 	if !d.at.isDefault() {
 		return false
 	}
-	_, err := d.config(ctx, "set-context", userContext, "--hub", address(w.Hub.Admin), "--identity", filepath.Dir(d.at.hubAdmin("key.pem")))
+	_, err := d.config(ctx, "set-context", userContext, "--hub", address(w.Hub.Admin), "--console", w.consoleURL(),
+		"--identity", filepath.Dir(d.at.hubAdmin("key.pem")))
 	if err != nil {
 		p.lack("context", err.Error())
 		return false

@@ -45,6 +45,7 @@ type hubPorts struct {
 	Agents  int `json:"agents"`
 	Admin   int `json:"admin"`
 	Metrics int `json:"metrics"`
+	Console int `json:"console,omitempty"`
 }
 
 type cluster struct {
@@ -66,7 +67,7 @@ func (w *world) cluster(name string) (cluster, bool) {
 
 // ports are all that the world has chosen. They look free while their processes are down.
 func (w *world) ports() []int {
-	all := []int{w.Hub.Agents, w.Hub.Admin, w.Hub.Metrics}
+	all := []int{w.Hub.Agents, w.Hub.Admin, w.Hub.Metrics, w.Hub.Console}
 	for _, c := range w.Clusters {
 		all = append(all, c.Relay, c.Listen)
 	}
@@ -202,7 +203,7 @@ func (l layout) saveRelays(r relays) error { return writeJSON(l.relaysFile(), r)
 
 // grow adds ports and clusters until there are n of them, dev-1, dev-2 and so on. It takes none away.
 func (w *world) grow(n int, free func() (int, error)) error {
-	for _, p := range []*int{&w.Hub.Agents, &w.Hub.Admin, &w.Hub.Metrics} {
+	for _, p := range []*int{&w.Hub.Agents, &w.Hub.Admin, &w.Hub.Metrics, &w.Hub.Console} {
 		if *p == 0 {
 			port, err := free()
 			if err != nil {

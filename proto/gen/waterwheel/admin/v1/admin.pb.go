@@ -4906,6 +4906,7 @@ type JobFilter struct {
 	xxx_hidden_Text          string                 `protobuf:"bytes,4,opt,name=text"`
 	xxx_hidden_NeedsPerson   bool                   `protobuf:"varint,5,opt,name=needs_person,json=needsPerson"`
 	xxx_hidden_Name          string                 `protobuf:"bytes,6,opt,name=name"`
+	xxx_hidden_Moving        bool                   `protobuf:"varint,7,opt,name=moving"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -4977,6 +4978,13 @@ func (x *JobFilter) GetName() string {
 	return ""
 }
 
+func (x *JobFilter) GetMoving() bool {
+	if x != nil {
+		return x.xxx_hidden_Moving
+	}
+	return false
+}
+
 func (x *JobFilter) SetAllTenants(v bool) {
 	x.xxx_hidden_AllTenants = v
 }
@@ -5001,6 +5009,10 @@ func (x *JobFilter) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
 
+func (x *JobFilter) SetMoving(v bool) {
+	x.xxx_hidden_Moving = v
+}
+
 type JobFilter_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -5015,6 +5027,8 @@ type JobFilter_builder struct {
 	NeedsPerson bool
 	// Only the job of this name. It need not exist.
 	Name string
+	// Only jobs on their way to another cluster.
+	Moving bool
 }
 
 func (b0 JobFilter_builder) Build() *JobFilter {
@@ -5027,6 +5041,7 @@ func (b0 JobFilter_builder) Build() *JobFilter {
 	x.xxx_hidden_Text = b.Text
 	x.xxx_hidden_NeedsPerson = b.NeedsPerson
 	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Moving = b.Moving
 	return m0
 }
 
@@ -7924,7 +7939,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"page_token\x18\x04 \x01(\tR\tpageToken\x126\n" +
 	"\x06filter\x18\x05 \x01(\v2\x1e.waterwheel.admin.v1.JobFilterR\x06filter\x12\x19\n" +
 	"\border_by\x18\x06 \x01(\tR\aorderBy\x12\x14\n" +
-	"\x05light\x18\a \x01(\bR\x05light\"\xb6\x01\n" +
+	"\x05light\x18\a \x01(\bR\x05light\"\xce\x01\n" +
 	"\tJobFilter\x12\x1f\n" +
 	"\vall_tenants\x18\x01 \x01(\bR\n" +
 	"allTenants\x12%\n" +
@@ -7932,7 +7947,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06states\x18\x03 \x03(\tR\x06states\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12!\n" +
 	"\fneeds_person\x18\x05 \x01(\bR\vneedsPerson\x12\x12\n" +
-	"\x04name\x18\x06 \x01(\tR\x04name\"\xc3\x01\n" +
+	"\x04name\x18\x06 \x01(\tR\x04name\x12\x16\n" +
+	"\x06moving\x18\a \x01(\bR\x06moving\"\xc3\x01\n" +
 	"\x10ListJobsResponse\x12.\n" +
 	"\x05items\x18\x01 \x03(\v2\x18.waterwheel.flink.v1.JobR\x05items\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x126\n" +

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"math"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/agent"
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/joblog"
+)
+
+// lively gives the fake Flink of a place logs, figures and a web page.
+func lively(p *sim.Place) func(*agent.Config, *agent.Deps) {
+	return func(cfg *agent.Config, deps *agent.Deps) {
+		cfg.Inspect = agent.InspectConfig{Logs: true, FlinkUI: true}
+		deps.Runtime, deps.Flink = logging{p}, measured{deps.Flink.(sim.Tools)}
+	}
+}
+
+type logging struct{ *sim.Place }
+
+// Logs has a JobManager whose log has HTML, and a TaskManager that prints rows.
+func (l logging) Logs(ctx context.Context, uid string) (logs []joblog.Log, err error) {
+	runs, _, err := l.Observe(ctx, uid)
+	for _, r := range runs {
+		logs = append(logs,
+			joblog.Log{Run: r.Run, Read: writer(`WARN  com.example.Parser - record %d is <img src=x onerror="alert(1)">`)},
+			joblog.Log{Run: r.Run, TaskManager: 1, ID: "tm-0", Read: writer("+U[red, %d]")})
+	}
+
+	return logs, err
+}
+
+func writer(format string) func(context.Context, int, bool, io.Writer) error {
+	return func(ctx context.Context, _ int, follow bool, w io.Writer) error {
+		for n := 1; ; n++ {
+			if _, err := fmt.Fprintf(w, format+"\n", n); err != nil || !follow {
+				return err
+			}
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(300 * time.Millisecond):
+			}
+		}
+	}
+}
+
+type measured struct{ sim.Tools }
+
+// Gauges implements figures.Flink.
+func (measured) Gauges(context.Context, string, string) (g flink.Gauges, _ error) { return g, nil }
+
+// Figures implements figures.Flink with waves that differ from job to job.
+func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (flink.Figures, error) {
+	f := flink.Unmeasured(time.Now())
+	own := float64(crc32.ChecksumIEEE([]byte(endpoint[:strings.LastIndex(endpoint, "r")])) % 97)
+	wave := 0.5 + 0.35*math.Sin(float64(f.At.Unix())/170+own) + 0.15*math.Sin(float64(f.At.Unix())/41+own)
+	f.Records, f.Busy, f.Heap, f.LagSeconds = (500+300*own)*(2+wave), 0.3+0.3*wave, 0.45+0.1*wave, 0.2+4*wave*wave
+	f.Lag = f.Records * f.LagSeconds
+
+	return f, nil
+}
+
+// Load implements figures.Flink.
+func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) {
+	f, err = m.Figures(ctx, endpoint, jobID, g)
+
+	return f, c, err
+}
+
+// Page is the same at every path.
+func (measured) Page(context.Context, string, string) (status int, contentType string, body []byte, err error) {
+	return http.StatusOK, "text/html", []byte("<h1>Apache Flink Dashboard</h1>"), nil
+}

@@ -1,0 +1,166 @@
+import { render } from "preact";
+import { useEffect, useErrorBoundary } from "preact/hooks";
+import { api, awaySince, may, messageOf, session, signIn, signOut } from "./api";
+import { caller } from "./format";
+import type { WhoAmIResponse } from "./gen/waterwheel/admin/v1/access_pb";
+import { useLoad } from "./live";
+import { Access, grantText } from "./pages/access";
+import { Change } from "./pages/change";
+import { Clusters } from "./pages/clusters";
+import { JobPage } from "./pages/job";
+import { Jobs } from "./pages/jobs";
+import { Overview } from "./pages/overview";
+import { Button, Copyable, Empty, Head, Loading, Notice, Problem, Sentence } from "./parts/basics";
+import { dialog, Overlays, tell } from "./parts/dialog";
+import { Jump } from "./parts/jump";
+import { useAddress } from "./route";
+import { useStore } from "./store";
+import { theme, toggleTheme } from "./theme";
+
+const pages = [
+  { title: "Overview", path: "/", icon: "M3 3h7v9H3zM14 3h7v5h-7zM14 12h7v9h-7zM3 16h7v5H3z" },
+  { title: "Jobs", path: "/jobs", icon: "M2 12h4l3-8 6 16 3-8h4" },
+  { title: "Clusters", path: "/clusters", icon: "M3 4h18v6H3zM3 14h18v6H3zM7 7h.01M7 17h.01" },
+  { title: "Access", path: "/access", icon: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4" },
+];
+
+const jump = () => dialog.set(<Jump pages={may("operator") ? [...pages, { title: "New job", path: "/new" }] : pages} />);
+
+function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
+  const [error] = useErrorBoundary();
+  if (error) return <Problem error={`This page cannot be shown. Load it again. (${messageOf(error)})`} />;
+  const [, page, tenant, name, tab = ""] = path.split("/");
+  if (page === "") return <Overview />;
+  if (page === "clusters") return <Clusters />;
+  if (page === "access") return <Access me={me} />;
+  if (page === "new") return <Change />;
+  if (page === "jobs" && !tenant) return <Jobs />;
+  if (page === "jobs" && tenant && name)
+    return tab === "change" ? <Change id={{ tenant, name }} /> : <JobPage id={{ tenant, name }} tab={tab} />;
+  return (
+    <>
+      <Head title="Not found" />
+      <Empty title="There is no such page">
+        <a href="/jobs">See all jobs</a>
+      </Empty>
+    </>
+  );
+}
+
+function Shell({ me }: { me: WhoAmIResponse }) {
+  const { pathname } = useAddress();
+  const away = useStore(awaySince);
+  const dark = useStore(theme) === "dark";
+  useEffect(() => {
+    const key = (event: KeyboardEvent) => {
+      const target = event.composedPath()[0];
+      const typing = target instanceof HTMLElement && (target.isContentEditable || target.matches("input:not([type=checkbox]), select"));
+      if (event.key !== "/" || typing || dialog.value) return;
+      event.preventDefault();
+      jump();
+    };
+    addEventListener("keydown", key);
+    return () => {
+      removeEventListener("keydown", key);
+      dialog.set(undefined);
+    };
+  }, []);
+  return (
+    <div class="shell">
+      <a class="skip" href="#main">
+        Skip to the content
+      </a>
+      <nav aria-label="Main">
+        <Brand />
+        <Button kind="search" onClick={jump}>
+          Jump to… <kbd>/</kbd>
+        </Button>
+        {pages.map((p) => (
+          <a key={p.path} href={p.path} aria-current={pathname.split("/")[1] === p.path.slice(1) ? "page" : undefined}>
+            <svg viewBox="0 0 24 24" aria-hidden="true">
+              <path d={p.icon} />
+            </svg>
+            {p.title}
+          </a>
+        ))}
+        <footer>
+          <strong>{caller(me.name)}</strong>
+          <span class="muted">{me.grants.map(grantText).join(", ") || "no role"}</span>
+          <div class="row">
+            <Button kind="small" onClick={toggleTheme}>
+              {dark ? "Light" : "Dark"} theme
+            </Button>
+            <Button kind="small" onClick={() => signOut().catch((error) => tell(messageOf(error)))}>
+              Sign out
+            </Button>
+          </div>
+        </footer>
+      </nav>
+      <main id="main" class={away && "away"}>
+        {away && (
+          <Notice tone="warn">
+            <strong>The hub has not answered since {away.toLocaleTimeString()}.</strong> This page may be out of date, and tries again. Jobs
+            do not need the hub to run.
+          </Notice>
+        )}
+        <Page key={pathname.replace(/\/(logs|versions|snapshots)$/, "")} path={pathname} me={me} />
+      </main>
+      <Overlays />
+    </div>
+  );
+}
+
+function Brand() {
+  return (
+    <div class="brand">
+      <img src="/assets/icon.svg" alt="" width="28" height="28" />
+      Waterwheel
+    </div>
+  );
+}
+
+function SignIn({ why }: { why: string }) {
+  const login = useLoad([], (call) => api.access.getLogin({}, call));
+  const issuer = login.data?.issuer;
+  return (
+    <main class="door">
+      <div class="card stack">
+        <Brand />
+        <Head title="Sign in" />
+        {why && (
+          <Notice tone="idle">
+            <Sentence text={why} />
+          </Notice>
+        )}
+        {issuer && (
+          <a
+            class="button primary"
+            href="/console/login"
+            onClick={() => sessionStorage.setItem("return", location.pathname + location.search)}
+          >
+            Sign in at {new URL(issuer).hostname}
+          </a>
+        )}
+        <p class="muted">{issuer ? "Or run" : "Run"} this command. It opens a link that signs you in with your own rights.</p>
+        <Copyable text="waterwheel console" />
+      </div>
+    </main>
+  );
+}
+
+function App() {
+  const now = useStore(session);
+  if (now.state === "unknown") return <Loading />;
+  return now.state === "in" ? <Shell me={now.me} /> : <SignIn why={now.why} />;
+}
+
+// A link can be pasted into an open tab, or be opened in another one.
+addEventListener("hashchange", () => location.hash.startsWith("#link=") && location.reload());
+addEventListener("storage", (event) => {
+  if (event.key !== "waterwheel-key") return;
+  session.set({ state: "unknown" });
+  void signIn();
+});
+
+void signIn();
+render(<App />, document.body.appendChild(document.createElement("div")));

@@ -1,0 +1,215 @@
+import { useEffect, useState } from "preact/hooks";
+import { api, may } from "../api";
+import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
+import { pause, useLoad } from "../live";
+import { Badge, Button, Card, Empty, Head, Loading, Notice, Problem, Sentence, Show } from "../parts/basics";
+import { tell } from "../parts/dialog";
+import { Preview } from "../parts/status";
+import { go, idOf, type JobId, jobPath, useAddress } from "../route";
+import { Crumbs, useJob } from "./job";
+
+interface Text {
+  yaml: string;
+  sql: string;
+  /** That the text was begun from; 0: a new job. */
+  generation: number;
+}
+
+const exampleSql = `CREATE TABLE balls (number INT) WITH (
+  'connector' = 'datagen', 'rows-per-second' = '10',
+  'fields.number.min' = '1', 'fields.number.max' = '3');
+
+-- The rows of a print sink are in the job's log.
+CREATE TABLE counts (colour STRING, balls BIGINT)
+  WITH ('connector' = 'print');
+
+INSERT INTO counts
+SELECT CASE number WHEN 1 THEN 'red' WHEN 2 THEN 'green' ELSE 'blue' END,
+  COUNT(*)
+FROM balls GROUP BY number;
+`;
+
+const exampleJar = `  jar:
+    uri: local:///opt/flink/usrlib/job.jar
+    entryClass: com.example.Main
+`;
+
+/** An example that fits a tenant and a cluster of the caller. */
+async function example(jar: boolean): Promise<Text> {
+  const [tenants, clusters] = await Promise.all([api.tenants.listTenants({}), api.clusters.listClusters({})]);
+  const own = tenants.items.map((t) => t.name).filter((name) => may("operator", name));
+  const tenant = own.includes("default") ? "default" : (own[0] ?? "default");
+  const usable = clusters.items.filter(
+    (c) => c.state === "joined" && !c.cordoned && (c.tenants.length === 0 || c.tenants.includes(tenant)),
+  );
+  const cluster = usable.find((c) => c.connected) ?? usable[0];
+  const yaml = `apiVersion: waterwheel.dev/v1
+kind: Job
+metadata:
+  name: my-job
+  tenant: ${tenant}
+spec:
+  cluster: ${cluster?.name ?? "my-cluster"}
+  flinkVersion: "${cluster?.flinkVersions.toSorted().at(-1) ?? "2.3"}"
+  parallelism: 1
+${jar ? exampleJar : ""}`;
+  return { yaml, sql: jar ? "" : exampleSql, generation: 0 };
+}
+
+async function saved(id: JobId): Promise<Text> {
+  const { manifest } = await api.manifests.getManifest({ ...id, separateSql: true });
+  return { yaml: manifest?.yaml ?? "", sql: manifest?.sql ?? "", generation: manifest?.generation ?? 0 };
+}
+
+/** Edits a job, or creates one without `id`. */
+export function Change({ id }: { id?: JobId }) {
+  const { searchParams, pathname, search } = useAddress();
+  const jar = searchParams.has("jar");
+  const [round, setRound] = useState(0);
+  // A draft outlasts a reload and a new sign-in.
+  const draft = `draft ${pathname}${search}`;
+  const start = useLoad([draft, round], async () => {
+    const [{ Editor }, base] = await Promise.all([import("../parts/editor"), id ? saved(id) : example(jar)]);
+    return { Editor, base, draft, key: `${draft} ${round}` };
+  });
+  const discard = () => {
+    sessionStorage.removeItem(draft);
+    setRound(round + 1);
+  };
+  return (
+    <>
+      <Head title={id ? `Change ${id.name}` : "New job"} above={id ? <Crumbs id={id} /> : <a href="/jobs">Jobs</a>} />
+      {!id && (
+        <nav class="tabs" aria-label="Kind of job">
+          <a href="/new" aria-current={jar ? undefined : "page"}>
+            SQL
+          </a>
+          <a href="/new?jar=1" aria-current={jar ? "page" : undefined}>
+            Jar, or any manifest
+          </a>
+        </nav>
+      )}
+      {may("operator", id?.tenant) ? (
+        <Show of={start}>{({ key, ...props }) => <Form key={key} id={id} discard={discard} {...props} />}</Show>
+      ) : (
+        <Card>
+          <Empty title="This needs the role operator">
+            <p>An admin of the tenant can give it to you.</p>
+          </Empty>
+        </Card>
+      )}
+    </>
+  );
+}
+
+interface FormProps {
+  id?: JobId;
+  base: Text;
+  draft: string;
+  discard: () => void;
+  Editor: typeof import("../parts/editor").Editor;
+}
+
+const noFaults: ManifestFault[] = [];
+
+function Form({ id, base, draft, discard, Editor }: FormProps) {
+  const [manifest, setManifest] = useState<Text>(() => JSON.parse(sessionStorage.getItem(draft) ?? "null") ?? base);
+  const [call, setCall] = useState<{ busy?: boolean; error?: unknown; faults?: ManifestFault[]; check?: string }>({});
+  const edited = manifest.yaml !== base.yaml || manifest.sql !== base.sql;
+  useEffect(
+    () => (edited ? sessionStorage.setItem(draft, JSON.stringify(manifest)) : sessionStorage.removeItem(draft)),
+    [draft, manifest, edited],
+  );
+  const request = { tenant: id?.tenant, manifest };
+  const preview = useLoad(manifest, async ({ signal }) => {
+    await pause(300); // until the typing stops
+    return { of: manifest, answer: await api.manifests.previewManifest(request, { signal }) };
+  });
+  const answer = preview.data?.answer;
+  const faults = call.faults?.length ? call.faults : (answer?.faults ?? noFaults);
+  const other = id && answer?.name && (answer.name !== id.name || answer.tenant !== id.tenant);
+  const ready = preview.data?.of === manifest && !preview.error && faults.length === 0 && !other && !call.busy;
+  const edit = (language: "yaml" | "sql") => (text: string) => {
+    setManifest((last) => ({ ...last, [language]: text }));
+    setCall({});
+  };
+  const attempt = (work: () => Promise<typeof call>) => async () => {
+    setCall({ busy: true });
+    setCall(await work().catch((error: unknown) => ({ error })));
+  };
+  const check = attempt(async () => {
+    const checked = await api.manifests.checkManifest(request);
+    return { faults: checked.faults, check: checked.faults.length > 0 ? undefined : checked.id };
+  });
+  const apply = attempt(async () => {
+    const { faults, applied } = await api.manifests.applyManifest(request);
+    if (applied?.job) {
+      sessionStorage.removeItem(draft);
+      tell([`${idOf(applied.job).name} is ${applied.result}.`, ...applied.notes].join(" "));
+      go(jobPath(idOf(applied.job)));
+    }
+    return { faults };
+  });
+  return (
+    <div class="split">
+      <div class="stack">
+        <Card title="Manifest">
+          <Editor language="yaml" label="Manifest" text={manifest.yaml} faults={faults} onChange={edit("yaml")} />
+        </Card>
+        {(base.sql || manifest.sql) && (
+          <Card title="SQL">
+            <Editor language="sql" label="SQL" text={manifest.sql} faults={faults} onChange={edit("sql")} />
+          </Card>
+        )}
+      </div>
+      <Card
+        title="What this does"
+        tools={answer && !preview.error && (faults.length > 0 ? <Badge tone="bad">Refused</Badge> : <Badge tone="good">Valid</Badge>)}
+      >
+        <div class="stack pad">
+          {!answer && !preview.error && <Loading />}
+          {faults.map((f) => (
+            <Notice tone="bad" key={`${f.source}${f.line}${f.message}`}>
+              <strong>
+                {[f.line > 0 && `${f.source === "sql" ? "SQL" : "Manifest"}, line ${f.line}`, f.field].filter(Boolean).join(" · ")}
+              </strong>
+              <div>
+                <Sentence text={f.message} />
+              </div>
+            </Notice>
+          ))}
+          {other ? (
+            <Problem error="A job keeps its name and tenant. Use New job to create another one." />
+          ) : (
+            <Problem error={call.error ?? preview.error} />
+          )}
+          {answer?.preview && !preview.error && faults.length === 0 && <Preview of={answer.preview} />}
+          {id && call.check !== undefined && <Check id={id} check={call.check} />}
+          <footer class="row">
+            <Button kind="primary" disabled={!ready || (answer?.preview?.result === "unchanged" && !edited)} onClick={apply}>
+              {id ? "Apply" : "Create job"}
+            </Button>
+            {id && (
+              <Button disabled={!ready || !edited} onClick={check}>
+                Check in the cluster
+              </Button>
+            )}
+            {edited && <Button onClick={discard}>Discard</Button>}
+          </footer>
+        </div>
+      </Card>
+    </div>
+  );
+}
+
+function Check({ id, check }: { id: JobId; check: string }) {
+  const result = useJob(id).data?.status?.check;
+  if (!check) return <Notice tone="idle">There is nothing to check: this change starts no new run.</Notice>;
+  if (result?.id !== check || !result.done) return <Notice tone="busy">The cluster tries the change beside the running job…</Notice>;
+  return (
+    <Notice tone={result.passed ? "good" : "bad"}>
+      <strong>{result.passed ? "The check passed:" : "The check failed:"}</strong> <Sentence text={result.message} />
+      {result.report && <pre>{result.report}</pre>}
+    </Notice>
+  );
+}

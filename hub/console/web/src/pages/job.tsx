@@ -1,0 +1,269 @@
+import { Code, ConnectError } from "@connectrpc/connect";
+import { api, may, messageOf } from "../api";
+import { bytes, caller, secondsOf, span, unknown } from "../format";
+import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
+import { useLoad } from "../live";
+import { ask, Remedies, RestartFrom, RollBack } from "../parts/actions";
+import { Ago, Badge, Button, Card, Empty, Head, Labels, Sentence, Show, Table } from "../parts/basics";
+import { act, dialog, tell } from "../parts/dialog";
+import { Changes, isMoving, MoveSteps, State, toneOf } from "../parts/status";
+import { idOf, type JobId, jobPath } from "../route";
+import { Activity } from "./activity";
+import { Logs } from "./logs";
+
+export function useJob(id: JobId) {
+  return useLoad(id, async (call) => (await api.jobs.getJob(id, call)).job, {
+    every: 5,
+    watch: { tenant: id.tenant, filter: { name: id.name } },
+  });
+}
+
+export function JobPage({ id, tab }: { id: JobId; tab: string }) {
+  const loaded = useJob(id);
+  const gone = !!loaded.error && ConnectError.from(loaded.error).code === Code.NotFound;
+  const job = gone ? undefined : loaded.data;
+  const tabs = [["", "Activity"], ...(mayInspect(id) ? [["logs", "Logs"]] : []), ["versions", "Versions"], ["snapshots", "Snapshots"]];
+  return (
+    <>
+      <Head
+        title={id.name}
+        above={<Crumbs id={id} />}
+        beside={
+          job && (
+            <>
+              <State job={job} />
+              <Labels of={job.metadata?.labels} />
+            </>
+          )
+        }
+      >
+        {job && <Buttons job={job} />}
+      </Head>
+      {gone ? (
+        <Card>
+          <Empty title={loaded.data ? "This job is deleted" : messageOf(loaded.error)}>
+            <a href="/jobs">See all jobs</a>
+          </Empty>
+        </Card>
+      ) : (
+        <Show of={loaded}>
+          {(job) =>
+            job && (
+              <>
+                <Verdict job={job} />
+                <nav class="tabs" aria-label="Job">
+                  {tabs.map(([path, title]) => (
+                    <a key={path} href={jobPath(id, path)} aria-current={tab === path ? "page" : undefined}>
+                      {title}
+                    </a>
+                  ))}
+                </nav>
+                {tab === "logs" ? (
+                  <Logs job={job} />
+                ) : tab === "versions" ? (
+                  <Versions job={job} />
+                ) : tab === "snapshots" ? (
+                  <Snapshots job={job} />
+                ) : (
+                  <Activity job={job} />
+                )}
+              </>
+            )
+          }
+        </Show>
+      )}
+    </>
+  );
+}
+
+export function Crumbs({ id }: { id: JobId }) {
+  return (
+    <>
+      <a href="/jobs">Jobs</a> / <a href={`/jobs?tenant=${id.tenant}`}>{id.tenant}</a>
+    </>
+  );
+}
+
+const mayInspect = (id: JobId) => may("operator", id.tenant);
+
+async function openFlink(id: JobId) {
+  const tab = open(); // now, because a browser blocks it after the call
+  if (tab) tab.opener = null;
+  try {
+    const { link } = await api.inspect.openFlinkUI(id);
+    if (!link.startsWith("/flink/")) throw new Error(`Run \`waterwheel ui ${id.name} --tenant ${id.tenant}\` to see Flink's UI.`);
+    tab?.location.replace(new URL(link, location.href));
+  } catch (error) {
+    tab?.close();
+    tell(messageOf(error));
+  }
+}
+
+function Buttons({ job }: { job: Job }) {
+  const id = idOf(job);
+  const suspended = job.status?.summary?.suspended;
+  return (
+    <>
+      {mayInspect(id) && <Button onClick={() => openFlink(id)}>Flink UI ↗</Button>}
+      {may("operator", id.tenant) && (
+        <>
+          {([...(suspended ? (["Resume"] as const) : (["Restart", "Suspend"] as const)), "Move", "Delete"] as const).map((verb) => (
+            <Button key={verb} onClick={() => ask(verb, [job])}>
+              {verb}
+            </Button>
+          ))}
+          <a class="button primary" href={jobPath(id, "change")}>
+            Change
+          </a>
+        </>
+      )}
+    </>
+  );
+}
+
+/** How long the steps of a move stay after its end, in seconds. */
+const moveShownFor = 600;
+
+function Verdict({ job }: { job: Job }) {
+  const { summary, move, asOf, freshness } = job.status ?? {};
+  return (
+    <section class={`card verdict stack ${toneOf(job)}`} aria-label="Status">
+      <div class="row">
+        <p class="grow" aria-live="polite">
+          <Sentence text={summary?.message ?? ""} />
+        </p>
+        <span class="muted">
+          {freshness === "live" ? (
+            "live"
+          ) : asOf ? (
+            <>
+              as of <Ago at={asOf} />
+            </>
+          ) : (
+            "no report yet"
+          )}
+        </span>
+      </div>
+      <div class="row">
+        <Remedies job={job} />
+      </div>
+      {move && (isMoving(move) || Date.now() / 1000 - secondsOf(move.since) < moveShownFor) && (
+        <>
+          <p class="muted">
+            Move from {move.from} to {move.to}
+            {move.outage && `. The job stood still for ${span(secondsOf(move.outage))}`}. <Sentence text={move.message} />
+          </p>
+          <MoveSteps move={move} />
+        </>
+      )}
+    </section>
+  );
+}
+
+function Versions({ job }: { job: Job }) {
+  const id = idOf(job);
+  const newest = job.metadata?.generation;
+  const versions = useLoad(newest, (call) => api.jobs.listJobVersions(id, call));
+  const manifest = useLoad(newest, (call) => api.manifests.getManifest(id, call));
+  return (
+    <>
+      <Card>
+        <Show of={versions}>
+          {({ items }) => (
+            <Table columns={["Generation", "Applied", "Changes", ""]}>
+              {items.toReversed().map((v) => (
+                <tr key={v.generation}>
+                  <th scope="row" class="nowrap">
+                    {v.generation} {v.generation === job.status?.observedGeneration && <Badge tone="good">In use</Badge>}
+                    {v.generation === newest && job.status?.summary?.stuck && <Badge tone="warn">Stuck</Badge>}
+                  </th>
+                  <td class="nowrap">
+                    <Ago at={v.changedAt} />
+                    <div class="sub">{caller(v.changedBy)}</div>
+                  </td>
+                  <td class="wide">
+                    {v.changes.length > 0 ? (
+                      <Changes of={v.changes} />
+                    ) : (
+                      <span class="muted">{v.generation === 1 ? "Created" : unknown}</span>
+                    )}
+                  </td>
+                  <td>
+                    {v.generation !== newest && may("operator", id.tenant) && (
+                      <Button kind="small" onClick={() => dialog.set(<RollBack id={id} generation={v.generation} />)}>
+                        Roll back
+                      </Button>
+                    )}
+                  </td>
+                </tr>
+              ))}
+            </Table>
+          )}
+        </Show>
+      </Card>
+      <Card title="Manifest">
+        <Show of={manifest}>{(m) => <pre class="pad">{m.manifest?.yaml}</pre>}</Show>
+      </Card>
+    </>
+  );
+}
+
+function Snapshots({ job }: { job: Job }) {
+  const id = idOf(job);
+  const list = useLoad([], (call) => api.jobs.listSnapshots(id, call), { every: 3 });
+  const operates = may("operator", id.tenant);
+  const take = () => act(api.jobs.createSnapshot(id), "Savepoint requested. It appears here when it is complete.");
+  return (
+    <Card
+      title="In the state storage"
+      tools={
+        operates && (
+          <Button kind="small" onClick={take}>
+            Take a savepoint
+          </Button>
+        )
+      }
+    >
+      <Show of={list}>
+        {({ inventory }) => (
+          <>
+            {inventory?.items.length ? (
+              <Table columns={["Snapshot", "Kind", "Completed", "Size", "Kept", ""]}>
+                {inventory.items.map((s) => (
+                  <tr key={s.name}>
+                    <th scope="row" title={s.path}>
+                      {s.name}
+                    </th>
+                    <td>{s.kind}</td>
+                    <td>
+                      <Ago at={s.completedAt} />
+                    </td>
+                    <td>{s.bytes > 0 ? `${s.partly ? "≥ " : ""}${bytes(s.bytes)}` : unknown}</td>
+                    <td>{s.inUse ? <Badge tone="good">In use</Badge> : s.asked ? <Badge tone="idle">By request</Badge> : unknown}</td>
+                    <td class="end">
+                      {operates && s.path && (
+                        <Button kind="small" onClick={() => dialog.set(<RestartFrom id={id} path={s.path} />)}>
+                          Restart from it
+                        </Button>
+                      )}
+                    </td>
+                  </tr>
+                ))}
+              </Table>
+            ) : (
+              <Empty title="No snapshots are reported yet">
+                <p>The agent reads the storage while the job runs.</p>
+              </Empty>
+            )}
+            {inventory && (
+              <p class="pad muted">
+                Read <Ago at={inventory.readAt} />. {inventory.more > 0 && `${inventory.more} older ones are not listed. `}
+                <Sentence text={inventory.trouble} />
+              </p>
+            )}
+          </>
+        )}
+      </Show>
+    </Card>
+  );
+}

@@ -1,0 +1,127 @@
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { api } from "../api";
+import type { LogSource } from "../gen/waterwheel/admin/v1/inspect_pb";
+import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
+import { pause, visible } from "../live";
+import { Button, Card, Input, Problem, Select, Sentence } from "../parts/basics";
+import { go, idOf, useAddress, withQuery } from "../route";
+import { useStore } from "../store";
+
+const maxLines = 2000;
+
+interface Log {
+  lines: { n: number; text: string }[];
+  source?: LogSource;
+  end?: string;
+  error?: unknown;
+}
+
+const levelOf = (line: string) => line.slice(0, 50).match(/\b(ERROR|WARN)\b/)?.[1];
+
+export function Logs({ job }: { job: Job }) {
+  const { tenant, name } = idOf(job);
+  const query = useAddress().searchParams;
+  const taskManager = Number(query.get("process") ?? -1) || 0;
+  const previous = query.has("previous");
+  const [log, setLog] = useState<Log>({ lines: [] });
+  const [filter, setFilter] = useState("");
+  const [attempt, setAttempt] = useState(0);
+  const shown = useStore(visible);
+  // A new run or state can have a log where there was none.
+  const moment = `${attempt} ${job.status?.term} ${job.status?.run} ${job.status?.summary?.ready}`;
+  useEffect(() => {
+    if (!shown || !moment) return;
+    const abort = new AbortController();
+    let now: Log = { lines: [] };
+    let n = 0;
+    const show = (next: Partial<Log>) => {
+      now = { ...now, ...next };
+      if (!abort.signal.aborted) setLog(now);
+    };
+    show({});
+    void (async () => {
+      try {
+        for await (const m of api.inspect.streamLogs(
+          { tenant, name, taskManager, previous, follow: !previous },
+          { signal: abort.signal },
+        )) {
+          if (m.lines.length === 0 && !m.source && !m.end) continue;
+          show({
+            source: m.source ?? now.source,
+            end: m.end,
+            lines: [...now.lines, ...m.lines.map((text) => ({ n: n++, text }))].slice(-maxLines),
+          });
+          await pause(m.lines.length / 10); // the page stays usable beside a fast log
+        }
+        show({ end: now.end || "End of the log." });
+      } catch (error) {
+        show({ error });
+      }
+    })();
+    return () => abort.abort();
+  }, [tenant, name, taskManager, previous, shown, moment]);
+
+  const view = useRef<HTMLDivElement>(null);
+  const atEnd = useRef(true);
+  useLayoutEffect(() => {
+    if (atEnd.current) view.current?.scrollTo(0, view.current.scrollHeight);
+  });
+  const processes = [
+    "All",
+    "JobManager",
+    ...Array.from({ length: Math.max(1, taskManager, log.source?.taskManagers ?? 0) }, (_, i) => `TaskManager ${i + 1}`),
+  ];
+  const lines = log.lines.filter((line) => line.text.toLowerCase().includes(filter.toLowerCase()));
+  return (
+    <Card>
+      <div class="filters pad">
+        <Select
+          label="Process"
+          options={processes}
+          value={processes[taskManager + 1] ?? ""}
+          set={(p) => go(withQuery({ process: String(processes.indexOf(p) - 1) }), true)}
+        />
+        <Input label="Lines with" hint="Any text" optional value={filter} set={setFilter} />
+        <label class="row">
+          <input
+            type="checkbox"
+            checked={previous}
+            onChange={(e) => go(withQuery({ previous: e.currentTarget.checked ? "1" : "" }), true)}
+          />
+          Previous process
+        </label>
+      </div>
+      {(log.lines.length > 0 || !log.error) && (
+        <div
+          class="log"
+          role="log"
+          aria-label="Log"
+          aria-live="off"
+          tabIndex={0}
+          ref={view}
+          onScroll={({ currentTarget: e }) => {
+            atEnd.current = e.scrollHeight - e.scrollTop - e.clientHeight < 40;
+          }}
+        >
+          {lines.map(({ n, text }) => (
+            <div key={n} class={levelOf(text)}>
+              {text}
+            </div>
+          ))}
+          {lines.length === 0 && <div>{!log.source ? "Asking the agent…" : filter ? "No line has this text." : "No lines yet."}</div>}
+        </div>
+      )}
+      <footer class="row pad">
+        <div class="grow muted">
+          <Problem error={log.error} />
+          {log.source && !log.error && (
+            <Sentence
+              text={`${log.source.process} of run ${log.source.run} on ${log.source.cluster}. ${log.source.note} ${log.end || "Following."}`}
+            />
+          )}
+        </div>
+        {(!!log.error || log.end) && <Button onClick={() => setAttempt(attempt + 1)}>Read again</Button>}
+      </footer>
+    </Card>
+  );
+}

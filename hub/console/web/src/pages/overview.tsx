@@ -1,0 +1,169 @@
+import type { ComponentChildren } from "preact";
+import { api, may } from "../api";
+import { bytes, plural } from "../format";
+import type { GetOverviewResponse } from "../gen/waterwheel/admin/v1/fleet_pb";
+import { useLoad } from "../live";
+import { Remedies } from "../parts/actions";
+import { Ago, Badge, Bar, Card, Empty, Head, Sentence, Show } from "../parts/basics";
+import { State, toneOfState } from "../parts/status";
+import { idOf, jobPath } from "../route";
+
+export function Overview() {
+  const overview = useLoad([], (call) => api.fleet.getOverview({}, call), { every: 5, watch: { filter: { allTenants: true } } });
+  return (
+    <>
+      <Head title="Overview">
+        {may("operator") && (
+          <a class="button primary" href="/new">
+            New job
+          </a>
+        )}
+      </Head>
+      <Show of={overview}>
+        {(o) => (
+          <>
+            <Tiles of={o} />
+            <Needs of={o} />
+            <States counts={o.jobCounts?.byState ?? {}} />
+          </>
+        )}
+      </Show>
+    </>
+  );
+}
+
+function Tile({ to, label, value, children }: { to: string; label: string; value: string | number; children: ComponentChildren }) {
+  return (
+    <a class="card tile" href={to}>
+      <span class="muted">{label}</span>
+      <strong>{value}</strong>
+      <span class="muted">{children}</span>
+    </a>
+  );
+}
+
+function Tiles({ of: { jobCounts: j, clusterCounts: c, tenants } }: { of: GetOverviewResponse }) {
+  if (!j || !c) return null;
+  const lost = c.total - c.connected - c.invited;
+  return (
+    <div class="tiles">
+      <Tile to="/jobs?needs=1" label="Jobs that need a person" value={j.needsPerson}>
+        {j.critical > 0 ? <Badge tone="bad">{j.critical} critical</Badge> : "none is critical"}
+      </Tile>
+      <Tile to="/jobs" label="Jobs ready" value={`${j.ready} of ${j.total}`}>
+        in {plural(tenants, "tenant")}
+        {j.moving > 0 && `, ${j.moving} moving`}
+      </Tile>
+      <Tile to="/clusters" label="Clusters connected" value={`${c.connected} of ${c.total}`}>
+        {lost > 0 ? <Badge tone="warn">{lost} not connected</Badge> : `${c.invited} invited, ${c.cordoned} cordoned`}
+      </Tile>
+      {c.memoryTotal > 0 && (
+        <Tile to="/clusters" label="Memory in use" value={bytes(c.memoryUsed)}>
+          <Bar used={c.memoryUsed} total={c.memoryTotal} /> of {bytes(c.memoryTotal)}
+        </Tile>
+      )}
+    </div>
+  );
+}
+
+function Needs({ of: o }: { of: GetOverviewResponse }) {
+  const all = o.jobCounts?.needsPerson ?? 0;
+  if (o.jobCounts?.total === 0 && o.clusters.length === 0) {
+    return (
+      <Card>
+        {o.clusterCounts?.total === 0 ? (
+          <Empty title="No clusters yet">
+            <p>Jobs run in clusters that have an agent.</p>
+            {may("admin", "*") && <a href="/clusters">Invite the first cluster</a>}
+          </Empty>
+        ) : (
+          <Empty title="No jobs yet">
+            <p>A job appears here as soon as it is applied.</p>
+            {may("operator") && <a href="/new">Start with a SQL example</a>}
+          </Empty>
+        )}
+      </Card>
+    );
+  }
+  return (
+    <Card title="Needs a person" tools={all > o.jobs.length && <a href="/jobs?needs=1">All {plural(all, "job")}</a>}>
+      {o.jobs.length + o.clusters.length === 0 && (
+        <Empty title="Nothing needs you">
+          <p>A job appears here when its agent cannot help it, and a cluster when it is not connected.</p>
+        </Empty>
+      )}
+      <ul class="needs">
+        {o.jobs.map((job) => (
+          <li key={job.metadata?.uid}>
+            <div class="grow">
+              <div class="row">
+                <a href={jobPath(idOf(job))}>{job.metadata?.name}</a>
+                <State job={job} />
+                <span class="muted">
+                  {job.metadata?.tenant} · {job.status?.cluster}
+                  {job.status?.summary?.since && (
+                    <>
+                      {" "}
+                      · <Ago at={job.status.summary.since} />
+                    </>
+                  )}
+                </span>
+              </div>
+              <p>
+                <Sentence text={job.status?.summary?.message ?? ""} />
+              </p>
+            </div>
+            <Remedies job={job} limit={1} />
+          </li>
+        ))}
+        {o.clusters.map((c) => (
+          <li key={c.uid}>
+            <div class="grow">
+              <div class="row">
+                <a href="/clusters">{c.name}</a>
+                <Badge tone="warn">{c.connected ? "Cluster needs a look" : "Cluster not connected"}</Badge>
+                <span class="muted">
+                  {plural(c.rows, "job")}
+                  {c.lastSeen && (
+                    <>
+                      {" "}
+                      · seen <Ago at={c.lastSeen} />
+                    </>
+                  )}
+                </span>
+              </div>
+              <p>
+                <Sentence text={c.message} />
+              </p>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+function States({ counts }: { counts: Record<string, number> }) {
+  const states = Object.entries(counts).sort(([a, m], [b, n]) => n - m || a.localeCompare(b));
+  if (states.length === 0) return null;
+  return (
+    <Card title="Jobs by last reported state">
+      <div class="stack pad">
+        <div class="shares" aria-hidden="true">
+          {states.map(([state, n]) => (
+            <span key={state} class={toneOfState(state)} style={{ flexGrow: String(n) }} />
+          ))}
+        </div>
+        <div class="row">
+          {states.map(([state, n]) => (
+            <a key={state} href={`/jobs?state=${state}`}>
+              <Badge tone={toneOfState(state)}>
+                {n} {state}
+              </Badge>
+            </a>
+          ))}
+        </div>
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,210 @@
+import { useState } from "preact/hooks";
+import { api, may, messageOf } from "../api";
+import { plural, secondsOf, span } from "../format";
+import type { Job, Remedy } from "../gen/waterwheel/flink/v1/job_pb";
+import { useLoad } from "../live";
+import { go, idOf, type JobId, jobPath } from "../route";
+import { Badge, Button, Input, Notice, Select, Sentence, Show, Table } from "./basics";
+import { Evacuate, Invite } from "./clusterdialogs";
+import { Ask, act, dialog } from "./dialog";
+import { Effects, Preview } from "./status";
+
+interface Verb {
+  danger?: boolean;
+  done: string;
+  /** What it would do, without doing it. It throws if it cannot be done. */
+  plan: (job: Job, to: string) => Promise<string[]>;
+  run: (job: Job, to: string) => Promise<unknown>;
+}
+
+const keepsState = (job: Job) => job.spec?.upgradeMode !== "stateless";
+
+const verbs = {
+  Restart: {
+    done: "Restart requested",
+    plan: async (job) => [keepsState(job) ? "It starts again and continues from its state." : "It is stateless, and starts empty."],
+    run: (job) => api.jobs.restartJob(idOf(job)),
+  },
+  Suspend: {
+    done: "Suspend requested",
+    plan: async (job) => (await api.actions.suspendJob({ ...idOf(job), dryRun: true })).preview?.effects ?? [],
+    run: (job) => api.actions.suspendJob(idOf(job)),
+  },
+  Resume: {
+    done: "Resume requested",
+    plan: async (job) => (await api.actions.resumeJob({ ...idOf(job), dryRun: true })).preview?.effects ?? [],
+    run: (job) => api.actions.resumeJob(idOf(job)),
+  },
+  Move: {
+    done: "Move begun",
+    // A dry run of MoveJob would start Flink on the target.
+    plan: async (job, to) => {
+      if (job.status?.cluster === to) throw new Error(`It is on ${to} already.`);
+      const outage = job.status?.lastOutage ? [`Its last change stopped it for ${span(secondsOf(job.status.lastOutage))}.`] : [];
+      return [`${to} checks the job first. Then it stops on ${job.status?.cluster}, and continues on ${to}.`, ...outage];
+    },
+    run: (job, cluster) => api.jobs.moveJob({ ...idOf(job), cluster }),
+  },
+  Delete: {
+    danger: true,
+    done: "Deletion requested",
+    plan: async (job) => [keepsState(job) ? "It stops with a savepoint, which stays in the storage." : "It is cancelled."],
+    run: (job) => api.jobs.deleteJob({ ...idOf(job), generation: job.metadata?.generation }),
+  },
+} satisfies Record<string, Verb>;
+
+export type VerbName = keyof typeof verbs;
+
+export const ask = (verb: VerbName, jobs: Job[], after?: () => void) => dialog.set(<Many name={verb} jobs={jobs} after={after} />);
+
+/** One preview for an action on any number of jobs. */
+function Many({ name, jobs, after }: { name: VerbName; jobs: Job[]; after?: () => void }) {
+  const verb: Verb = verbs[name];
+  const [to, setTo] = useState("");
+  const waits = name === "Move" && !to;
+  const clusters = useLoad([], async (call) => (name === "Move" ? (await api.clusters.listClusters({}, call)).items : []));
+  const plans = useLoad(to, async () => ({
+    to,
+    rows: await Promise.all(
+      (waits ? [] : jobs).map((job) =>
+        verb.plan(job, to).then(
+          (effects) => ({ job, effects, refused: "" }),
+          (error: unknown) => ({ job, effects: [], refused: messageOf(error) }),
+        ),
+      ),
+    ),
+  }));
+  const chosen = plans.data?.to === to ? plans.data.rows.filter((p) => !p.refused).map((p) => p.job) : [];
+  const run = async () => {
+    const results = await Promise.allSettled(chosen.map((job) => verb.run(job, to)));
+    const refusals = results.flatMap((r, i) => (r.status === "rejected" ? `${chosen[i]?.metadata?.name}: ${messageOf(r.reason)}` : []));
+    if (refusals.length === chosen.length) throw new Error(refusals.join("\n"));
+    after?.();
+    const done = `${verb.done} for ${plural(chosen.length - refusals.length, "job")}.`;
+    if (refusals.length === 0) return done;
+    return (
+      <Notice tone="warn">
+        {done} The hub refused the others:
+        <Effects of={refusals} />
+      </Notice>
+    );
+  };
+  const targets = clusters.data?.filter((c) => c.state === "joined" && jobs.some((j) => j.status?.cluster !== c.name)) ?? [];
+  return (
+    <Ask
+      title={`${name} ${jobs.length === 1 ? jobs[0]?.metadata?.name : plural(jobs.length, "job")}`}
+      verb={name}
+      danger={verb.danger}
+      disabled={chosen.length === 0}
+      run={run}
+    >
+      {name === "Move" && <Select label="To cluster" hint="Choose…" value={to} set={setTo} options={targets.map((c) => c.name)} />}
+      {!waits && (
+        <Show of={plans}>
+          {({ rows }) => (
+            <Table columns={["Job", "What happens"]}>
+              {rows.map(({ job, effects, refused }) => (
+                <tr key={job.metadata?.uid}>
+                  <th scope="row">{job.metadata?.name}</th>
+                  <td>
+                    {refused && <Badge tone="warn">Skipped</Badge>} <Sentence text={refused || effects.join(" ") || "Nothing changes."} />
+                  </td>
+                </tr>
+              ))}
+            </Table>
+          )}
+        </Show>
+      )}
+    </Ask>
+  );
+}
+
+export function RollBack({ id, generation }: { id: JobId; generation?: number }) {
+  const plan = useLoad([], (call) => api.actions.planRollback({ ...id, generation }, call));
+  const run = async () => {
+    const done = await api.actions.rollBackJob({ ...id, generation: plan.data?.generation });
+    return `${id.name} returns to generation ${done.generation}.`;
+  };
+  return (
+    <Ask
+      title={`Roll ${id.name} back${plan.data ? ` to generation ${plan.data.generation}` : ""}`}
+      verb="Roll back"
+      disabled={!plan.data}
+      run={run}
+    >
+      <Show of={plan}>{({ preview }) => <Preview of={preview} />}</Show>
+    </Ask>
+  );
+}
+
+export function RestartFrom({ id, path }: { id: JobId; path: string }) {
+  const [from, setFrom] = useState(path);
+  return (
+    <Ask
+      title={`Restart ${id.name} from a snapshot`}
+      verb="Restart"
+      danger
+      run={() => api.jobs.restartJob({ ...id, from }).then(() => "Restart requested.")}
+    >
+      <Input label="Path of the snapshot" value={from} set={setFrom} />
+      <p>The job repeats all that it did after this snapshot, so output can be written twice.</p>
+    </Ask>
+  );
+}
+
+/** What a click on a remedy does; undefined if the caller may not, or only the command line can. */
+function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
+  const id = idOf(job);
+  const cluster = job.status?.cluster ?? "";
+  const confirmed = (call: () => Promise<unknown>) => () => {
+    const done = `${r.title}: requested.`;
+    if (!r.confirm) return act(call(), done);
+    return dialog.set(
+      <Ask title={`${r.title}: ${id.name}`} verb={r.title} danger run={() => call().then(() => done)}>
+        <p>This can lose state or repeat output. It does the same as:</p>
+        <pre>{r.command}</pre>
+      </Ask>,
+    );
+  };
+  switch (may("operator", id.tenant) && r.action) {
+    case "restart":
+      if (r.input) return () => dialog.set(<RestartFrom id={id} path={r.from} />);
+      return confirmed(() => api.jobs.restartJob({ ...id, from: r.from, empty: r.empty, noSavepoint: r.noSavepoint }));
+    case "rollback":
+      return () => (r.input ? go(jobPath(id, "versions")) : dialog.set(<RollBack id={id} generation={r.generation || undefined} />));
+    case "resume":
+      return () => ask("Resume", [job]);
+    case "move":
+      return r.input ? () => ask("Move", [job]) : confirmed(() => api.jobs.moveJob({ ...id, cluster: r.cluster }));
+    case "cancel-move":
+      return confirmed(() => api.jobs.moveJob({ ...id, cancel: true }));
+    case "delete":
+      return () => ask("Delete", [job]);
+    case "edit":
+      return () => go(jobPath(id, "change"));
+    case "failover":
+      return may("operator", "*") ? () => dialog.set(<Evacuate name={cluster} lost />) : undefined;
+    case "accept":
+    case "discard":
+      return may("admin", "*") ? confirmed(() => api.recovery.settleJob({ tenant: id.tenant, job: id.name, answer: r.action })) : undefined;
+    case "invite":
+      return may("admin", "*") ? () => dialog.set(<Invite known={cluster} replace />) : undefined;
+  }
+  return undefined;
+}
+
+export function Remedies({ job, limit }: { job: Job; limit?: number }) {
+  const usable = (job.status?.summary?.remedies ?? []).flatMap((remedy) => {
+    const click = clickOf(job, remedy);
+    return click ? { remedy, click } : [];
+  });
+  return (
+    <>
+      {usable.slice(0, limit).map(({ remedy, click }, i) => (
+        <Button key={remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={click}>
+          {remedy.title}
+        </Button>
+      ))}
+    </>
+  );
+}

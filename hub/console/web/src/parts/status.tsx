@@ -1,0 +1,127 @@
+import { secondsOf, span, unknown, words } from "../format";
+import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
+import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
+import { Badge, Sentence, type Tone } from "./basics";
+
+export function toneOfState(state: string): Tone {
+  if (state === "Running") return "good";
+  if (state === "Failed" || state === "Failing") return "bad";
+  return ["Suspended", "Finished", "Unknown"].includes(state) ? "idle" : "busy";
+}
+
+/** Good only if the hub says that the job is ready. */
+export function toneOf({ status }: Job): Tone {
+  const summary = status?.summary;
+  if (summary?.needsPerson) return summary.severity === "critical" ? "bad" : "warn";
+  if (summary?.ready) return "good";
+  if (status?.freshness !== "live") return "idle";
+  return status.state === "Running" ? "busy" : toneOfState(status.state);
+}
+
+export function State({ job }: { job: Job }) {
+  const { state = "Unknown", freshness, summary } = job.status ?? {};
+  const old = freshness === "stale" || freshness === "frozen";
+  const more = summary?.needsPerson && summary.reason !== state ? words(summary.reason).toLowerCase() : old ? freshness : "";
+  return <Badge tone={toneOf(job)}>{`${old ? "Was " : ""}${old ? state.toLowerCase() : state}${more && `, ${more}`}`}</Badge>;
+}
+
+export const isMoving = (move?: Move) => !!move && move.phase !== "Moved" && move.phase !== "Failed";
+
+const phases: Record<string, string> = {
+  Preparing: "Check the target",
+  Releasing: "Stop with a savepoint",
+  Starting: "Start on the target",
+  Tidying: "Clean up the source",
+  Moved: "Moved",
+  Returning: "Return to the source",
+  Undoing: "Undo",
+  Failed: "Not moved",
+};
+
+const usualPhases = ["Preparing", "Releasing", "Starting", "Tidying", "Moved"];
+
+export function MoveSteps({ move }: { move: Move }) {
+  const ahead = usualPhases.includes(move.phase) ? usualPhases.slice(usualPhases.indexOf(move.phase) + 1) : [];
+  return (
+    <ol class="steps" aria-label={`Move from ${move.from} to ${move.to}`}>
+      {move.steps.map((step, i) => {
+        const next = move.steps[i + 1];
+        const last = move.phase === "Failed" ? "failed" : isMoving(move) ? "now" : "done";
+        return (
+          <li key={step.phase} class={next ? "done" : last}>
+            {phases[step.phase] ?? step.phase}
+            <small>{next ? span(secondsOf(next.at) - secondsOf(step.at)) : last}</small>
+          </li>
+        );
+      })}
+      {ahead.map((phase) => (
+        <li key={phase}>
+          {phases[phase]}
+          <small>waits</small>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** The lines that only one of two texts has, in their order. */
+function only(text: string, other: string): string {
+  const others = other.split("\n");
+  const lines = text.split("\n").filter((line) => {
+    const at = others.indexOf(line);
+    return at < 0 || !others.splice(at, 1);
+  });
+  return lines.join("\n");
+}
+
+export function Changes({ of }: { of: { field: string; before: string; after: string }[] }) {
+  return (
+    <div class="changes">
+      {of.map(({ field, before, after }) => {
+        const [gone, added] = [only(before, after), only(after, before)];
+        return (
+          <div key={field}>
+            <span>{field}</span>
+            {(gone || !added) && <del>{gone || before || unknown}</del>}
+            {(added || (!gone && after)) && <ins>{added || after}</ins>}
+          </div>
+        );
+      })}
+    </div>
+  );
+}
+
+export function Effects({ of }: { of: string[] }) {
+  return (
+    <ul class="effects">
+      {of.map((text) => (
+        <li key={text}>
+          <Sentence text={text} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function Preview({ of }: { of?: PreviewJobResponse }) {
+  if (!of || of.result === "unchanged") return <p class="muted">Nothing changes.</p>;
+  return (
+    <>
+      {of.result === "configured" && <Changes of={of.changes} />}
+      <Effects of={of.effects} />
+    </>
+  );
+}
+
+export function Spark({ values }: { values: number[] }) {
+  const step = 60 / Math.max(3, values.length - 1);
+  const top = Math.max(1, ...values);
+  const path = values.map((v, i) =>
+    v < 0 ? "" : `${(values[i - 1] ?? -1) < 0 ? "M" : "L"}${62 - step * (values.length - 1 - i)} ${18 - (16 * v) / top}h0`,
+  );
+  return (
+    <svg class="spark" viewBox="0 0 64 20" aria-hidden="true">
+      <path d={path.join("")} />
+    </svg>
+  );
+}

@@ -1,0 +1,281 @@
+// With SHOTS=DIR, each screen that axe checks is also saved as a picture.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import axe from "axe-core";
+import { launch, startWorld } from "./world.mjs";
+
+const html = '<img src=x onerror="alert(1)">';
+let world;
+let browser;
+
+before(async () => {
+  [world, browser] = await Promise.all([startWorld(), launch()]);
+  for (const cluster of ["eu-1", "eu-2", "us-1"]) await world.do(`join ${cluster}`);
+  for (const name of ["clicks", "orders", "payments"])
+    await world.apply(name, { cluster: "eu-1", settle: "10s" }, { labels: { team: name === "clicks" ? "ads" : "shop" } });
+});
+
+after(() => Promise.all([browser?.close(), world?.close()]));
+
+/** A test with a page that is signed in. It fails if the page throws, breaks its policy, or calls anybody else. */
+function scenario(name, run, config = async () => undefined) {
+  test(name, async () => {
+    const link = await world.link(await config());
+    const { origin } = new URL(link);
+    const context = await browser.newContext({ baseURL: origin, viewport: { width: 1360, height: 860 } });
+    context.setDefaultTimeout(120_000);
+    const page = await context.newPage();
+    const faults = [];
+    page.on("pageerror", (error) => faults.push(error.message));
+    page.on("console", (message) => /Content.Security.Policy|Trusted/.test(message.text()) && faults.push(message.text()));
+    page.on("request", (request) => request.url().startsWith(origin) || faults.push(request.url()));
+    try {
+      await page.goto(link);
+      await page.getByRole("heading", { name: "Overview" }).waitFor();
+      await run(page, link);
+      assert.deepEqual(faults, []);
+    } catch (error) {
+      error.message += `\n${faults.join("\n")}\nThe page shows:\n${await page.locator("body").innerText()}`;
+      throw error;
+    } finally {
+      await context.close();
+    }
+  });
+}
+
+const see = (page, text) => page.getByText(text).first().waitFor();
+const click = (page, role, name) => page.getByRole(role, { name, exact: true }).last().click();
+
+async function type(page, editor, text) {
+  await page.getByRole("textbox", { name: editor }).click();
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.press("Backspace");
+  await page.keyboard.insertText(text);
+}
+
+async function accessible(page, name) {
+  await page.locator(".loading").first().waitFor({ state: "detached" });
+  await page.evaluate(axe.source);
+  for (const colorScheme of ["dark", "light"]) {
+    await page.emulateMedia({ colorScheme });
+    await page.waitForFunction((scheme) => document.documentElement.style.colorScheme === scheme, colorScheme);
+    if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}-${colorScheme}.png`) });
+    const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"] }));
+    const serious = violations.filter((v) => v.impact === "serious" || v.impact === "critical");
+    assert.deepEqual(
+      serious.flatMap((v) => v.nodes.map((n) => `${name}, ${colorScheme}: ${v.id}: ${n.html}: ${n.failureSummary}`)),
+      [],
+    );
+  }
+}
+
+scenario("a link signs in once, and signing out ends the session", async (page, link) => {
+  assert.equal(new URL(page.url()).hash, "");
+  assert.equal(await page.evaluate(() => document.cookie), "");
+  await page.reload();
+  await click(page, "button", "Sign out");
+  await see(page, "You are signed out.");
+  await page.goto(link);
+  await see(page, "The link was used already");
+  await accessible(page, "sign-in");
+});
+
+scenario("a SQL job goes from the editor to its rows in the log", async (page) => {
+  await click(page, "link", "New job");
+  await see(page, "Valid");
+  await accessible(page, "new-job");
+  await click(page, "button", "Create job");
+  await page.locator(".head .badge.good").waitFor();
+  await click(page, "link", "Logs");
+  await see(page, "+U[red, 5]");
+  await accessible(page, "logs");
+  const [flink] = await Promise.all([page.waitForEvent("popup"), click(page, "button", "Flink UI ↗")]);
+  await see(flink, "Apache Flink Dashboard");
+  assert.deepEqual(await flink.evaluate(() => [window.origin, window.opener]), ["null", null]);
+});
+
+scenario("a refused edit shows its cause, and the job keeps running", async (page) => {
+  const manifest = (more, entryClass = "Main") => `apiVersion: waterwheel.dev/v1
+kind: Job
+metadata: {name: payments, labels: {team: shop}}
+spec:
+  cluster: eu-1
+  flinkVersion: "2.3"
+  settle: 10s
+  jar: {uri: "local:///opt/flink/usrlib/job.jar", entryClass: com.example.${entryClass}}
+${more}`;
+  await world.cli("wait job/payments --for condition=Ready");
+  await page.goto("/jobs/default/payments/change");
+  await type(page, "Manifest", manifest("  paralelism: 2\n"));
+  await see(page, "Manifest, line 9");
+  await page.locator(".cm-lintRange-error").first().waitFor();
+  assert.ok(await page.getByRole("button", { name: "Apply" }).isDisabled());
+  await accessible(page, "change-refused");
+  await type(page, "Manifest", manifest("", "DropsState"));
+  await page.locator("ins", { hasText: "DropsState" }).waitFor();
+  await click(page, "button", "Check in the cluster");
+  await see(page, "The check failed");
+  await accessible(page, "change-check");
+  await click(page, "button", "Apply");
+  await page.locator(".verdict.warn").waitFor();
+  await accessible(page, "job-refused");
+  await page.locator(".verdict").getByRole("button", { name: /^Roll/ }).first().click();
+  await page.locator("dialog del", { hasText: "DropsState" }).waitFor();
+  await click(page, "button", "Roll back");
+  await page.locator(".verdict.good").waitFor();
+  await click(page, "link", "Versions");
+  await accessible(page, "versions");
+});
+
+scenario("a move is followed live", async (page) => {
+  await page.keyboard.press("/");
+  await page.keyboard.type("click");
+  await page.getByRole("option", { name: /clicks/, selected: true }).waitFor();
+  await accessible(page, "jump");
+  await page.keyboard.press("Enter");
+  await page.locator(".verdict.good").waitFor();
+  await click(page, "button", "Move");
+  await page.getByLabel("To cluster").selectOption("eu-2");
+  await see(page, "eu-2 checks the job first");
+  await click(page, "button", "Move");
+  await page.locator(".steps .now").waitFor();
+  await page.locator(".steps .done", { hasText: "Moved" }).waitFor();
+  await page.locator(".facts", { hasText: "eu-2" }).waitFor();
+  await page.locator("canvas").first().waitFor();
+  await accessible(page, "job");
+  await click(page, "link", "Snapshots");
+  await see(page, "savepoints/");
+  await accessible(page, "snapshots");
+});
+
+scenario("filters are in the address, and many jobs get one preview", async (page) => {
+  await click(page, "link", "Jobs");
+  await accessible(page, "jobs");
+  await page.getByLabel("Labels").fill("team=shop");
+  await page.waitForURL("**/jobs?labels=team%3Dshop");
+  await page.reload();
+  await see(page, "2 jobs");
+  await page.getByLabel("Select all on this page").check();
+  await click(page, "button", "Suspend");
+  await page.locator("dialog").getByRole("rowheader", { name: "orders" }).waitFor();
+  await accessible(page, "jobs-suspend");
+  await click(page, "button", "Suspend");
+  await page.locator(".badge", { hasText: "Suspended" }).nth(1).waitFor();
+  await page.getByLabel("Search").fill(html);
+  await see(page, "No job matches");
+});
+
+scenario("a failure is one click from its cause and two from its log, and HTML stays text", async (page) => {
+  await world.do(`fail us-1 cannot parse ${html}`);
+  await world.apply(
+    "broken",
+    { cluster: "us-1", healing: { rules: [{ name: "stop", when: "failures >= 1", stop: "Correct the input" }] } },
+    { annotations: { note: html } },
+  );
+  await page.locator(".needs li", { hasText: html }).waitFor();
+  await accessible(page, "overview");
+  await click(page, "link", "broken");
+  await page.locator(".verdict", { hasText: html }).waitFor();
+  await click(page, "link", "Logs");
+  await page.getByRole("log").getByText(html).first().waitFor();
+  assert.equal(await page.locator("main img").count(), 0);
+  await click(page, "link", "Versions");
+  await page.locator("pre", { hasText: "<img src=x" }).waitFor();
+  await page.goto("/new?jar=1");
+  await type(page, "Manifest", `apiVersion: waterwheel.dev/v1\nkind: Job\nmetadata: {name: '${html}', labels: {a: '${html}'}}\n`);
+  await page.getByRole("alert").getByText("<img src=x").first().waitFor();
+  assert.equal(await page.locator("main img").count(), 0);
+});
+
+scenario("clusters are invited and drained, and tokens are created and audited", async (page) => {
+  await click(page, "link", "Clusters");
+  await click(page, "button", "Invite a cluster");
+  await page.getByLabel("Name").fill("ap-1");
+  await click(page, "button", "Create invitation");
+  await see(page, "clusterName=ap-1");
+  await accessible(page, "invite");
+  await page.keyboard.press("Escape");
+  await see(page, "Invited");
+  await accessible(page, "clusters");
+  await page.getByRole("row", { name: /^eu-2/ }).getByRole("button", { name: "Drain" }).click();
+  await page.getByLabel("To cluster").selectOption("eu-1");
+  await page
+    .locator("dialog")
+    .getByRole("row", { name: /clicks eu-1/ })
+    .waitFor();
+  await accessible(page, "drain");
+  await click(page, "button", "Drain");
+  await see(page, "eu-2 → eu-1");
+  await click(page, "link", "Access");
+  await accessible(page, "access");
+  await click(page, "link", "Tokens");
+  await click(page, "button", "New token");
+  await page.getByLabel("Name").fill("ci");
+  await click(page, "button", "Create");
+  await see(page, "wwt_");
+  await click(page, "button", "Close");
+  await accessible(page, "tokens");
+  await click(page, "link", "Audit log");
+  await see(page, "token.create");
+  await accessible(page, "audit");
+});
+
+const token = (name, role) => async () => {
+  await world.cli(`token create ${name} --role ${role} --all-tenants --out ${name}.yaml --hub-address ${world.address}`);
+  return `${name}.yaml`;
+};
+
+scenario(
+  "a viewer sees no button that it may not use",
+  async (page) => {
+    for (const path of [
+      "/",
+      "/jobs",
+      "/jobs/default/payments",
+      "/jobs/default/payments/versions",
+      "/jobs/default/clicks/snapshots",
+      "/clusters",
+      "/access",
+    ]) {
+      await page.goto(path);
+      await page.locator("main .card").first().waitFor();
+      await page.locator(".loading").first().waitFor({ state: "detached" });
+      const controls = await page.locator("main :is(button:not([aria-pressed]), .button, td input, [role=alert])").allInnerTexts();
+      assert.deepEqual(controls, [], path);
+    }
+  },
+  token("guest", "viewer"),
+);
+
+scenario("a page says that the hub is away, and continues after its restart", async (page) => {
+  await click(page, "link", "Jobs");
+  await see(page, "clicks");
+  await world.do("stop");
+  await see(page, "The hub has not answered since");
+  await see(page, "clicks");
+  await accessible(page, "hub-away");
+  await world.do("start");
+  await world.apply("later", { cluster: "eu-1" });
+  await see(page, "later");
+  await page.getByText("The hub has not answered since").waitFor({ state: "detached" });
+});
+
+scenario(
+  "an ended session asks to sign in, and keeps the draft",
+  async (page) => {
+    await click(page, "link", "New job");
+    await type(page, "SQL", "-- my draft");
+    await see(page, "Discard");
+    await page.context().clearCookies(); // as the browser does when the session expires
+    await page.keyboard.type("!");
+    await see(page, "Your session has ended.");
+    await page.goto(`/${new URL(await world.link("shift.yaml")).hash}`);
+    await click(page, "link", "New job");
+    await see(page, "-- my draft");
+    await click(page, "link", "Overview");
+    await world.cli("token revoke shift --all-tenants");
+    await see(page, "Your session has ended.");
+  },
+  token("shift", "operator"),
+);
