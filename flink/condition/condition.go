@@ -11,7 +11,7 @@ import (
 	"github.com/google/cel-go/checker"
 )
 
-// Failure is what a condition can ask for. docs/jobs.md has the table of its variables.
+// Failure is what a condition can ask for. docs/jobs/scaling-and-healing.md has the table of its variables.
 type Failure struct {
 	Class           string        // class: of the exception; empty: a process ended without one
 	Message         string        // message
