@@ -70,7 +70,7 @@ generate: proto-plugins console ## Go code, OpenAPI and descriptions of fields f
 
 WEB := hub/console/web
 $(WEB)/node_modules/.package-lock.json: $(WEB)/package-lock.json | need-node
-	@cd $(WEB); $(RETRY) npm ci
+	@cd $(WEB); $(RETRY) npm ci --prefer-offline
 
 .PHONY: console console-types
 console: console-types ## build the console's pages into hub/console/dist
