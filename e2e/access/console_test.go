@@ -120,7 +120,7 @@ func TestALinkGivesOneSessionWithTheRightsOfItsCaller(t *testing.T) {
 	v.stop()
 	v.start()
 	b.expect(whoAmI, "{}", "token/acme/look")
-	v.says(v.root, "audit", "console.signin")
+	v.says(v.root, "audit --all-tenants", "console.signin")
 	v.must(v.root, "token revoke look --tenant acme")
 	b.expect(whoAmI, "{}", "the token was revoked")
 }
@@ -187,7 +187,7 @@ func TestAPersonSignsInToTheConsoleAtTheProvider(t *testing.T) {
 
 func TestASessionRenewsItsIDToken(t *testing.T) {
 	p := newProvider(t)
-	p.lifetime.Store(int64(15 * time.Second))
+	p.lifetime.Store(int64(30 * time.Second))
 	v := newVendor(t, p.trusted)
 	b, _ := v.console(v.root)
 	b.use(b.atProvider(p, "hub-viewer").Get("link"))
@@ -195,6 +195,6 @@ func TestASessionRenewsItsIDToken(t *testing.T) {
 	eventually(t, "the renewal", func() bool {
 		b.expect(whoAmI, "{}", "user/hub-viewer@example.org")
 
-		return t.Failed() || strings.Contains(v.must(v.root, "audit"), "console.renew")
+		return t.Failed() || strings.Contains(v.must(v.root, "audit --all-tenants"), "console.renew")
 	})
 }

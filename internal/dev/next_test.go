@@ -34,7 +34,7 @@ func TestWhatUpPrintsCanBePasted(t *testing.T) {
 	out, err := cmd.CombinedOutput()
 	var want strings.Builder
 	for _, called := range []string{
-		"get|clusters|", "apply|-f|D/example.yaml|--wait|", "describe|job|example|", "dev|status|--dir|D|",
+		"get|clusters|", "apply|-f|D/example.yaml|--wait|", "describe|job|example|", "dev|status|--dir|D|", "console|",
 		"dev|cut|dev-1|--dir|D|", "dev|heal|dev-1|--dir|D|", "dev|down|--dir|D|",
 	} {
 		want.WriteString(strings.ReplaceAll(called+"D/config.yaml\n", "D", string(d.at)))
