@@ -122,15 +122,15 @@ func (in *Inspector) find(fits func(*job) bool) (found []job) {
 }
 
 // current is the job's run that its status describes, or else its newest.
-func (in *Inspector) current(j job) (flink.RunObserved, bool) {
+func (in *Inspector) current(j job) flink.RunObserved {
 	want := in.cfg.Current(j.uid)
 	if i := slices.IndexFunc(j.runs, func(r flink.RunObserved) bool { return r.Run == want }); i >= 0 {
-		return j.runs[i], true
+		return j.runs[i]
 	}
 	if len(j.runs) == 0 {
-		return flink.RunObserved{}, false
+		return flink.RunObserved{}
 	}
-	return j.runs[len(j.runs)-1], true
+	return j.runs[len(j.runs)-1]
 }
 
 // refusal is a failure that does not pass by itself.

@@ -32,7 +32,7 @@ func (in *Inspector) logs(ctx context.Context, j job, q *agentv1.LogQuery, send 
 	if err != nil {
 		return err
 	}
-	current, _ := in.current(j)
+	current := in.current(j)
 	logs, taskManagers, err := choose(all, flinkOf(current), int(q.GetTaskManager()), q.GetPrevious())
 	if err != nil {
 		return err

@@ -46,7 +46,7 @@ func (in *Inspector) page(ctx context.Context, j job, asked string, send sender)
 
 func (in *Inspector) get(ctx context.Context, j job, asked string) (p page, err error) {
 	k, path, query := allow(asked)
-	r, _ := in.current(j)
+	r := in.current(j)
 	switch {
 	case k == refused:
 		return p, refusal{agentv1.FailureKind_FAILURE_KIND_PATH, fmt.Sprintf("%.200q is not among the read-only pages of Flink that the agent gives", asked)}

@@ -69,7 +69,7 @@ func (c *Client) answer(ctx context.Context, call *agentv1.Call) error {
 		cancel()
 	})
 	if c.cfg.Answer(ctx, call, rpc.Send); ctx.Err() != nil {
-		return nil //nolint:nilerr // closing the stream would say that the answer is whole
+		return nil // closing the stream would say that the answer is whole
 	}
 
 	return rpc.CloseSend()
