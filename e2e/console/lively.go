@@ -59,7 +59,7 @@ type measured struct{ sim.Tools }
 func (measured) Gauges(context.Context, string, string) (g flink.Gauges, _ error) { return g, nil }
 
 // Figures implements figures.Flink with waves that differ from job to job.
-func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (flink.Figures, error) {
+func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (flink.Figures, error) { //nolint:unparam // an interface
 	f := flink.Unmeasured(time.Now())
 	own := float64(crc32.ChecksumIEEE([]byte(endpoint[:strings.LastIndex(endpoint, "r")])) % 97)
 	wave := 0.5 + 0.35*math.Sin(float64(f.At.Unix())/170+own) + 0.15*math.Sin(float64(f.At.Unix())/41+own)
@@ -70,13 +70,13 @@ func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (
 }
 
 // Load implements figures.Flink.
-func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) {
+func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) { //nolint:unparam // an interface
 	f, err = m.Figures(ctx, endpoint, jobID, g)
 
 	return f, c, err
 }
 
 // Page is the same at every path.
-func (measured) Page(context.Context, string, string) (status int, contentType string, body []byte, err error) {
+func (measured) Page(context.Context, string, string) (status int, contentType string, body []byte, err error) { //nolint:unparam // an interface
 	return http.StatusOK, "text/html", []byte("<h1>Apache Flink Dashboard</h1>"), nil
 }

@@ -192,7 +192,7 @@ func seal(secret, text string) []byte {
 		return nil
 	}
 
-	return cipherOf(secret).Seal(nil, nil, []byte(text), nil)
+	return cipherOf(secret).Seal(nil, nil, []byte(text), nil) //nolint:gosec // this cipher chooses a random nonce itself
 }
 
 // unseal is empty if seal did not make the bytes with this secret.

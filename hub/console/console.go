@@ -139,7 +139,7 @@ func (c console) redirect(w http.ResponseWriter, r *http.Request, to string, err
 		_, text := c.refusal(err)
 		to = "/#error=" + url.QueryEscape(text)
 	}
-	http.Redirect(w, r, to, http.StatusSeeOther)
+	http.Redirect(w, r, to, http.StatusSeeOther) //nolint:gosec // to the configured provider, or to the console itself
 }
 
 func (c console) answer(w http.ResponseWriter, v any, err error) {
@@ -150,7 +150,7 @@ func (c console) answer(w http.ResponseWriter, v any, err error) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(v) // it fails only if the client has left
+	_ = json.NewEncoder(w).Encode(v) //nolint:errchkjson // it fails only if the client has left
 }
 
 func (c console) refusal(err error) (status int, text string) {
