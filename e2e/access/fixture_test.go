@@ -261,7 +261,7 @@ func firstMessage(stream io.Reader) ([]byte, error) {
 	}
 	message, err := io.ReadAll(io.LimitReader(stream, int64(binary.BigEndian.Uint32(head[1:]))))
 
-	return append(head, message...), err
+	return bytes.Join([][]byte{head, message}, nil), err
 }
 
 // call returns the answer to a request in JSON.

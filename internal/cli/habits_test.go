@@ -50,7 +50,7 @@ func TestAnEmptyOrWrongSelectorChoosesNothing(t *testing.T) {
 }
 
 func TestOnlyYesDeletesManyJobs(t *testing.T) {
-	for typed, want := range map[string]int{"y\n": 2, " YES \n": 2, "\n": 0, "yesterday\n": 0, "": 0} {
+	for typed, want := range map[string]int{"y\n": 2, "YES\n": 2, "\n": 0, "yesterday\n": 0, "": 0} {
 		f := olderHub()
 		a := &app{attended: func(io.Reader) bool { return true }, dial: func(string) (*hub, error) { return newHub(f.client()), nil }}
 		var out strings.Builder

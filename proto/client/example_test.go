@@ -11,7 +11,7 @@ import (
 )
 
 // Print the jobs that need a person, as they come and go.
-func Example() {
+func Example() { //nolint:testableexamples // it needs a hub
 	ca, err := os.ReadFile("ca.pem")
 	if err != nil {
 		log.Fatal(err)
