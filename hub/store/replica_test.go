@@ -333,9 +333,10 @@ func TestPostgresTakesAWholeStoreAndGivesItBackAsABackup(t *testing.T) {
 	s.write(t, job("gone"))
 	s.write(t, func(txn *Txn) { job("j1")(txn); dropJob(txn, "c1", "gone") })
 	check(t, s.PutStatuses(t.Context(), "c1", []StatusRow{{JobUID: "j1", Status: flink.Status{Term: 1, Message: "runs"}}}, true))
-	at, err := siteOf(t.Context(), pg, dir)
+	at, err := emptySite(t.Context(), pg)
+	check(t, err)
 	defer at.db.Close()
-	if !errors.Is(err, ErrLocked) {
+	if _, err := CopyToDatabase(t.Context(), dir, Export{To: at.db, Keys: testKeys}); !errors.Is(err, ErrLocked) {
 		t.Errorf("a copy while the hub runs: %v", err)
 	}
 	want := told(t, s.Store)
