@@ -38,7 +38,7 @@ func answer(lis net.Listener, name string) string {
 func newPort(t *testing.T) *route.Port {
 	t.Helper()
 	p := route.New(listen(t))
-	go p.Run(t.Context()) //nolint:errcheck // it ends with the test
+	go p.Run(t.Context())
 	return p
 }
 
