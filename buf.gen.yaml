@@ -41,3 +41,4 @@ plugins:
       - waterwheel.admin.v1.AdminService
       - waterwheel.admin.v1.RecoveryService
       - waterwheel.admin.v1.AccessService
+      - waterwheel.admin.v1.WebhookService

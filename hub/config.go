@@ -14,6 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/waterwheel-io/waterwheel/hub/auth"
+	"github.com/waterwheel-io/waterwheel/hub/notify"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/workload"
 )
@@ -46,6 +47,8 @@ type Config struct {
 	Backup     Backup `yaml:"backup,omitempty"`
 	// Access is how callers without an admin's certificate reach the admin API.
 	Access auth.Config `yaml:"access,omitempty"`
+	// Webhooks is where the webhooks of tenants may go.
+	Webhooks notify.Config `yaml:"webhooks,omitempty"`
 	// Database takes the place of the store in Dir, so that several replicas can run. Dir then holds only the keys.
 	Database Database `yaml:"database,omitempty"`
 }
@@ -199,7 +202,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	return errors.Join(append(errs, c.Backup.validate(), c.Access.Validate(), c.Database.validate())...)
+	return errors.Join(append(errs, c.Backup.validate(), c.Access.Validate(), c.Webhooks.Validate(), c.Database.validate())...)
 }
 
 // AdminAddr is the host:port that admins are told to dial. Of a port 0 only a running hub knows more: see Hub.AdminAddr.

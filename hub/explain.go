@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
+	"github.com/waterwheel-io/waterwheel/hub/notify"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 )
@@ -47,6 +48,8 @@ func explain(err error) admin.Refusal {
 		{fleet.ErrNoCluster, admin.NotFound},
 		{auth.ErrNotFound, admin.NotFound},
 		{auth.ErrConflict, admin.State},
+		{notify.ErrNotFound, admin.NotFound},
+		{notify.ErrConflict, admin.State},
 		{ca.ErrName, admin.Invalid},
 		{ca.ErrAdminName, admin.Invalid},
 		{ca.ErrRequest, admin.Invalid},

@@ -23,6 +23,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
+	"github.com/waterwheel-io/waterwheel/hub/notify"
 	"github.com/waterwheel-io/waterwheel/hub/session"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/hub/traces"
@@ -43,6 +44,8 @@ type Deps struct {
 	Listen func(network, addr string) (net.Listener, error)
 	// NextMove replaces the rules of moves, for tests that have to find a wrong one; nil: move.Next.
 	NextMove func(move.Move, move.Facts) (next move.Move, changed bool)
+	// Receivers replaces the network to the receivers of webhooks, for tests.
+	Receivers notify.Network
 
 	workload *workload.Source // that a Replica follows, so that a new leader has its SVID at once
 }
@@ -64,6 +67,7 @@ type Hub struct {
 	backups   func(context.Context) error // writes scheduled backups; nil: there are none
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
+	webhooks  *notify.Service
 
 	ports
 	agents *grpc.Server
@@ -201,7 +205,7 @@ func (h *Hub) wire(deps Deps) error {
 		return err
 	}
 	stopping := make(chan struct{})
-	api := admin.Handler(admin.Config{
+	api := admin.Config{
 		Store: h.store, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
 		Apply: changes.Apply, Notes: desired.Notes,
 		Preview: func(ctx context.Context, who string, want flink.Job, expect *int32) (admin.Preview, error) {
@@ -224,8 +228,12 @@ func (h *Hub) wire(deps Deps) error {
 		Explain: explain, Stopping: stopping, CallAgent: h.sessions.Call,
 		Count:  func(method, code string) { metrics.AdminRequests.Inc(method, code) },
 		Logger: h.log,
-	})
-	h.people = newAdminServer(source, domain, api, h.log)
+	}
+	if h.webhooks, err = h.newWebhooks(deps, api); err != nil {
+		return err
+	}
+	api.Webhooks = h.webhooks
+	h.people = newAdminServer(source, domain, admin.Handler(api), h.log)
 	h.people.RegisterOnShutdown(sync.OnceFunc(func() { close(stopping) }))
 	h.addConsole(callers, source)
 
@@ -351,6 +359,7 @@ func (h *Hub) serve(ctx context.Context) error {
 		{Name: "pins", Run: h.pins},
 		{Name: "fleet", Run: h.fleet.Run},
 		{Name: "garbage", Run: collect},
+		{Name: "webhooks", Run: h.webhooks.Run},
 		{Name: "admins", Run: func(ctx context.Context) error { return serveAdmins(ctx, h.people, h.peoplePort) }},
 	}
 	if h.backups != nil {

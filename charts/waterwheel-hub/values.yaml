@@ -60,6 +60,17 @@ access:
     # The same for callers with one. 0: 20,000.
     hub: 0
 
+# Where the webhooks of tenants may go: docs/operations/webhooks.md.
+webhooks:
+  # Origins such as https://hooks.slack.com or https://*.example.org:8443. Empty: no webhooks.
+  allow: []
+  # Networks beside the public internet that allowed names may resolve to, such as 10.2.0.0/16.
+  privateNetworks: []
+  # ConfigMap with more root certificates under ca.crt.
+  caConfigMap: ""
+  # URL of an HTTP proxy for all deliveries, without a password.
+  proxy: ""
+
 image:
   repository: ghcr.io/waterwheel-io/waterwheel-hub
   # Default: the chart's appVersion.
@@ -193,6 +204,8 @@ networkPolicy:
   tracesTo: []
   # Peers that the hub may reach at database.port. Empty: all.
   databaseTo: []
+  # Peers that the hub may send webhooks to, at any port. Empty: all, at the ports of webhooks.allow or of webhooks.proxy.
+  webhooksTo: []
 
 # Helm detects OpenShift; set true for `helm template`.
 openshift: false

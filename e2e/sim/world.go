@@ -25,6 +25,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/site"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub"
+	"github.com/waterwheel-io/waterwheel/hub/notify"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
@@ -46,6 +47,8 @@ type World struct {
 	NextMove func(move.Move, move.Facts) (move.Move, bool)
 	// Tracer gets the hub's spans from its next start on; nil: none are made.
 	Tracer trace.Tracer
+	// Receivers is the network to the receivers of webhooks from the next start of the hub on.
+	Receivers notify.Network
 
 	cfg      hub.Config
 	agents   Port // of the hub, for agents
@@ -138,7 +141,7 @@ func (w *World) RestoreHub(ctx context.Context, backup string) error {
 // StartHub starts the hub in its directory: a new epoch.
 func (w *World) StartHub(ctx context.Context) error {
 	w.registry = telemetry.NewRegistry("world")
-	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Tracer: w.Tracer, Listen: func(_, addr string) (net.Listener, error) {
+	h, err := hub.New(ctx, w.cfg, hub.Deps{Logger: w.Log, Registry: w.registry, NextMove: w.NextMove, Tracer: w.Tracer, Receivers: w.Receivers, Listen: func(_, addr string) (net.Listener, error) {
 		if addr == w.cfg.Agents.Listen {
 			return w.agents.Listen(), nil
 		}

@@ -82,6 +82,11 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.TenancyService/SetTenantQuota":    hub(access.Admin),
 	"/waterwheel.admin.v1.AuditService/ListAuditRecords":    in(tenantOrHub, access.Admin),
 
+	"/waterwheel.admin.v1.WebhookService/CreateWebhook": in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.WebhookService/ListWebhooks":  in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.WebhookService/DeleteWebhook": in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.WebhookService/TestWebhook":   in(tenantField, access.Admin),
+
 	"/waterwheel.admin.v1.ClusterService/ListClusters":      in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.ClusterService/GetCluster":        in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     hub(access.Operator),

@@ -7,6 +7,7 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/choose"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -78,6 +79,7 @@ func (s *service) RollBackJob(ctx context.Context, req *adminv1.RollBackJobReque
 	if err != nil {
 		return nil, err
 	}
+	ctx = store.AsRollback(ctx, orDefault(req.GetTenant()), req.GetName(), generation)
 	applied, err := s.applyIfPermitted(ctx, adminv1.ApplyJobRequest_builder{Job: want}.Build())
 	if err != nil {
 		return nil, err

@@ -85,6 +85,8 @@ type Config struct {
 	// Roots are those of the hub's authority.
 	Roots Roots
 
+	Webhooks Webhooks
+
 	// Session is what is known about the session of a cluster.
 	Session func(clusterUID string) Session
 
@@ -159,6 +161,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
 	adminv1connect.RegisterAuditServiceHandler(server, s)
+	adminv1connect.RegisterWebhookServiceHandler(server, s)
 	inspect := newInspector(s)
 	adminv1connect.RegisterInspectServiceHandler(server, inspect)
 	adminv1connect.RegisterAdminServiceHandler(server, s)

@@ -158,6 +158,7 @@ func (s *Store) run(b *batch, r request) reply {
 	}
 	var auditHash []byte
 	if err == nil {
+		t.markRollback(r.ctx, r.audit.Who)
 		auditHash, err = t.finish(r.audit, b.head.auditHash)
 	}
 	if err != nil {

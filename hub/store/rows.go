@@ -162,6 +162,8 @@ type Job struct {
 	Unclear    recovery.Reason `json:",omitempty"` // why a person has to settle it after a restore; until then it gets no order
 	MayHaveRun int32           `json:",omitzero"`  // a term in which it may have run, though the restored hub has no report of that
 	Namesakes  []Namesake      `json:",omitempty"` // get its name when it is gone
+
+	Rollback *Rollback `json:",omitempty"` // the last one by a person
 }
 
 // Namesake is an order that a cluster offered after a restore, for an unknown job whose name was taken.

@@ -35,6 +35,9 @@ const (
 	tableServiceTokens = "servicetokens" // hash
 	tableSignOuts      = "signouts"      // name
 	tableBrowsers      = "browsers"      // hash
+
+	tableWebhooks = "webhooks" // tenant, name
+	tableNotices  = "notices"  // tenant, uid of a job or cluster
 )
 
 // Tables that are in the backend only.
@@ -91,6 +94,8 @@ var savedTables = map[string]map[string]indexer{
 	tableServiceTokens: {indexName: byJobName},
 	tableSignOuts:      nil,
 	tableBrowsers:      nil,
+	tableWebhooks:      nil,
+	tableNotices:       nil,
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.

@@ -106,7 +106,7 @@ func (a *app) arguments(cmd *cobra.Command) cobra.CompletionFunc {
 
 var (
 	placeholders = map[string]names{"JOB": jobNames, "CLUSTER": clusterNames, "SNAPSHOT": snapshotNames, "NUMBER": decisionNumbers}
-	kinded       = map[string]names{"job": jobNames, "move": jobNames, "cluster": clusterNames, "tenant": tenantNames}
+	kinded       = map[string]names{"job": jobNames, "move": jobNames, "cluster": clusterNames, "tenant": tenantNames, "webhook": webhookNames}
 )
 
 // namesOf are the names for NAME: of the kind before it, or of what the group of the command manages. New names are nobody's.

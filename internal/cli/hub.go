@@ -36,6 +36,7 @@ type hub struct {
 	tenants  adminv1connect.TenantServiceClient
 	tenancy  adminv1connect.TenancyServiceClient
 	audit    adminv1connect.AuditServiceClient
+	webhooks adminv1connect.WebhookServiceClient
 	admins   adminv1connect.AdminServiceClient
 	access   adminv1connect.AccessServiceClient
 	roots    adminv1connect.RootServiceClient
@@ -107,6 +108,7 @@ func newHub(client *connect.Client) *hub {
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		tenancy:  adminv1connect.NewTenancyServiceClient(client),
 		audit:    adminv1connect.NewAuditServiceClient(client),
+		webhooks: adminv1connect.NewWebhookServiceClient(client),
 		admins:   adminv1connect.NewAdminServiceClient(client),
 		access:   adminv1connect.NewAccessServiceClient(client),
 		roots:    adminv1connect.NewRootServiceClient(client),

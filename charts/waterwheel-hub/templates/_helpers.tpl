@@ -92,6 +92,7 @@ names:
   {{- end }}
 certificateLife: {{ .Values.certificateLife }}
 {{- include "hub.accessConfig" . }}
+{{- include "hub.webhooksConfig" . }}
 {{- with include "hub.spiffeConfig" . }}{{ nindent 0 . }}{{ end }}
 {{- if not (kindIs "invalid" .Values.checkHomes) }}
 checkHomes: {{ .Values.checkHomes }}
@@ -171,6 +172,7 @@ trustDomain: is required, for example example.org; it is part of every certifica
 trustDomain: {{ quote .Values.trustDomain }}: must be lower-case letters, digits, dots and dashes, such as example.org
 {{- end }}
 {{- include "hub.accessFaults" . }}
+{{- include "hub.webhooksFaults" . }}
 {{- range $key := list "agentsAddress" "adminAddress" }}
 {{- $value := index $.Values $key | default "" }}
 {{- $port := regexFind "[0-9]+$" $value | atoi }}

@@ -115,6 +115,7 @@ spec:
             - {name: config, mountPath: /etc/waterwheel, readOnly: true}
             {{- with include "hub.accessMounts" . | trim }}{{ nindent 12 . }}{{ end }}
             {{- with include "hub.spiffeMount" . }}{{ nindent 12 . }}{{ end }}
+            {{- with include "hub.webhooksMount" . }}{{ nindent 12 . }}{{ end }}
             - {name: data, mountPath: /var/lib/waterwheel}
             {{- if $database }}
             {{- include "hub.databaseMounts" . | nindent 12 }}
@@ -125,6 +126,7 @@ spec:
       volumes:
         {{- with include "hub.accessVolumes" . | trim }}{{ nindent 8 . }}{{ end }}
         {{- with include "hub.spiffeVolume" . }}{{ nindent 8 . }}{{ end }}
+        {{- with include "hub.webhooksVolume" . }}{{ nindent 8 . }}{{ end }}
         {{- with (.Values.backup).existingClaim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
