@@ -211,6 +211,24 @@ func TestWebhookRetriesAreBoundedAndOutlastARestart(t *testing.T) {
 	})
 }
 
+func TestAWebhookGetsFewRequestsInAStorm(t *testing.T) {
+	withReceiver(t, func(f *fleet, r *receiver) {
+		f.must(f.StopAgent(f.join("north", "default")))
+		for i := range 1000 {
+			f.apply(fmt.Sprintf("j%03d", i), "north", 1)
+		}
+		r.create("chat", "--format slack --events job.stopped")
+		f.run("cluster remove north --force")
+		sleep(time.Minute)
+		var want []string
+		for i := range 20 {
+			want = append(want, fmt.Sprintf("Job default/j%03d needs a person: it has stopped in north", i))
+		}
+		want[19] += " (and 980 more)"
+		r.got("chat", want...)
+	})
+}
+
 func TestAWebhooksSecretsAreNeitherShownNorStored(t *testing.T) {
 	withReceiver(t, func(f *fleet, r *receiver) {
 		secret := strings.TrimPrefix(r.create("chat", "--format slack"), "whsec_")

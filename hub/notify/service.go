@@ -143,7 +143,7 @@ func (s *Service) drain(ctx context.Context, of store.Webhook) {
 		}
 		pause := pace
 		if result == failed {
-			pause = retries.Next(failures, rand.Float64()) //nolint:gosec // it only spreads retries
+			pause = retries.Next(failures, rand.Float64())
 			failures++
 		} else {
 			failures = 0

@@ -17,7 +17,7 @@ import (
 const maxURLFile = 4 << 10
 
 func (a *app) webhookCmd() *cobra.Command {
-	return group("webhook", "Send a tenant's failovers, rollbacks, stopped jobs and lost clusters to a URL or to Slack",
+	return group("webhook", "Send failovers, stopped jobs and other events to a URL or to Slack",
 		a.webhookCreateCmd(), a.webhookListCmd(), a.webhookTestCmd(), a.webhookDeleteCmd())
 }
 
