@@ -218,6 +218,7 @@ func (a *Agent) wire(p place) error {
 		a.tasks = append(a.tasks, run.Task{Name: "figures", Run: a.figures.Run})
 		measured = a.figures.Ready()
 	}
+	_, fences := deps.Flink.(snapshots.Witness)
 	a.session, err = session.New(session.Config{
 		Store: shown, Address: a.cfg.Hub.Address, DialContext: deps.Dial, Jitter: deps.Jitter, Rotated: a.enrol.Rotated(),
 		Credentials: credentials.NewTLS(a.enrol.TLS()),
@@ -233,7 +234,7 @@ func (a *Agent) wire(p place) error {
 		},
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
 		Encode: wire.StatusToProto, Censor: a.censor, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
-		Answer: inspector.Answer, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
+		Answer: inspector.Answer, Fences: fences, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {
 		return err

@@ -22,6 +22,7 @@ type SQLStart struct {
 	Writer    []sql.Step `json:"writer,omitempty"` // the statements that wrote the snapshot, if they are known to be others
 	AllowLoss bool       `json:"allowLoss,omitempty"`
 	Again     bool       `json:"again,omitempty"` // see Submission
+	Term      int32      `json:"term,omitempty"`  // the value of EnvTerm, if the statements use it: an older runner refuses the field
 }
 
 // WithStart is the program of a job with SQL for one start or check.

@@ -30,6 +30,8 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.placement.prefer", labelsText(before.Placement.Prefer), labelsText(after.Placement.Prefer))
 	add(&d, "spec.placement.spread", before.Placement.Spread, after.Placement.Spread)
 	add(&d, "spec.priority", before.Priority, after.Priority)
+	add(&d, "spec.failover.mode", before.Failover.Mode, after.Failover.Mode)
+	add(&d, "spec.failover.after", before.Failover.After, after.Failover.After)
 	add(&d, "spec.state", before.State, after.State)
 	add(&d, "spec.flinkVersion", before.FlinkVersion, after.FlinkVersion)
 	add(&d, "spec.image", before.Image, after.Image)

@@ -52,6 +52,7 @@ func (f Fallback) WithSpecs(change func(Spec) Spec) Fallback {
 // At is the spec with the fields of another that say where and whether the job runs. They belong to no version of the program.
 func (s Spec) At(now Spec) Spec {
 	s.Cluster, s.Placement, s.Priority, s.State = now.Cluster, now.Placement, now.Priority, now.State
+	s.Failover = now.Failover
 	if now.Check == CheckNever { // an earlier main() may have the same effects
 		s.Check = CheckNever
 	}

@@ -69,6 +69,8 @@ type RESTQuery struct {
 	Retention bool   // ask how the job takes checkpoints, and what becomes of them when it is canceled
 	State     bool   // ask which vertices have state
 	Commits   bool   // ask what the job's sinks could not commit
+	Fence     bool   // ask whether the job has a fence
+	Canceler  bool   // if the job is canceled, ask whether its fence did that
 	Shared    bool   // the JobManager has other jobs too: what it says of a main() may be about theirs
 	Replaced  bool   // the run has a successor, whose start must not wait for questions about main()
 	Archive   string // where to look how the job ended if its JobManager does not have it, see RunObserved; empty: nowhere

@@ -20,6 +20,8 @@ type Request struct {
 	Target   string    `json:",omitzero"`
 	To       string    `json:",omitzero"`
 	Below    string    `json:",omitzero"` // of StandBy: a lost cluster's directory of the job, whose content the Inventory is to tell
+	Watch    int32     `json:",omitzero"` // with Below: the term whose Sign the Inventory is to tell
+	Fence    bool      `json:",omitzero"` // with Watch: all earlier terms get the marker, before anything is read
 	NotAfter time.Time // then it is given up
 	Spec     *Spec     `json:",omitzero"`
 }

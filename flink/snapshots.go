@@ -61,6 +61,7 @@ type Stored struct {
 	Asked  bool  // a person had it taken: it stays until a person has it deleted
 	Partly bool  // there is more of it than was counted
 	Number int64 `json:",omitzero"` // of a stop's savepoint, among the checkpoints of its run; 0: not read
+	Void   bool  `json:",omitzero"` // of a stop's savepoint: the job went on from an earlier snapshot, which aborted its transactions
 }
 
 // Inventory is what lies in a job's state storage.
@@ -71,6 +72,7 @@ type Inventory struct {
 	Copied  []string         // requests that are done and leave no trace here otherwise, the last ones: copies, and looks for a lost cluster
 	Trouble string           // what could not be done for the snapshots, in one sentence; empty: nothing
 	Results []SnapshotResult `json:",omitzero"` // of requests that are still in the order
+	Sign    LifeSign         `json:",omitzero"` // of the term that a request has watched
 }
 
 // MaxStored is how many parts an Inventory lists.
@@ -78,7 +80,7 @@ const MaxStored = 50
 
 // Equal reports whether two inventories say the same.
 func (i Inventory) Equal(o Inventory) bool {
-	return i.At.Equal(o.At) && i.More == o.More && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored) &&
+	return i.At.Equal(o.At) && i.More == o.More && i.Sign == o.Sign && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored) &&
 		slices.EqualFunc(i.Results, o.Results, SnapshotResult.equal)
 }
 

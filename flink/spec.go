@@ -84,6 +84,8 @@ type Spec struct {
 	Placement Placement `json:",omitzero"`
 	// Priority says which jobs go first when a cluster is drained or lost: those with the highest.
 	Priority int32 `json:",omitzero"`
+	// Failover says who starts the job elsewhere when its cluster is lost.
+	Failover Failover `json:",omitzero"`
 	// Autoscale has the job's agent choose its parallelism.
 	Autoscale Autoscale `json:",omitzero"`
 	// Healing is what the job's agent changes when the job fails.
@@ -231,11 +233,18 @@ type Order struct {
 
 // OrderFor writes the order for the holder of a.
 func OrderFor(j Job, a Assignment) Order {
-	j.Spec.Placement, j.Spec.Priority = Placement{}, 0
+	j.Spec.Placement, j.Spec.Priority, j.Spec.Failover = Placement{}, 0, Failover{}
+	j.Requests = slices.Clone(j.Requests)
+	for i, r := range j.Requests {
+		if r.Spec != nil {
+			j.Requests[i].Spec = new(*r.Spec)
+			j.Requests[i].Spec.Failover = Failover{}
+		}
+	}
 	return Order{
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Labels: maps.Clone(j.Labels), Annotations: maps.Clone(j.Annotations),
 		Generation: j.Generation, Term: a.Term, Spec: j.Spec.Clone(), Restart: j.Restart, RestartFrom: j.RestartFrom, Unsaved: j.Unsaved,
-		Requests: slices.Clone(j.Requests), Overrides: slices.Clone(j.Overrides), Deleted: j.Deleting, Policy: j.Policy,
+		Requests: j.Requests, Overrides: slices.Clone(j.Overrides), Deleted: j.Deleting, Policy: j.Policy,
 		Fallback: j.Fallback.For(j.Spec).WithSpecs(func(s Spec) Spec { return s.At(j.Spec) }),
 	}
 }
@@ -250,7 +259,7 @@ func SpecEqual(a, b Spec) bool {
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
 		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
-		a.Priority == b.Priority && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
+		a.Priority == b.Priority && a.Failover == b.Failover && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }
 
 // SameRun reports whether one run does for both specs: they differ at most in what steers later decisions alone, that is
@@ -266,7 +275,7 @@ func sameRun(a, b Spec, equal func(a, b Spec) bool) bool {
 	for _, s := range []*Spec{&a, &b} {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
-		s.Placement, s.Priority, s.Autoscale, s.Healing = Placement{}, 0, Autoscale{}, Healing{}
+		s.Placement, s.Priority, s.Failover, s.Autoscale, s.Healing = Placement{}, 0, Failover{}, Autoscale{}, Healing{}
 		s.Connectors = connector.Canonical(s.Connectors)
 	}
 	return equal(a, b)

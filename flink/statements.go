@@ -55,7 +55,7 @@ func (f *faults) statements(s Spec) {
 		switch {
 		case name == EnvFiles && len(s.Files) == 0:
 			found.add(field, FilesDir, "the job has no files: add them to spec.files")
-		case name != EnvFiles && IsOwnVariable(name):
+		case name != EnvFiles && name != EnvTerm && IsOwnVariable(name):
 			found.add(field, "$("+name+")", "is set by Waterwheel: choose another name")
 		}
 	}

@@ -35,6 +35,10 @@ const (
 	ConditionPossibleLoss = "PossibleLoss"
 	// ConditionAgentRefused is added by the hub while it refuses an agent of the job's cluster and a person has to decide.
 	ConditionAgentRefused = "AgentRefused"
+	// ConditionFailoverWaits is added by the hub while it holds back the automatic failover of a job, and a person has to decide.
+	ConditionFailoverWaits = "FailoverWaits"
+	// ConditionAutoFailoverRefused is added by the hub if the spec asks for automatic failover, and that could write twice.
+	ConditionAutoFailoverRefused = "AutoFailoverRefused"
 
 	// ReasonNoStateLeft is why a Finished job is not Ready and a plain restart cannot run it: it had state, and Flink
 	// deleted that with the job's end.
@@ -94,6 +98,7 @@ type Status struct {
 	Decisions []Decision    `json:",omitzero"` // about the job, by its agent: at most MaxDecisions, oldest first
 	Overrides []Override    `json:",omitzero"` // that apply now
 	Outage    time.Duration `json:",omitzero"` // for how long the last change kept the job from working; 0: not known
+	Fence     Fence         `json:",omitzero"` // of the last run that told
 }
 
 // FlinkStatus is Flink's own view of the current run.
@@ -146,7 +151,7 @@ func (s Status) Equal(o Status) bool {
 		!slices.Equal(s.Links.Logs, o.Links.Logs) {
 		return false
 	}
-	if !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {
+	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {
 		return false
 	}
 	return s.ObservedGeneration == o.ObservedGeneration && s.RecordedGeneration == o.RecordedGeneration &&

@@ -105,6 +105,7 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 	}
 	f.snapshots(s.Snapshots)
 	f.tuning(s)
+	f.failover(s)
 	return f.list
 }
 
@@ -373,6 +374,7 @@ func size(labels map[string]string, s Spec) int {
 	for _, v := range []string{
 		s.Cluster, s.State, s.FlinkVersion, s.Image, s.SQL, s.SQLFile, s.Python, s.PythonFile, s.UpgradeMode, s.Switch, s.StateStorage.Root,
 		s.Checkpointing.Interval, s.JobManager.CPU, s.JobManager.Memory, s.TaskManager.CPU, s.TaskManager.Memory, s.StartFrom.Snapshot, s.ShareWith,
+		s.Failover.Mode, s.Failover.After,
 	} {
 		n += len(v)
 	}

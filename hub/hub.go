@@ -27,6 +27,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/session"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/hub/traces"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
@@ -187,13 +188,13 @@ func (h *Hub) wire(deps Deps) error {
 	h.sessions.Register(h.agents)
 
 	all := fleet.New(fleet.Config{
-		Store: h.store, Jobs: desired, TryEvery: h.cfg.CheckHomes, Logger: h.log,
+		Store: h.store, Jobs: desired, Watches: desired, TryEvery: h.cfg.CheckHomes, Logger: h.log,
 		Live: func(clusterUID string) fleet.Live {
 			l := h.live(clusterUID)
 
 			return fleet.Live{
 				Up: l.Up, LastSeen: l.LastSeen, Total: l.MemoryTotal, Used: l.MemoryUsed, Largest: l.Largest,
-				Versions: l.FlinkVersions, StateRoot: l.StateRoot, Tenants: l.Tenants,
+				Versions: l.FlinkVersions, StateRoot: l.StateRoot, Tenants: l.Tenants, Fences: l.Features&feed.Fences != 0,
 			}
 		},
 	})

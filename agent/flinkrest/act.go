@@ -174,13 +174,13 @@ func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission
 // gives the same savepoint, or the same failure, for ever.
 func (c *Client) Stop(ctx context.Context, endpoint, jobID, triggerID, directory string) error {
 	body := map[string]any{"targetDirectory": directory, "drain": false, "triggerId": triggerID}
-	return wrap("stop with savepoint", c.savepoint(ctx, endpoint, jobID, "/stop", triggerID, body))
+	return wrap("stop with savepoint", c.stop(ctx, endpoint, jobID, triggerID, body))
 }
 
 // StopNative is Stop with a savepoint in the format of the job's state backend.
 func (c *Client) StopNative(ctx context.Context, endpoint, jobID, triggerID, directory string) error {
 	body := map[string]any{"targetDirectory": directory, "drain": false, "triggerId": triggerID, "formatType": "NATIVE"}
-	return wrap("stop with savepoint", c.savepoint(ctx, endpoint, jobID, "/stop", triggerID, body))
+	return wrap("stop with savepoint", c.stop(ctx, endpoint, jobID, triggerID, body))
 }
 
 // savepoint triggers a savepoint, in the format that the job's state backend can write.

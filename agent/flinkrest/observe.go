@@ -152,7 +152,7 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 
 // wanted fills in what only some looks ask for. It goes on past a part that cannot be had, and returns the first error.
 func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery, job *flink.JobObserved) error {
-	var errs [3]error
+	var errs [4]error
 	if q.Retention {
 		errs[0] = c.checkpointing(ctx, endpoint, job)
 	}
@@ -161,6 +161,9 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 	}
 	if q.Commits {
 		errs[2] = c.commits(ctx, endpoint, job)
+	}
+	if q.Fence && job.State == flink.JobRunning || q.Canceler && (job.State == flink.JobCanceled || job.Cause.IsSaved()) {
+		errs[3] = c.fence(ctx, endpoint, job)
 	}
 	return cmp.Or(errs[:]...)
 }

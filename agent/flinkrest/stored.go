@@ -48,6 +48,7 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 			Bytes     int64  `json:"bytes"`
 			Partly    bool   `json:"partly"`
 			Number    int64  `json:"number"`
+			Void      bool   `json:"void"`
 		} `json:"stored"`
 		More int32 `json:"more"`
 	}
@@ -58,7 +59,7 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 		if !flink.IsStoredName(p.Name) {
 			continue // it is none of ours
 		}
-		s := flink.Stored{Name: p.Name, Kind: flink.KindCheckpoint, At: millis(p.At), Bytes: p.Bytes, Partly: p.Partly, Number: p.Number}
+		s := flink.Stored{Name: p.Name, Kind: flink.KindCheckpoint, At: millis(p.At), Bytes: p.Bytes, Partly: p.Partly, Number: p.Number, Void: p.Void}
 		if p.Savepoint {
 			s.Kind = flink.KindSavepoint
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/share"
 )
 
 // Bounds of what is kept of the past.
@@ -188,6 +189,9 @@ func (e *ensuring) settingVariables() map[string]string {
 	if dir := e.files(); dir != "" {
 		all[flink.EnvFiles] = dir
 	}
+	if !share.Is(e.launch.Run.UID) {
+		all[flink.EnvTerm] = fmt.Sprint(e.launch.Run.Term)
+	}
 	return all
 }
 
@@ -266,6 +270,9 @@ func (e *ensuring) variables() []string {
 	env := []string{config.EnvUserLib + "=" + e.dir.usrlib()}
 	if dir := e.files(); dir != "" {
 		env = append(env, flink.EnvFiles+"="+dir)
+	}
+	if !share.Is(e.launch.Run.UID) { // its jobs have terms of their own
+		env = append(env, fmt.Sprintf("%s=%d", flink.EnvTerm, e.launch.Run.Term))
 	}
 	for _, v := range h.Variables() {
 		env = append(env, v.Key+"="+v.Value)

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -57,7 +58,7 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 			return flink.Snapshot{}, context.Cause(ctx)
 		}
 		n, ok := flink.CheckpointID("/" + e.Name())
-		if !ok || n <= newest.ID && !newest.IsZero() {
+		if !ok || n <= newest.ID && !newest.IsZero() || void(entries, n) {
 			continue
 		}
 		path := filepath.Join(dir, e.Name())
@@ -70,6 +71,15 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 		}
 	}
 	return newest, nil
+}
+
+// void reports whether a job's fence has recorded that the job went back behind a checkpoint, and so aborted its transactions.
+func void(entries []fs.DirEntry, checkpoint int64) bool {
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		var after, before int64
+		_, err := fmt.Sscanf(e.Name(), "_void-%d-%d", &after, &before)
+		return err == nil && after < checkpoint && checkpoint < before
+	})
 }
 
 // Savepoint implements reconcile.Snapshots. Of several it takes the newest.

@@ -15,7 +15,7 @@ func statementVariables(s flink.Spec) []string {
 	var env []string
 	for _, name := range statements.Parse(s.SQL).Variables() {
 		value, ok := os.LookupEnv(name)
-		if ok && !slices.ContainsFunc(s.Env, func(v flink.Variable) bool { return v.Name == name }) {
+		if ok && name != flink.EnvTerm && !slices.ContainsFunc(s.Env, func(v flink.Variable) bool { return v.Name == name }) {
 			env = append(env, name+"="+value)
 		}
 	}

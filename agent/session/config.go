@@ -103,6 +103,8 @@ type Config struct {
 	FiguresReady <-chan struct{}
 	// Answer answers a call for logs or a page of Flink. nil: the hub is not offered that.
 	Answer Answerer
+	// Fences says that the runs here can watch and fence another term.
+	Fences bool
 
 	AgentVersion string
 	Metrics      *telemetry.Agent // nil: none

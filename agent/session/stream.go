@@ -109,6 +109,9 @@ func (s *stream) greet(progress func()) error {
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
 		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)),
 	}.Build()
+	if s.c.cfg.Fences {
+		hello.SetFeatures(hello.GetFeatures() | feed.Fences)
+	}
 	if s.c.cfg.Answer != nil {
 		hello.SetFeatures(hello.GetFeatures() | feed.Calls)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -71,7 +72,9 @@ type job struct {
 	taken    []string // the last that were asked for: their storage may be another one by now
 	copied   []string // requests for a copy that are done
 	results  results
-	failures int // in a row
+	surveyed string         // the last request to stand by
+	watch    failover.Watch // of the term that it names
+	failures int            // in a row
 
 	mu        sync.Mutex // guards inventory
 	inventory flink.Inventory
@@ -132,6 +135,7 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 		return k.survey(ctx, o, m.Next.Run, seen)
 	}
 	j, when, now := k.job(o.UID), situationOf(o, m), time.Now()
+	j.watch = failover.Watch{}
 	if j.when != when {
 		if j.when.run != when.run || j.when.requests != when.requests {
 			j.readAt = time.Time{}
@@ -282,7 +286,7 @@ func (j *job) tell(trouble string) {
 		most := min(len(j.stored), flink.MaxStored)
 		more := min(int64(j.more)+int64(len(j.stored)-most), math.MaxInt32)
 		j.inventory = flink.Inventory{At: j.readAt.UTC().Round(0), Stored: slices.Clone(j.stored[:most]), More: int32(more), Copied: slices.Clone(j.copied)}
-		j.inventory.Results = j.results.all()
+		j.inventory.Results, j.inventory.Sign = j.results.all(), j.watch.Sign
 	}
 	j.inventory.Trouble = trouble
 }

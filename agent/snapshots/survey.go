@@ -5,9 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -15,7 +17,18 @@ import (
 // never is later than any other plan.
 const never = 24 * time.Hour
 
-// survey lists what a lost cluster left of a job that is to continue here. The run that stands by reads it.
+// Rhythms of a run that stands by.
+const (
+	watchEvery = 2 * time.Second // the heartbeat of another term
+	stopEvery  = 5 * time.Second // the savepoint of its stop
+)
+
+// Witness is a Flink whose JobManagers can watch an earlier term of a job in its directory, and fence it.
+type Witness interface {
+	Witness(ctx context.Context, endpoint, directory string, watched, own int32, fence bool) (failover.Look, error)
+}
+
+// survey reads what another cluster leaves of a job that may continue here. The run that stands by does that.
 func (k *Keeper) survey(ctx context.Context, o flink.Order, run flink.Run, seen flink.Observed) time.Time {
 	j, now := k.job(o.UID), time.Now()
 	i := slices.IndexFunc(o.Requests, func(r flink.Request) bool {
@@ -25,23 +38,55 @@ func (k *Keeper) survey(ctx context.Context, o flink.Order, run flink.Run, seen 
 	if i < 0 || endpoint == "" {
 		return now.Add(never)
 	}
+	r := o.Requests[i]
+	if j.surveyed != r.ID {
+		j.surveyed, j.nextAt, j.failures, j.stored, j.more = r.ID, now, 0, nil, 0
+	}
 	if now.Before(j.nextAt) {
 		return j.nextAt
 	}
-	r := o.Requests[i]
+	pause, trouble := k.inspect(ctx, j, r, run, endpoint)
+	if trouble != "" {
+		k.log.Info("the state storage of another cluster cannot be used", telemetry.KeyJob, o.Tenant+"/"+o.Name, telemetry.KeyError, trouble)
+		if j.failures++; r.Fence || r.Watch == 0 {
+			pause = retries.Next(j.failures-1, 0.5)
+		}
+	}
+	j.readAt, j.nextAt = time.Now(), time.Now().Add(pause)
+	j.tell(trouble)
+	j.readAt = time.Time{} // the next run reads it again
+	return time.Now()      // the hub waits for it
+}
+
+// inspect does what a request asks for: it watches a term, or fences it and then lists the snapshots.
+func (k *Keeper) inspect(ctx context.Context, j *job, r flink.Request, run flink.Run, endpoint string) (pause time.Duration, trouble string) {
+	if w, ok := k.flink.(Witness); ok && r.Watch > 0 {
+		if !strings.HasSuffix(r.Below, "/"+run.UID) {
+			return never, r.Below + " is not a directory of this job"
+		}
+		look, err := w.Witness(ctx, endpoint, r.Below, r.Watch, run.Term, r.Fence)
+		if j.watch = j.watch.For(r.ID); err != nil {
+			j.watch = j.watch.Failed()
+			return watchEvery, "The state storage of the lost cluster cannot be written: " + err.Error()
+		}
+		if j.watch = j.watch.Saw(look, time.Now()); !r.Fence {
+			return watchEvery, ""
+		}
+	}
+	stopping := j.watch.Sign.Stopping && j.watch.Sign.Request == r.ID
+	if stopping && j.stored != nil {
+		return stopEvery, ""
+	}
 	stored, more, err := k.flink.Stored(ctx, endpoint, r.Below)
 	if err != nil {
-		j.nextAt = now.Add(retries.Next(j.failures, 0.5))
-		j.failures++
-		k.log.Info("the state storage of a lost cluster cannot be read", telemetry.KeyJob, o.Tenant+"/"+o.Name, telemetry.Err(err))
-		j.tell("The state storage of the lost cluster cannot be read: " + err.Error())
-		return j.nextAt
+		return 0, "The state storage of the lost cluster cannot be read: " + err.Error()
 	}
-	j.readAt, j.stored, j.more, j.failures, j.nextAt = now, newestFirst(stored), more, 0, time.Time{}
+	j.stored, j.more, j.failures = newestFirst(stored), more, 0
+	if stopping {
+		return stopEvery, ""
+	}
 	j.done(r.ID)
-	j.tell("")
-	j.readAt = time.Time{} // the next run reads it again
-	return now             // the hub waits for it
+	return 0, ""
 }
 
 // newestFirst puts the snapshots that a job can continue from before the others, since the hub gets only the first ones.

@@ -44,6 +44,10 @@ type Platform interface {
 	KillHub(t *testing.T)
 	// Partition drops all traffic between a cluster and the hub until heal is called.
 	Partition(t *testing.T, cluster string) (heal func())
+	// Freeze stops the agent and all Flink processes of a cluster where they are, until thaw is called.
+	Freeze(t *testing.T, cluster string) (thaw func())
+	// Crash kills the Flink processes of a cluster, which then does nothing until back is called.
+	Crash(t *testing.T, cluster string) (back func())
 	// Python returns an image and an interpreter with PyFlink.
 	Python(t *testing.T) (image, executable string)
 	// SaveLogs copies the logs of hub, agents and Flink into a directory.

@@ -33,7 +33,16 @@ type Status struct {
 	Move struct {
 		Phase  string `json:"phase"`
 		Outage string `json:"outage"`
+		To     string `json:"to"`
 	} `json:"move"`
+	Fence struct {
+		On     bool     `json:"on"`
+		Limits []string `json:"limits"`
+	} `json:"fence"`
+	Failover struct {
+		Automatic bool   `json:"automatic"`
+		Sign      string `json:"sign"`
+	} `json:"failover"`
 	Snapshot struct {
 		Path string `json:"path"`
 		Kind string `json:"kind"`

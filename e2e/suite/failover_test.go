@@ -4,6 +4,7 @@ package suite
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 // silence is how long the hub must not have heard of a cluster until it accepts a failover.
 const silence = 32 * time.Second
 
-// The lost cluster is only cut off and writes on, so rows may repeat. None may be missing.
+// The lost cluster is only cut off. The plan shows that, and the fence stops the job there.
 func TestFailover(t *testing.T) {
 	env := setup(t)
 	lost := env.Clusters[0]
@@ -22,10 +23,11 @@ func TestFailover(t *testing.T) {
 
 	heal := env.Partition(t, lost)
 	job.CheckUndisturbed(t, before, silence)
+	waitWitness(t, env, job, "still running, last sign ")
+	job.CheckUndisturbed(t, before, 0)
 	uncordon := failOver(t, env, job, job.Flink(t))
-	job.WaitProcesses(t, lost, 2)
-	heal()
 	job.WaitProcesses(t, lost, 0)
+	heal()
 
 	if !testing.Short() { // the job returns by its manifest
 		uncordon()
@@ -37,8 +39,18 @@ func TestFailover(t *testing.T) {
 		env.RunWith(t, job.Manifest(), "apply", "-f", "-", "--wait", timeout)
 		waitMoved(t, job, lost)
 	}
-	job.Suspend(t)
-	checkNoGaps(t, job)
+	job.CheckLedger(t)
+}
+
+// waitWitness asks for the plan of a failover until the second cluster has read a sign of the job in the state storage.
+func waitWitness(t *testing.T, env *framework.Env, job *framework.Job, want string) {
+	t.Helper()
+	framework.Eventually(t, "a plan with the job's sign", func(ctx context.Context) error {
+		plan, _ := env.Client.Run(ctx, "", "failover", env.Clusters[0], "--to", env.Clusters[1]) // fails, since it is not confirmed
+		job.Refresh(t)
+		witnessed := strings.HasPrefix(job.Status.Failover.Sign, want) && strings.Contains(plan, job.Name+": "+want)
+		return framework.Unless(witnessed && strings.Contains(plan, ". Fenced. "), nil, "the plan is: %s", plan)
+	})
 }
 
 // failOver declares the first cluster lost. The job must continue in the second one from its newest checkpoint.
@@ -50,13 +62,4 @@ func failOver(t *testing.T, env *framework.Env, job *framework.Job, before frame
 	job.WaitNewRun(t)
 	job.CheckFromCheckpoint(t, before)
 	return uncordon
-}
-
-func checkNoGaps(t *testing.T, job *framework.Job) {
-	t.Helper()
-	report := job.Ledger(t)
-	if report.Rows == 0 || report.Gaps+report.Violations > 0 {
-		t.Errorf("output is missing or wrong: %s", report)
-	}
-	t.Logf("%d of %d rows were written twice", report.Repeats, report.Rows)
 }

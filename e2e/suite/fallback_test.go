@@ -53,6 +53,5 @@ func TestRunningVersionMoves(t *testing.T) {
 	if job.WaitReady(t); job.Status.Run != run {
 		t.Errorf("the rollback replaced run %d by run %d", run, job.Status.Run)
 	}
-	job.Suspend(t)
-	checkNoGaps(t, job)
+	job.CheckLedger(t)
 }

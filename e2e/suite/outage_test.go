@@ -50,5 +50,5 @@ func TestFailoverFromAFrozenNode(t *testing.T) {
 
 	thaw()
 	job.WaitProcesses(t, env.Clusters[0], 0)
-	checkNoGaps(t, job)
+	job.CheckLedger(t)
 }

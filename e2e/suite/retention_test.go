@@ -60,6 +60,5 @@ func TestACutOffClusterSparesItsSuccessor(t *testing.T) {
 	job.CheckFromSavepoint(t)
 	heal()
 	job.WaitProcesses(t, env.Clusters[0], 0)
-	job.Suspend(t)
-	checkNoGaps(t, job)
+	job.CheckLedger(t)
 }

@@ -51,7 +51,7 @@ func JarPath(upload string) string { return upload + "/flink-web-upload/" + JarI
 
 // The entry points.
 const (
-	jobManagerMain  = "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint"
+	jobManagerMain  = "dev.waterwheel.launcher.JobManager" // Flink's session cluster, with the fence
 	taskManagerMain = "org.apache.flink.runtime.taskexecutor.TaskManagerRunner"
 )
 

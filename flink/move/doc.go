@@ -10,7 +10,7 @@
 // it back there. What fails after it brings the job back too, once the target has
 // said that it has stopped what it began.
 //
-// A rescue has no source to ask: a person said that it is lost. The target finds
+// A rescue has no source to ask: it is taken for lost. The target fences it, finds
 // the newest snapshot, and is asked again until it can start the job. A trial ends
-// where the source would be stopped.
+// where the source would be stopped, or stays there as a watch.
 package move

@@ -63,6 +63,11 @@ type Move struct {
 	Chosen                       string      `json:",omitempty"` // of a Rescue: a person's choice instead of Snapshot, or flink.FromNothing
 	Unusable                     string      `json:",omitempty"` // of a Rescue: the last snapshot that the job could not start from, and
 	UnusableWhy                  string      `json:",omitempty"` // the reason
+	Fences                       bool        `json:",omitzero"`  // the target is asked to watch the source's term in Below, and in a Rescue to fence it
+	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
+	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read, so no task started from it
+	Until                        time.Time   `json:",omitzero"`  // of a Trial that is a watch: its run stands by until then at most
+	Storage                      string      `json:",omitempty"` // of a Trial: see flink.LifeSign
 	Spec                         *flink.Spec `json:",omitempty"` // that the job has at the end where it is not; nil: the same
 	Asked                        int32       `json:",omitzero"`  // how often the target was asked again whether it can run the job
 	Why                          string      `json:",omitempty"` // it did not come to its end, or does not go on
@@ -127,7 +132,7 @@ type Facts struct {
 // Next is the move after what is known now. changed: there is something to record and to tell.
 func Next(m Move, f Facts) (next Move, changed bool) {
 	next = m.after(f)
-	return next, next.Phase != m.Phase || next.Asked != m.Asked || next.Why != m.Why
+	return next, next.Phase != m.Phase || next.Asked != m.Asked || next.Why != m.Why || next.Ready != m.Ready || next.Storage != m.Storage
 }
 
 func (m Move) after(f Facts) Move {
@@ -135,6 +140,9 @@ func (m Move) after(f Facts) Move {
 	case Preparing:
 		if m.Kind == Rescue {
 			return m.found(f)
+		}
+		if m.Watches() {
+			return m.watched(f)
 		}
 		return m.prepared(f)
 	case Releasing:
@@ -169,8 +177,9 @@ func (m Move) prepared(f Facts) Move {
 		m.Asked++
 	case told && !c.Passed:
 		return m.to(Undoing, f, c.Message)
+	case told && m.Kind == Trial && m.Fences && !m.probed(f) && !m.late(f, PrepareWithin):
 	case told && m.Kind == Trial:
-		m.Ready = true
+		m.Ready, m.Storage = true, m.Sign(f.Target).Storage
 		return m.to(Undoing, f, "")
 	case told:
 		m.Ready, m.StopsAt = true, f.Now
@@ -233,7 +242,7 @@ func (m Move) started(f Facts) Move {
 		}
 		return m.to(Tidying, f, "")
 	case m.Kind == Rescue && t.State == flink.Failed && t.Term == m.ArrivalTerm() && t.RecordedRestart >= m.TargetRestart:
-		return m.searchAgain(f, t.Message)
+		return m.searchAgain(f)
 	case m.Kind == Rescue:
 		return m // there is nothing to go back to
 	case m.Canceled:

@@ -2,6 +2,7 @@ package move
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,8 @@ func (m Move) found(f Facts) Move {
 	switch {
 	case m.Canceled:
 		return m.to(Undoing, f, canceled)
+	case told && c.Passed && m.Fences && !listed && !m.goesOnUnlisted(f):
+		return m.waitForFence(f)
 	case told && c.Passed && m.Chosen != "":
 		if m.Chosen == m.Unusable {
 			return m.askAgain(f, m.UnusableWhy)
@@ -27,13 +30,17 @@ func (m Move) found(f Facts) Move {
 		return m.to(Starting, f, "")
 	case told && c.Passed && (listed || !f.Stateful):
 		path, at, found := m.newest(have, f)
+		if m.Final && !m.mayLeave(path) {
+			path, at, found = m.Snapshot, m.SnapshotAt, true
+		}
 		if !found {
 			return m.askAgain(f, "its storage does not have the job's newest snapshot "+m.Snapshot)
 		}
 		if path == m.Unusable && path != "" {
 			return m.askAgain(f, m.UnusableWhy)
 		}
-		m.Snapshot, m.SnapshotAt, m.Ready = path, at, true
+		sign := m.Sign(f.Target)
+		m.Snapshot, m.SnapshotAt, m.Ready, m.Final = path, at, true, sign.Marked && sign.State != ""
 		return m.to(Starting, f, "")
 	case told && c.Passed && m.Below == "":
 		return m.askAgain(f, "the lost cluster never reported where it keeps the job's state")
@@ -47,9 +54,9 @@ func (m Move) found(f Facts) Move {
 	return m
 }
 
-// searchAgain has the target look for a newer snapshot, in a term of its own: a lost cluster that still works deletes the old ones.
-func (m Move) searchAgain(f Facts, why string) Move {
-	m.Unusable, m.UnusableWhy = m.StartsFrom(), why
+// searchAgain has the target look for a newer snapshot, in a term of its own: a lost cluster without a fence deletes the old ones.
+func (m Move) searchAgain(f Facts) Move {
+	m.Unusable, m.UnusableWhy, m.Missing = m.StartsFrom(), f.Target.Message, snapshotMissing(f.Target)
 	m.Spec = nil // the job has its spec for the target already
 	m.Arrival = m.ArrivalTerm() + 1
 	m.Asked++
@@ -72,10 +79,18 @@ func (m Move) newest(have flink.Inventory, f Facts) (path string, at time.Time, 
 	if !f.Stateful {
 		return "", time.Time{}, true
 	}
-	if best, ok := retain.Newest(have.Stored)[m.Term]; ok {
+	byTerm, sign := retain.Newest(have.Stored), m.Sign(f.Target)
+	if last := slices.Max(append(slices.Collect(maps.Keys(byTerm)), 0)); m.Term < last && last < m.ArrivalTerm() {
+		return byTerm[last].Path, byTerm[last].At, true // an earlier try of this failover has run
+	}
+	best, ok := byTerm[m.Term]
+	switch {
+	case sign.Origin != "" && best.Writer("").Run < sign.Run: // its last run has given up what the one before saved later
+		return sign.Origin, time.Time{}, true
+	case ok:
 		return best.Path, best.At, true
 	}
-	if best, ok := retain.Newest(have.Stored)[m.EarlierTerm]; ok && m.EarlierTerm > 0 {
+	if best, ok := byTerm[m.EarlierTerm]; ok && m.EarlierTerm > 0 {
 		return best.Path, best.At, true
 	}
 	ours := m.Below != "" && strings.HasPrefix(m.Snapshot, m.Below+"/")

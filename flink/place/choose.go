@@ -45,6 +45,7 @@ const (
 	version
 	memory
 	process
+	unfit
 )
 
 // judge says what speaks against a cluster. among are the clusters that somebody named; none: those that the spec allows.
@@ -68,6 +69,10 @@ func (w *World) judge(j *Job, i int, among []string) against {
 		return nothing
 	case c.Cordoned:
 		return cordoned
+	case j.Unfit[c.UID] != "":
+		return unfit
+	case c.UID == j.StandsBy:
+		return nothing
 	case len(c.Versions) > 0 && !slices.Contains(c.Versions, j.Version):
 		return version
 	case c.Total > 0 && c.Used+j.Memory > c.Total:
@@ -147,6 +152,9 @@ func (w *World) best(j *Job, among []string, may func(int) bool) int {
 		if !may(i) || w.judge(j, i, among) != nothing {
 			continue
 		}
+		if w.clusters[i].UID == j.StandsBy {
+			return i
+		}
 		if f := w.fitOf(j, i); best < 0 || f.compare(have) < 0 {
 			best, have = i, f
 		}
@@ -215,6 +223,8 @@ func (w *World) words(j *Job, i int, why against) string {
 		return fmt.Sprintf("the job needs %s, and %s of %s are free", Size(j.Memory), Size(max(c.Total-c.Used, 0)), Size(c.Total))
 	case process:
 		return fmt.Sprintf("a process of the job needs %s, and the largest that fits has %s", Size(j.Process), Size(c.Largest))
+	case unfit:
+		return j.Unfit[c.UID]
 	case nothing, closed:
 	}
 	return ""

@@ -12,4 +12,9 @@ type Planned struct {
 	SnapshotAt   time.Time     // when its newest snapshot was completed that is known
 	StateBytes   int64         // of its newest snapshot in the storage; 0: not known
 	Effects      []string      // sentences: what can be written twice, or get lost
+
+	// Of a failover:
+	Sign        string // what is known of the job's life, in words
+	SignPending bool   // another cluster is about to read it
+	Fenced      bool
 }

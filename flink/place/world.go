@@ -36,6 +36,9 @@ type Job struct {
 	Process           int64  // its largest process
 	Storage           string // root of its state where that is not the cluster's; empty: it is
 	Held              string // why it cannot leave now, in words; empty: it can
+
+	StandsBy string            // uid of a cluster in which a run stands by for it, whose Used counts that run
+	Unfit    map[string]string // why clusters cannot take it over, in words, by their uids
 }
 
 // JobOf is a job as it is placed. Nobody holds it.
@@ -136,7 +139,9 @@ func (w *World) goes(j *Job, to int) {
 		w.clusters[from].Used -= j.Memory
 	}
 	w.clusters[to].jobs++
-	w.clusters[to].Used += j.Memory
+	if w.clusters[to].UID != j.StandsBy {
+		w.clusters[to].Used += j.Memory
+	}
 	j.At = w.clusters[to].UID
 	w.count(*j, to, 1)
 }

@@ -14,6 +14,8 @@ type Questions struct {
 	Retention    flink.Run            // how does this run's job take checkpoints, and what becomes of them when it is canceled? The zero Run: not asked
 	State        flink.Run            // which vertices of this run's job have state? The zero Run: not asked
 	Commits      flink.Run            // what could the sinks of this run's job not commit? The zero Run: not asked
+	Fence        flink.Run            // does this run's job have a fence? The zero Run: not asked
+	Canceler     flink.Run            // if this run's job is canceled, did its fence do that? The zero Run: not asked
 	SnapshotPath string               // does this path exist?
 	Dead         *DeadRun             // which is its newest snapshot?
 	Ended        flink.Run            // how did this run's job end, if its JobManager does not know? The zero Run: not asked
@@ -52,6 +54,7 @@ func Ask(o flink.Order, m Memory) Questions {
 	if live(c) && !c.Commits.Since.IsZero() {
 		q.Commits = c.Run
 	}
+	q.Fence, q.Canceler = m.askOfFence()
 	if c != nil && c.End != nil && !c.End.Listed {
 		q.Dead = &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(o.Tenant), Storage: m.storedAfar(c) && m.Next != nil}
 	}

@@ -118,7 +118,7 @@ func (f Instability) reason() string {
 func (p *ledger) noteInstability(c *RunRecord, j *flink.JobObserved) {
 	f := &p.m.Instability
 	runs := j != nil && j.AllRunning() && c.End == nil
-	if j != nil && j.Cause != nil && !j.Cause.At.IsZero() && !j.Cause.At.Equal(f.Reported) {
+	if j != nil && j.Cause != nil && !j.Cause.IsFence() && !j.Cause.IsSaved() && !j.Cause.At.IsZero() && !j.Cause.At.Equal(f.Reported) {
 		if f.Reported = j.Cause.At; !runs || p.now.Sub(j.Cause.At) < relatedFor {
 			p.failed(*j.Cause)
 		}

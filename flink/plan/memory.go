@@ -35,6 +35,8 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
+	Fencing Fencing `json:",omitzero"`
+
 	StartedFrom int32 // the restart whose named snapshot a run has started from
 
 	Said Said // what was said last, for the times in conditions and transitions

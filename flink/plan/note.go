@@ -102,7 +102,12 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	p.noteLimits(c, *j)
 	p.noteGroups(c, *j)
 	p.noteSnapshot(c, *j)
+	p.noteFence(c, *j)
 	switch {
+	case flink.JobTerminal(j.State) && j.Cause.IsFence():
+		p.endFenced(c)
+	case flink.JobTerminal(j.State) && j.Cause.IsSaved() && j.Latest.Kind == flink.KindSavepoint:
+		p.saved(c, j.Latest.Path)
 	case j.State == flink.JobFinished:
 		if c.StopTrigger == "" && !stoppedByAnother(c, *j) && p.mainGoesOn(c, s) {
 			return

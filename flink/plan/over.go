@@ -14,7 +14,7 @@ func tidyUp(p *pass, c *RunRecord) *Plan {
 	p.lostProgram(c)
 	p.dropPrevious() // it waited for a proof that does not come
 	p.healsInstead(c)
-	if n := p.m.Next; n != nil && (p.suspend() || p.refused() && !p.goesOn() || p.outdatedNext(n) || p.finished()) {
+	if n := p.m.Next; n != nil && (p.suspend() || p.fenced() || p.refused() && !p.goesOn() || p.outdatedNext(n) || p.finished()) {
 		p.dropNext()
 	}
 	return nil
@@ -221,7 +221,7 @@ func (p *facts) endState() flink.JobState {
 		return flink.Deleting
 	case p.suspend():
 		return flink.Suspending
-	case p.refused() && !p.goesOn():
+	case p.refused() && !p.goesOn(), p.fenced():
 		return flink.Failed
 	case c.End.Kind == EndFinished && c.End.Cause != nil:
 		return flink.Failed

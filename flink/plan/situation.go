@@ -51,6 +51,7 @@ const (
 	ProgramFailed    Situation = "ProgramFailed"    // main() failed after the run's job had finished
 	JobFinished      Situation = "Finished"         // bounded job done
 	Standby          Situation = "Standby"          // nothing runs, and a run is ready to take the job over from another cluster
+	Fenced           Situation = "Fenced"           // a failover has ended the job's term
 	Suspending       Situation = "Suspending"       //
 	SuspendedInSync  Situation = "Suspended"        //
 	Deleting         Situation = "Deleting"         //

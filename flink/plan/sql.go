@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
 
 // SQLWriter is the SQL that wrote the snapshot from which other SQL starts. Runs of older agents saved no plan beside their
 // state, so the runner makes one from this.
@@ -27,11 +31,15 @@ func (p *facts) writerOf(snapshot string, r *RunRecord) *SQLWriter {
 func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
 	program := flink.ProgramOf(r.Spec)
 	if r.Spec.SQL == "" {
-		return program
+		return program.InTerm(r.Run.Term)
 	}
 	start := flink.SQLStart{Snapshot: snapshot, AllowLoss: r.Spec.AllowNonRestoredState, Again: !r.AfterJob.IsZero()}
+	texts := r.Spec.SQL
 	if w := p.writerOf(snapshot, r); w != nil {
-		start.Writer = flink.SQLSteps(w.SQL)
+		start.Writer, texts = flink.SQLSteps(w.SQL), texts+w.SQL
+	}
+	if strings.Contains(texts, flink.TermVariable) {
+		start.Term = r.Run.Term
 	}
 	return program.WithStart(start)
 }

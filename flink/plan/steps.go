@@ -85,6 +85,7 @@ var over = []step{
 	tidyUp,
 	handOverAtOnce, // its successor is warm: what is left of the old run is ended later
 	endRemains,     // nobody may write any more when its directory is read
+	restFenced,
 	readStorage,
 	findNewest,
 	restFinished,

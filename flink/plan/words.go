@@ -333,3 +333,9 @@ const (
 	noRoomToStandBy = "one run needs %s, and %s leaves %s"
 	stateUnreadHere = "its %s cannot be read here: %s"
 )
+
+// The fence.
+const (
+	takenOver      = "a failover has taken the job over"
+	stoppedByFence = "A failover to another cluster has stopped the job here. If it does not run there: `waterwheel restart %s`"
+)

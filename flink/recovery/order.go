@@ -27,8 +27,8 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
 	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()
 
-	// An order says neither where the job may run nor its priority.
-	j.Spec.Priority = have.Spec.Priority
+	// An order says neither where the job may run, nor its priority, nor who fails it over.
+	j.Spec.Priority, j.Spec.Failover = have.Spec.Priority, have.Spec.Failover
 	if have.Spec.Placed() {
 		j.Spec.Cluster, j.Spec.Placement = "", have.Spec.Placement
 	}

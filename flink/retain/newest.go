@@ -13,7 +13,7 @@ import (
 func Newest(stored []flink.Stored) map[int32]flink.Stored {
 	newest := map[int32]flink.Stored{}
 	for _, s := range stored {
-		if s.Path == "" || strings.Contains(s.Name, asked) || strings.Contains(s.Name, timed) {
+		if s.Path == "" || s.Void || strings.Contains(s.Name, asked) || strings.Contains(s.Name, timed) {
 			continue
 		}
 		if best, ok := newest[s.Term()]; !ok || compare(s, best) > 0 {

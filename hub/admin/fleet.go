@@ -19,6 +19,7 @@ type Fleet interface {
 	Drain(ctx context.Context, who, cluster string, to []string, atOnce int32) ([]place.Planned, error)
 	Pause(ctx context.Context, who, cluster string, paused bool) error
 	PlanFailOver(cluster string, to []string) ([]place.Planned, error)
+	Witness(ctx context.Context, who, cluster string, to []string) ([]place.Planned, error)
 	FailOver(ctx context.Context, who, cluster string, to []string) ([]place.Planned, error)
 	Balance(ctx context.Context, who string, most int32, dry bool) ([]place.Planned, error)
 	Explain(job store.Job) []place.Verdict
@@ -71,10 +72,12 @@ func (s *service) FailOverCluster(ctx context.Context, req *adminv1.FailOverClus
 	var plan []place.Planned
 	var err error
 	switch {
+	case req.GetDryRun() && req.GetWitness():
+		plan, err = s.cfg.Fleet.Witness(ctx, whoIs(ctx), req.GetName(), req.GetTo())
 	case req.GetDryRun():
 		plan, err = s.cfg.Fleet.PlanFailOver(req.GetName(), req.GetTo())
 	case !req.GetConfirmedDown():
-		remedy := "must be true: if the cluster is not down, its jobs run twice until it reaches the hub"
+		remedy := "must be true: if the cluster is not down, its jobs without a fence run twice until it reaches the hub"
 
 		return nil, Refusal{Kind: Invalid, Text: "confirmed_down " + remedy, Faults: []flink.Fault{{Field: "confirmedDown", Value: "false", Remedy: remedy}}}
 	default:
@@ -141,7 +144,7 @@ func showPlan(plan []place.Planned) []*adminv1.PlannedMove {
 func showPlanned(p place.Planned) *adminv1.PlannedMove {
 	b := adminv1.PlannedMove_builder{
 		Tenant: p.Tenant, Name: p.Name, From: p.From, To: p.To, Priority: p.Priority, Message: p.Why,
-		SnapshotAt: stamp(p.SnapshotAt), StateBytes: p.StateBytes, Effects: p.Effects,
+		SnapshotAt: stamp(p.SnapshotAt), StateBytes: p.StateBytes, Effects: p.Effects, Sign: p.Sign, SignPending: p.SignPending, Fenced: p.Fenced,
 	}
 	if p.Outage > 0 {
 		b.Outage = durationpb.New(p.Outage.Round(time.Millisecond))

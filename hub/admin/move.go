@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -65,8 +66,11 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	var homes []*flinkv1.Home
 	for _, h := range job.Homes {
 		if c, ok := view.Cluster(h.ClusterUID); ok && c.State != store.ClusterRemoved && c.Serves(job.Tenant) {
+			if h.Copy && h.Why == "" {
+				h.Why = failover.CopySentence
+			}
 			homes = append(homes, flinkv1.Home_builder{
-				Cluster: c.Name, CheckedAt: stamp(h.At), Ready: h.Ready, Message: h.Why, Took: durationpb.New(h.Took),
+				Cluster: c.Name, CheckedAt: stamp(h.At), Ready: h.Ready, Message: h.Why, Took: durationpb.New(h.Took), StorageIsCopy: h.Copy,
 			}.Build())
 		}
 	}

@@ -104,6 +104,13 @@ func (s *service) showAs(view *store.View, job store.Job, light bool) *flinkv1.J
 	showDecisions(job, row, now, p)
 	s.showMoves(view, job, p)
 	s.advise(view, job, c, p)
+	if !said {
+		row = store.StatusRow{}
+	}
+	showAutoFailover(job, row, p)
+	if !light {
+		s.showFailover(job, row, p)
+	}
 	message := p.GetMessage()
 	if now, ok := s.cfg.Now(job.UID); ok && fresh == Live {
 		p.SetFigures(wire.FiguresToProto(now))

@@ -24,6 +24,7 @@ type Live struct {
 	Versions  []string
 	StateRoot string
 	Tenants   flink.Served
+	Fences    bool // its runs can watch and fence another term
 }
 
 // Jobs is how jobs are moved: see jobs.Service.
@@ -37,7 +38,9 @@ type Jobs interface {
 type Config struct {
 	Store *store.Store
 	Jobs  Jobs
-	Live  func(clusterUID string) Live
+	// Watches is how silent jobs are watched and taken over; nil: they are not.
+	Watches Watches
+	Live    func(clusterUID string) Live
 	// TryEvery is how often other clusters are checked for a job that the hub may place; 0: never.
 	TryEvery time.Duration
 	Logger   *slog.Logger
@@ -46,8 +49,9 @@ type Config struct {
 // Fleet is all clusters. Make one with New; Run carries out what people ordered.
 type Fleet struct {
 	Config
-	began time.Time
-	idle  map[string]time.Time // clusters that are drained and of which no job can leave, since when; owned by Run
+	began  time.Time
+	idle   map[string]time.Time // clusters that are drained and of which no job can leave, since when; owned by Run
+	silent map[string]time.Time // clusters whose jobs may be watched or wait, and when to plan for them again; owned by Run
 
 	mu    sync.Mutex // guards those below
 	world *place.World
@@ -57,7 +61,7 @@ type Fleet struct {
 
 // New makes a Fleet.
 func New(cfg Config) *Fleet {
-	return &Fleet{Config: cfg, began: time.Now(), idle: map[string]time.Time{}}
+	return &Fleet{Config: cfg, began: time.Now(), idle: map[string]time.Time{}, silent: map[string]time.Time{}}
 }
 
 // awayAfter is how long an agent may be silent until nothing new is given to its cluster.
@@ -70,11 +74,12 @@ const (
 	worldLasts = 2 * time.Second
 )
 
-// Run drains clusters, brings back the jobs of replaced ones and has homes checked, until ctx ends.
+// Run drains clusters, brings back the jobs of lost and replaced ones and has homes checked, until ctx ends.
 func (f *Fleet) Run(ctx context.Context) error {
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
 	tried := time.Now()
+	f.recallWatches()
 	for {
 		select {
 		case <-ctx.Done():
@@ -83,6 +88,7 @@ func (f *Fleet) Run(ctx context.Context) error {
 		}
 		f.drains(ctx)
 		f.replacements(ctx)
+		f.failovers(ctx)
 		if f.TryEvery > 0 && time.Since(tried) >= min(tryAtMost, f.TryEvery) {
 			tried = time.Now()
 			f.tryNext(ctx)
@@ -145,17 +151,19 @@ func (f *Fleet) away(l Live) bool {
 func (f *Fleet) census(r reader) (*place.World, []place.Job) {
 	clusters := f.clusters(r)
 	var all []place.Job
-	for i := range clusters {
-		c := &clusters[i]
-		var declared int64
+	declared := map[string]int64{}
+	for _, c := range clusters {
 		for _, uid := range r.JobsOf(c.UID) {
 			if j, ok := r.Job(uid); ok {
 				p := f.jobOf(j, c.UID)
-				declared += p.Memory
+				declared[c.UID] += p.Memory
+				declared[p.StandsBy] += p.Memory
 				all = append(all, p)
 			}
 		}
-		c.Used = max(c.Used, declared) // what was given to it lately may not be there yet
+	}
+	for i, c := range clusters {
+		clusters[i].Used = max(c.Used, declared[c.UID]) // what was given to it lately may not be there yet
 	}
 	return place.New(clusters, all), all
 }
@@ -164,6 +172,9 @@ func (f *Fleet) census(r reader) (*place.World, []place.Job) {
 func (f *Fleet) jobOf(j store.Job, at string) place.Job {
 	p := place.JobOf(f.Store.Reported(j, at).Job, at)
 	row, _ := f.Store.Status(j.UID)
+	if j.Watched() {
+		p.StandsBy = j.Trial.To
+	}
 	held := row.Status.Condition(flink.ConditionHeld)
 	switch {
 	case j.Deleting:

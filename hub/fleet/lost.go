@@ -27,6 +27,9 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 		if j, _ := view.Job(all[i].UID); j.Moving() && !j.Deleting {
 			all[i].Held = "" // that move does not come to its end
 		}
+		if j, _ := view.Job(all[i].UID); j.Spec.Failover.Auto() {
+			all[i].Pinned = false
+		}
 	}
 	var out []place.Planned
 	for _, s := range w.Leave(c.UID, all, to) {

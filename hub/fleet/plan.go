@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -34,17 +35,20 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 	if len(st.Inventory.Stored) > 0 {
 		p.StateBytes = st.Inventory.Stored[0].Bytes
 	}
+	if lost {
+		p.Sign, p.SignPending = f.signOfLife(j, from, st)
+		p.Fenced = st.Fence.On && (s.To == "" || f.cannotFence(j, s.To) == "")
+	}
 	if s.To == "" {
 		return p
 	}
 	switch {
+	case lost:
+		p.Outage, p.Effects = 0, f.rescued(j, p, st.Fence, s.To)
 	case !j.RunningSpec().Stateful():
 		p.Effects = []string{"The job starts without state there."}
-	case !lost:
-		p.Effects = []string{"Nothing is lost or written twice: the job stops with a savepoint before it starts there."}
 	default:
-		p.Outage = 0
-		p.Effects = rescued(from.Name, p.SnapshotAt, time.Now())
+		p.Effects = []string{"Nothing is lost or written twice: the job stops with a savepoint before it starts there."}
 	}
 	if f := j.Fallback; f.IsRefused() {
 		p.Effects = append(p.Effects, fmt.Sprintf("Generation %d continues there; generation %d stays refused.", f.Running.Generation, j.Generation))
@@ -61,17 +65,33 @@ func expected(j store.Job, st flink.Status) time.Duration {
 	return cmp.Or(st.Outage, moved)
 }
 
-// rescued says what becomes of the output of a job that continues from an old snapshot.
-func rescued(from string, at, now time.Time) []string {
-	if at.IsZero() {
-		return []string{"The hub knows no snapshot of the job. It continues from the newest one in the state storage, or starts without state if there is none."}
+// rescued says what becomes of the output of a job in a failover.
+func (f *Fleet) rescued(j store.Job, p place.Planned, fence flink.Fence, to string) (out []string) {
+	age, limits := time.Since(p.SnapshotAt), failover.Limits(j.RunningSpec(), fence)
+	switch {
+	case !j.RunningSpec().Stateful():
+		out, limits = []string{"The job starts without state there."}, nil
+	case p.SnapshotAt.IsZero():
+		out = []string{"The hub knows no snapshot of the job. It continues from the newest one in the state storage, or starts without state if there is none."}
+	case fence.Known():
+		out = []string{fmt.Sprintf("The job repeats its work since the newest snapshot (%s ago or newer).", age.Round(time.Second))}
+	default:
+		out = []string{fmt.Sprintf("The job repeats its work since the newest snapshot (%s ago or newer): sinks without transactions write it twice.", age.Round(time.Second))}
 	}
-	age := now.Sub(at)
-	out := []string{fmt.Sprintf("The job repeats its work since the newest snapshot (%s ago or newer): sinks without transactions write it twice.", age.Round(time.Second))}
-	if age > usualTimeout {
+	if why := f.cannotFence(j, to); why != "" && fence.On {
+		limits = append(limits, "Cluster "+p.To+" cannot fence the job: "+why+".")
+	}
+	if out = append(out, limits...); p.Fenced && len(limits) == 0 && j.RunningSpec().Stateful() {
+		out = append(out, "Its sinks have transactions, so nothing is written twice.")
+	}
+	if !p.SnapshotAt.IsZero() && age > usualTimeout && !failover.Lives(f.sign(j)) {
 		out = append(out, fmt.Sprintf("Kafka brokers usually end transactions after %s: exactly-once sinks lose the output that they had not committed by then.", usualTimeout))
 	}
-	return append(out, fmt.Sprintf("If %s still runs and only cannot reach the hub, the job runs twice until the connection is back.", from))
+	if p.Fenced {
+		return append(out, fmt.Sprintf("If %s still runs the job, the fence stops it there.", p.From))
+	}
+	return append(out, fmt.Sprintf("If %s still runs and only cannot reach the hub, the job runs twice until the connection is back. "+
+		"Then sinks with transactions write twice too.", p.From))
 }
 
 // Preview says what the move of a job would mean.
@@ -103,6 +123,7 @@ func (f *Fleet) Explain(j store.Job) []place.Verdict {
 	w, all := f.census(&view)
 	for _, p := range all {
 		if p.UID == j.UID {
+			p.Pinned = p.Pinned && !j.Spec.Failover.Auto()
 			return w.Explain(p)
 		}
 	}

@@ -23,13 +23,14 @@ func (f *Fleet) tryNext(ctx context.Context) {
 	oldest := time.Now().Add(-f.TryEvery)
 	for _, p := range all {
 		j, _ := view.Job(p.UID)
-		if j.Trial != nil && j.Trial.Phase == move.Preparing {
+		if j.Trial != nil && j.Trial.Phase == move.Preparing && !j.Trial.Watches() {
 			return // a check that is only being cleaned up does not count: its cluster may be away
 		}
 		row, _ := f.Store.Status(p.UID)
-		if p.Pinned || p.Held != "" || row.Status.State != flink.Running {
+		if p.Pinned && !j.Spec.Failover.Auto() || p.Held != "" || p.StandsBy != "" || row.Status.State != flink.Running {
 			continue
 		}
+		p.Pinned = false
 		for _, c := range candidates(w, p) {
 			if at := checkedAt(&view, j, c); at.Before(oldest) {
 				next, to, oldest = j, c, at

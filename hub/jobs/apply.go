@@ -130,7 +130,7 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
 	}
 	foreign := s.border(t, c.want.Tenant, o.home.UID).Spec(c.want.Spec, have.Spec)
-	if faults := slices.Concat(c.faults, place, foreign); len(faults) > 0 {
+	if faults := slices.Concat(c.faults, place, foreign, unfitForAuto(have, c)); len(faults) > 0 {
 		return &Invalid{Faults: faults}
 	}
 	if c.expect != nil && *c.expect != have.Generation {

@@ -16,7 +16,7 @@ import (
 
 // Heard notes a report about a job for SaveFallbacks. It does not block.
 func (s *Service) Heard(uid string) {
-	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 {
+	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 && !fenced(row.Status) {
 		return // it has no earlier version
 	}
 	s.mu.Lock()
@@ -25,7 +25,8 @@ func (s *Service) Heard(uid string) {
 }
 
 // SaveFallbacks saves, until ctx ends, which version runs in place of a refused spec. An agent that loses its records then learns
-// it from its order. An edit that works causes no write. It also repeats a failover whose snapshot is reported missing.
+// it from its order. An edit that works causes no write. It also repeats a failover whose snapshot is reported missing, and
+// resumes a job that a canceled one has stopped.
 // failed is told of a write that failed; it is tried again.
 func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 	timer := time.NewTimer(time.Second)
@@ -42,7 +43,7 @@ func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 		s.reported = map[string]bool{}
 		s.mu.Unlock()
 		for _, uid := range slices.Sorted(maps.Keys(uids)) {
-			if err := errors.Join(s.saveFallback(ctx, uid), s.repeatFailover(ctx, uid)); err != nil && ctx.Err() == nil {
+			if err := errors.Join(s.saveFallback(ctx, uid), s.repeatFailover(ctx, uid), s.resumeFenced(ctx, uid)); err != nil && ctx.Err() == nil {
 				failed(err)
 				s.Heard(uid)
 				timer.Reset(movesRetry)

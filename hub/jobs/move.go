@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // maxMoves is how many earlier moves of a job stay on record.
@@ -41,7 +42,7 @@ func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store
 	})
 }
 
-// Rescue has a job continue in another cluster from its newest snapshot. A person has said that its cluster is down: that is not
+// Rescue has a job continue in another cluster from its newest snapshot. Its cluster is taken for lost, and is not
 // asked. to may be the name of the job's own cluster, whose agent was replaced.
 func (s *Service) Rescue(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
 	return s.changeMove(ctx, store.Audit{Who: who, Verb: "job.rescue", Object: object(tenant, name)}, tenant, name, func(t *store.Txn, j *store.Job, a flink.Assignment) error {
@@ -89,6 +90,8 @@ func (s *Service) Try(ctx context.Context, who, tenant, name, to string) (store.
 		switch {
 		case err != nil:
 			return err
+		case j.Watched():
+			return &Conflict{Field: "status.trial", Want: "over", Have: string(j.Trial.Phase), Remedy: "the job's cluster is silent, and a run stands by for it in " + clusterName(t, j.Trial.To)}
 		case j.Trial != nil && j.Trial.Phase == move.Preparing:
 			return &Conflict{Field: "status.trial", Want: "over", Have: string(j.Trial.Phase), Remedy: "another cluster is being checked for the job; try again in a minute"}
 		}
@@ -212,10 +215,12 @@ func (s *Service) changeMove(ctx context.Context, audit store.Audit, tenant, nam
 
 // departure is a move that somebody asked for.
 type departure struct {
-	to   store.Cluster
-	by   string
-	kind move.Kind
-	spec *flink.Spec // that the job is to have there; nil: the one it has
+	to    store.Cluster
+	by    string
+	kind  move.Kind
+	until time.Time   // of a watch
+	term  int32       // at the target; 0: a new one
+	spec  *flink.Spec // that the job is to have there; nil: the one it has
 }
 
 // begin has a job leave for another cluster.
@@ -224,9 +229,13 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 		d.kind = move.Rescue // nobody is left to be asked
 	}
 	j.Moves = allMoves(*j)
+	if j.Watched() && j.Trial.To == d.to.UID && d.kind == move.Rescue && j.Trial.Arrival == j.LastTerm && j.Trial.Term == a.Term {
+		d.term = j.Trial.Arrival // the run that stands by belongs to it
+	}
 	if j.Trial != nil && j.Trial.To == d.to.UID {
 		j.Trial = nil // its run there can take the job over
 	}
+	j.FailoverWaits = ""
 	m := s.departs(t, j, a, d)
 	j.Move = &m
 	t.Note("to " + d.to.Name)
@@ -263,8 +272,11 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 		leaveOutTerms(t, j)
 	}
 	m := move.Move{
-		ID: freshID(*j, t.Now()), Kind: d.kind, From: a.ClusterUID, To: d.to.UID, Term: a.Term, Arrival: nextTerm(j, a), By: d.by, Spec: d.spec,
-		Snapshot: said.Snapshot.Path, SourceRestart: restart, TargetRestart: restart + 1,
+		ID: freshID(*j, t.Now()), Kind: d.kind, From: a.ClusterUID, To: d.to.UID, Term: a.Term, Arrival: d.term, By: d.by, Spec: d.spec,
+		Snapshot: said.Snapshot.Path, SourceRestart: restart, TargetRestart: restart + 1, Until: d.until,
+	}
+	if m.Arrival == 0 {
+		m.Arrival = nextTerm(j, a)
 	}
 	if d.kind == move.Rescue {
 		m.SnapshotAt, m.StopsAt = said.Snapshot.CompletedAt, said.AsOf
@@ -272,9 +284,13 @@ func (s *Service) departs(t *store.Txn, j *store.Job, a flink.Assignment, d depa
 	if from := s.arrivedWith(t, *j); from != "" {
 		m.Snapshot, m.SnapshotAt = from, time.Time{}
 	}
-	if d.kind == move.Rescue {
-		m.Below = directoryOf(j.UID, said.CheckpointsDir, row.Status.Links.SavepointsDir, m.Snapshot)
+	below := directoryOf(j.UID, said.CheckpointsDir, row.Status.Links.SavepointsDir, m.Snapshot)
+	switch fences, known := s.offers(m.To, j.UID, feed.Fences); {
+	case d.kind == move.Rescue:
+		m.Below = below
 		m = m.After(j.Moves)
+	case d.kind == move.Trial && fences && known && row.Status.Fence.On && below != "":
+		m.Below, m.Fences = below, true
 	}
 	return move.Begin(m, t.Now())
 }

@@ -30,6 +30,10 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	}
 	switch m.Phase {
 	case move.Preparing:
+		if fences, _ := s.offers(m.To, j.UID, feed.Fences); m.Kind == move.Rescue {
+			m = new(*m)
+			m.Fences, j.Move = fences && m.Below != "", m
+		}
 		s.put(t, *j)
 		return s.tell(t, standby(t, *j, *m), target)
 	case move.Releasing:
@@ -121,9 +125,12 @@ func (s *Service) carryOutTrial(t *store.Txn, j *store.Job) error {
 	switch m.Phase {
 	case move.Preparing:
 		t.PutJob(*j)
+		if m.Watches() && (m.Ready || m.Storage != "") {
+			return nil // its order stands
+		}
 		return s.tell(t, standby(t, *j, *m), target)
 	case move.Undoing:
-		j.Homes = store.NewerHome(j.Homes, store.Home{ClusterUID: m.To, At: t.Now(), Ready: m.Ready, Why: m.Why, Took: t.Now().Sub(m.Began)})
+		j.Homes = homesAfter(j.Homes, *m, t.Now())
 		t.PutJob(*j)
 		return s.tell(t, tombstone(*j), target)
 	case move.Releasing, move.Starting, move.Tidying, move.Returning, move.Moved, move.Failed:
@@ -232,13 +239,16 @@ func standby(t *store.Txn, j store.Job, m move.Move) flink.Job {
 		j.Spec = *m.Spec
 	}
 	from := m.Snapshot
-	if m.Kind == move.Rescue || !j.RunningSpec().Stateful() {
+	if m.Kind == move.Rescue || m.Watches() || !j.RunningSpec().Stateful() {
 		from = "" // the target is to find it, or there is none
 	}
 	j.Generation++ // as it has when it comes
 	j.Spec.Cluster, j.Spec.State = clusterName(t, m.To), flink.StateSuspended
 	j.Restart, j.RestartFrom, j.Unsaved = m.TargetRestart, "", false
 	j.Requests = []flink.Request{{ID: m.Request(), Verb: flink.StandBy, Target: from, Below: m.Below, NotAfter: t.Now().Add(standsBy)}}
+	if m.Fences {
+		j.Requests[0].Watch, j.Requests[0].Fence = m.Term, m.Kind == move.Rescue
+	}
 	return j.Job
 }
 

@@ -69,6 +69,7 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 		from, unsaved = first, false
 	}
 	j = s.store.Reported(j, holderOf(t, j).UID)
+	s.leaveFencedTerm(t, &j)
 	j.Fallback = restarted(j.Fallback, from, heard)
 	j.Restart = after(j.Restart, heard.RecordedRestart)
 	j.RestartFrom, j.Unsaved = from, unsaved

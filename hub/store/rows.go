@@ -118,6 +118,7 @@ type Home struct {
 	Ready      bool
 	Why        string        `json:",omitempty"` // it is not ready
 	Took       time.Duration // until it was
+	Copy       bool          `json:",omitzero"` // it reads a copy of the job's state storage
 }
 
 // maxHomes is how many clusters a job keeps the last check of.
@@ -153,6 +154,8 @@ type Job struct {
 	Trial     *move.Move  `json:",omitempty"` // the last check whether another cluster can take the job over
 	LastTerm  int32       `json:",omitzero"`  // highest term that any cluster ever got; 0: that of the assignment
 	Homes     []Home      `json:",omitempty"` // what came of the last check in each cluster, newest last
+	// FailoverWaits is why the hub holds back the job's automatic failover; empty: it does not.
+	FailoverWaits string `json:",omitempty"`
 
 	Pins     []Pin           `json:",omitempty"` // its snapshots that other jobs start from
 	OldState *flink.OldState `json:",omitempty"` // as of its last change of cluster; nil: it had none
@@ -254,6 +257,9 @@ type SpecVersion struct {
 // Moving reports whether a job is on its way to another cluster. Once it is settled where it stays, it can be changed, though one
 // of the clusters may still have to forget it.
 func (j Job) Moving() bool { return j.Move != nil && !j.Move.Settled() }
+
+// Watched reports whether a run stands by for a job whose cluster is silent.
+func (j Job) Watched() bool { return j.Trial != nil && j.Trial.Watches() && !j.Trial.Canceled }
 
 // AwaitsTarget reports whether a job fails over, and its target is not starting it yet. Until then a person can change its spec,
 // its snapshot and the target.

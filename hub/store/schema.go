@@ -142,7 +142,7 @@ func indexedOf(value any) indexed {
 	case StatusRow:
 		return indexed{owner: v.ClusterUID, flags: flagRefused.when(v.Nack != nil)}
 	case Job:
-		return indexed{owner: v.Tenant, name: v.Name, flags: flagMoving.when(v.Move != nil || v.Trial != nil) |
+		return indexed{owner: v.Tenant, name: v.Name, flags: flagMoving.when(v.Move != nil || v.Trial != nil || v.FailoverWaits != "") |
 			flagPlaced.when(v.Spec.Placed()) |
 			flagPinned.when(len(v.Pins) > 0) |
 			flagNamesSnapshot.when(v.Spec.StartFrom.Snapshot != "" || v.RestartFrom != "")}

@@ -96,7 +96,7 @@ func (r reads) CountJobsOf(clusterUID string) int {
 	return count(rowsUnder(r.txn, tableAssignments, indexCluster, prefix(clusterUID)))
 }
 
-// Moving lists the jobs that moved, or that another cluster was checked for: of many jobs, few.
+// Moving lists the jobs that moved, wait for a failover, or that another cluster was checked for: of many jobs, few.
 func (r reads) Moving() []Job { return r.jobsIn(indexMoving) }
 
 // Placed lists the jobs whose cluster the hub chooses.

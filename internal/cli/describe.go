@@ -101,6 +101,9 @@ func (p *sheet) job(j *flinkv1.Job) {
 	p.spec(m.GetName(), spec)
 	p.section("Status")
 	p.status(s)
+	if s.HasFailover() {
+		p.field("Failover", "%s. %s", failoverMode(j), failoverLimits(s))
+	}
 	p.decisions(j)
 	p.section("Links")
 	p.links(s.GetLinks())

@@ -105,51 +105,6 @@ use of two clusters differs by more than 10 %.`,
 	return cmd
 }
 
-func (a *app) failoverCmd() *cobra.Command {
-	var req adminv1.FailOverClusterRequest_builder
-	var wait bool
-	var timeout time.Duration
-	cmd := &cobra.Command{
-		Use: "failover CLUSTER --confirm-it-is-down", Short: "Start the jobs of a lost cluster elsewhere, from their newest snapshots", Args: args(1, 1),
-		Long: `Start the jobs of a lost cluster elsewhere. Each continues from its newest complete snapshot in the state storage.
-
-Without --confirm-it-is-down, only the plan is shown. The hub cannot know whether the cluster is down or only out of reach: if it
-still works, its jobs run twice until it reaches the hub again. Then it first stops them. Jobs do not return by themselves.`,
-		Example: "  waterwheel failover eu-1\n  waterwheel failover eu-1 --to eu-2 --confirm-it-is-down",
-		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
-			name, err := named("cluster", args[0])
-			if err != nil {
-				return err
-			}
-			req.Name, req.DryRun = name, !req.ConfirmedDown
-			resp, err := h.clusters.FailOverCluster(cmd.Context(), req.Build())
-			if err != nil {
-				return err
-			}
-			if err := a.showPlan(cmd, resp.GetPlan(), fmt.Sprintf("Cluster %s has no jobs.", name)); err != nil {
-				return err
-			}
-			for _, p := range resp.GetPlan() {
-				if p.GetTo() != "" && req.DryRun {
-					say(cmd, "job/%s: %s", p.GetName(), oneLine(strings.Join(p.GetEffects(), " ")))
-				}
-			}
-			switch {
-			case req.DryRun && len(resp.GetPlan()) > 0:
-				return usagef("nothing was done: add --confirm-it-is-down if %s is down", name)
-			case req.DryRun || !wait:
-				return nil
-			}
-			return h.followPlan(cmd, resp.GetPlan(), timeout)
-		}),
-	}
-	cmd.Flags().StringSliceVar(&req.To, "to", nil, "clusters that the jobs may go to; default: those that spec.placement of each job allows")
-	cmd.Flags().BoolVar(&req.ConfirmedDown, "confirm-it-is-down", false, "start the jobs elsewhere: you know that the cluster is down")
-	cmd.Flags().BoolVar(&wait, "wait", true, "wait until the jobs run, and show each of them")
-	cmd.Flags().DurationVar(&timeout, "timeout", 30*time.Minute, "how long to wait; the hub goes on after that")
-	return cmd
-}
-
 func (a *app) showPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, none string) error {
 	if len(plan) == 0 {
 		say(cmd, "%s", none)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/types/known/durationpb"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -86,6 +87,7 @@ The hub has this checked every day for jobs with spec.placement: another cluster
 job's state, while the job keeps running. With --check, the check runs now.
 
 LOSS is the age of the newest snapshot: what a job did since then would be done again. READY-IN is how long the cluster took.
+A second table says who fails each job over, whether that stops it in its cluster, and what can be written twice.
 
 ` + checkHelp,
 		Example: "  waterwheel dr\n  waterwheel dr clicks --check\n  waterwheel dr clicks --check --to eu-2",
@@ -111,7 +113,12 @@ LOSS is the age of the newest snapshot: what a job did since then would be done 
 					return err
 				}
 			}
-			return a.homeTable(jobs).write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
+			out := cmd.OutOrStdout()
+			if err := a.homeTable(jobs).write(out, a.colour(out)); err != nil || len(jobs) == 0 || !jobs[0].GetStatus().HasFailover() {
+				return err
+			}
+			say(cmd, "")
+			return fenceTable(jobs).write(out, a.colour(out))
 		}),
 	}
 	cmd.Flags().BoolVar(&check, "check", false, "check the clusters now")
@@ -178,7 +185,7 @@ func (a *app) homeTable(jobs []*flinkv1.Job) *table {
 				t.add(plain(name), plain(home.GetCluster()), cell{text: "no", colour: red}, plain(""), plain(""), aging(age(a.now(), home.GetCheckedAt())), plain(home.GetMessage()))
 				continue
 			}
-			t.add(plain(name), plain(home.GetCluster()), cell{text: "yes", colour: green}, aging(loss), plain(took(home.GetTook())), aging(age(a.now(), home.GetCheckedAt())), plain(""))
+			t.add(plain(name), plain(home.GetCluster()), cell{text: "yes", colour: green}, aging(loss), plain(took(home.GetTook())), aging(age(a.now(), home.GetCheckedAt())), plain(home.GetMessage()))
 		}
 		if len(s.GetHomes()) == 0 {
 			t.add(plain(name), plain(""), cell{text: "unknown", colour: yellow}, aging(loss), plain(""), plain(""), plain(unchecked(j)))
@@ -189,7 +196,7 @@ func (a *app) homeTable(jobs []*flinkv1.Job) *table {
 
 func unchecked(j *flinkv1.Job) string {
 	name := j.GetMetadata().GetName()
-	if j.GetSpec().HasPlacement() {
+	if j.GetSpec().HasPlacement() || j.GetSpec().GetFailover().GetMode() == flink.FailoverAuto {
 		return fmt.Sprintf("not checked yet; run `waterwheel dr %s --check`", name)
 	}
 	return fmt.Sprintf("spec.cluster allows no other cluster; check one with `waterwheel dr %s --check --to CLUSTER`", name)

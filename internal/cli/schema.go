@@ -122,6 +122,8 @@ func rules() map[string]manifest.Rule {
 		"JobSpec.check":                 {Default: flink.CheckAuto, Values: []string{flink.CheckAuto, flink.CheckNever}},
 		"JobSpec.settle":                {Default: "2m", Range: "10s to 24h"},
 		"JobSpec.priority":              {Default: "0", Min: flink.MinPriority, Max: flink.MaxPriority},
+		"Failover.mode":                 {Default: flink.FailoverManual, Values: []string{flink.FailoverManual, flink.FailoverAuto}},
+		"Failover.after":                {Default: "2m", Range: "20s to 1h"},
 		"JobSpec.logLevels":             {Values: flink.LogLevels()},
 		"JobSpec.allowNonRestoredState": {Default: "false"},
 		"JobSpec.allowMajorUpgrade":     {Default: "false"},

@@ -20,6 +20,8 @@ const (
 	Heartbeats uint64 = 64
 	// Calls is the feature of an agent that answers calls for logs and pages of Flink, if only with a refusal.
 	Calls uint64 = 128
+	// Fences is the feature of an agent whose runs can watch another term in the state storage, and fence it.
+	Fences uint64 = 256
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

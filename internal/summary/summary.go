@@ -117,6 +117,8 @@ func trouble(j *flinkv1.Job, stuck, lagging bool) (reason string, since *timesta
 		return "MoveBlocked", s.GetMove().GetSince()
 	case s.GetFreshness() == frozen && !Moving(s):
 		return "ClusterRemoved", nil
+	case holds(s, flink.ConditionFailoverWaits):
+		return flink.ConditionFailoverWaits, nil
 	case refused(s):
 		return reasonRefused, s.GetNack().GetAt()
 	case state == flink.Failed:
@@ -135,6 +137,8 @@ func trouble(j *flinkv1.Job, stuck, lagging bool) (reason string, since *timesta
 		return flink.ConditionAgentRefused, nil
 	case s.GetFreshness() != live && (pending || Moving(s)):
 		return "Disconnected", nil
+	case holds(s, flink.ConditionAutoFailoverRefused):
+		return flink.ConditionAutoFailoverRefused, nil
 	case lagging:
 		return reasonLagging, nil
 	}

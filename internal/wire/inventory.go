@@ -13,12 +13,13 @@ func InventoryToProto(i flink.Inventory) *flinkv1.Inventory {
 	for _, s := range i.Stored {
 		p.Items = append(p.Items, flinkv1.StoredSnapshot_builder{
 			Name: s.Name, Path: s.Path, Kind: s.Kind, CompletedAt: stamp(s.At), Bytes: s.Bytes, InUse: s.InUse, Asked: s.Asked, Partly: s.Partly,
-			Number: s.Number,
+			Number: s.Number, Abandoned: s.Void,
 		}.Build())
 	}
 	for _, r := range i.Results {
 		p.Results = append(p.Results, flinkv1.SnapshotResult_builder{Id: r.ID, Refused: r.Refused, Count: r.Count, Bytes: r.Bytes, Names: slices.Clone(r.Names)}.Build())
 	}
+	p.Sign = signToProto(i.Sign)
 	return p.Build()
 }
 
@@ -27,11 +28,12 @@ func inventoryFromProto(p *flinkv1.Inventory) flink.Inventory {
 	for _, s := range p.GetItems() {
 		i.Stored = append(i.Stored, flink.Stored{
 			Name: s.GetName(), Path: s.GetPath(), Kind: s.GetKind(), At: moment(s.GetCompletedAt()), Bytes: s.GetBytes(),
-			InUse: s.GetInUse(), Asked: s.GetAsked(), Partly: s.GetPartly(), Number: s.GetNumber(),
+			InUse: s.GetInUse(), Asked: s.GetAsked(), Partly: s.GetPartly(), Number: s.GetNumber(), Void: s.GetAbandoned(),
 		})
 	}
 	for _, r := range p.GetResults() {
 		i.Results = append(i.Results, flink.SnapshotResult{ID: r.GetId(), Refused: r.GetRefused(), Count: r.GetCount(), Bytes: r.GetBytes(), Names: slices.Clone(r.GetNames())})
 	}
+	i.Sign = signFromProto(p.GetSign())
 	return i
 }

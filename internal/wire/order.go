@@ -119,6 +119,7 @@ func requestsToProto(requests []flink.Request) []*agentv1.Request {
 	var out []*agentv1.Request
 	for _, r := range requests {
 		p := agentv1.Request_builder{Id: r.ID, Verb: r.Verb, Target: r.Target, To: r.To, Below: r.Below, NotAfter: stamp(r.NotAfter)}
+		p.Watch, p.Fence = r.Watch, r.Fence
 		if r.Spec != nil {
 			p.Spec = SpecToProto(*r.Spec)
 		}
@@ -131,6 +132,7 @@ func requestsFromProto(requests []*agentv1.Request) []flink.Request {
 	var out []flink.Request
 	for _, p := range requests {
 		r := flink.Request{ID: p.GetId(), Verb: p.GetVerb(), Target: p.GetTarget(), To: p.GetTo(), Below: p.GetBelow(), NotAfter: moment(p.GetNotAfter())}
+		r.Watch, r.Fence = p.GetWatch(), p.GetFence()
 		if p.HasSpec() {
 			r.Spec = new(SpecFromProto(p.GetSpec()))
 		}

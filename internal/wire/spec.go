@@ -45,6 +45,9 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 	if s.Priority != 0 {
 		p.Priority = &s.Priority
 	}
+	if s.Failover != (flink.Failover{}) {
+		p.Failover = flinkv1.Failover_builder{Mode: s.Failover.Mode, After: s.Failover.After}.Build()
+	}
 	if at := s.Placement; !at.IsZero() {
 		p.Placement = flinkv1.Placement_builder{Selector: maps.Clone(at.Selector), Prefer: maps.Clone(at.Prefer), Spread: at.Spread}.Build()
 	}
@@ -115,6 +118,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		Settle:   p.GetSettle(),
 
 		Priority: p.GetPriority(),
+		Failover: flink.Failover{Mode: p.GetFailover().GetMode(), After: p.GetFailover().GetAfter()},
 		Placement: flink.Placement{
 			Selector: table(p.GetPlacement().GetSelector()), Prefer: table(p.GetPlacement().GetPrefer()), Spread: p.GetPlacement().GetSpread(),
 		},

@@ -70,7 +70,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	for _, d := range s.Decisions {
 		p.Decisions = append(p.Decisions, decisionToProto(d))
 	}
-	p.Overrides = overridesToProto(s.Overrides)
+	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
 	p.SettledGenerations = slices.Clone(s.Settled)
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
@@ -132,7 +132,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	for _, d := range p.GetDecisions() {
 		s.Decisions = append(s.Decisions, decisionFromProto(d))
 	}
-	s.Overrides = overridesFromProto(p.GetOverrides())
+	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
 	return s
 }
 

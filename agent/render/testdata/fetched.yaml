@@ -355,7 +355,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -389,6 +389,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -729,6 +731,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:

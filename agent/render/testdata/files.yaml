@@ -359,7 +359,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -397,6 +397,8 @@ spec:
           value: /tmp/waterwheel-plugins
         - name: WATERWHEEL_FILES
           value: /etc/waterwheel/files
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -760,6 +762,8 @@ spec:
           value: /tmp/waterwheel-plugins
         - name: WATERWHEEL_FILES
           value: /etc/waterwheel/files
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:

@@ -354,7 +354,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -388,6 +388,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AZURE_KEY
           valueFrom:
             secretKeyRef:
@@ -716,6 +718,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AZURE_KEY
           valueFrom:
             secretKeyRef:

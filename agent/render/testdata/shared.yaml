@@ -393,7 +393,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D

@@ -383,7 +383,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -415,6 +415,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: REST_PASSWORD
           valueFrom:
             secretKeyRef:
@@ -735,6 +737,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         livenessProbe:

@@ -358,7 +358,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
-        - org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint
+        - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -390,6 +390,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:
@@ -738,6 +740,8 @@ spec:
           value: /opt/flink/opt
         - name: FLINK_PLUGINS_DIR
           value: /tmp/waterwheel-plugins
+        - name: WATERWHEEL_TERM
+          value: "2"
         - name: AWS_ACCESS_KEY_ID
           valueFrom:
             secretKeyRef:

@@ -52,10 +52,12 @@ func (d Dev) Agent(cluster string) []int {
 func (d Dev) Hub() []int { return Find("waterwheel-hub", d.path("hub", "hub.yaml")) }
 
 // Kill sends SIGKILL to those processes that still run.
-func Kill(pids []int) error {
+func Kill(pids []int) error { return signal(pids, syscall.SIGKILL) }
+
+func signal(pids []int, sig syscall.Signal) error {
 	for _, pid := range pids {
-		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
-			return fmt.Errorf("kill process %d: %w", pid, err)
+		if err := syscall.Kill(pid, sig); err != nil && !errors.Is(err, syscall.ESRCH) {
+			return fmt.Errorf("signal process %d: %w", pid, err)
 		}
 	}
 	return nil

@@ -122,6 +122,25 @@ func (p *platform) Partition(t *testing.T, cluster string) func() {
 	return framework.Undo(t, func() { p.dev(t, "heal", cluster) })
 }
 
+// flinks lists the Flink processes of all jobs in a cluster.
+func (p *platform) flinks(cluster string) []int {
+	return Find("java", p.path("agents", cluster, "runs")+"/")
+}
+
+func (p *platform) Freeze(t *testing.T, cluster string) func() {
+	t.Helper()
+	pids := append(p.Agent(cluster), p.flinks(cluster)...)
+	framework.Must(t, signal(pids, syscall.SIGSTOP))
+	return framework.Undo(t, func() { framework.Must(t, signal(pids, syscall.SIGCONT)) })
+}
+
+func (p *platform) Crash(t *testing.T, cluster string) func() {
+	t.Helper()
+	back := p.StopAgent(t, cluster)
+	framework.Must(t, Kill(p.flinks(cluster)))
+	return back
+}
+
 func (p *platform) Python(t *testing.T) (image, executable string) {
 	t.Helper()
 	version, err := flinkdist.Pinned(p.env.Defaults.FlinkVersion)

@@ -19,7 +19,7 @@ func (b *Broker) Connection() string {
 }
 
 // Tables declares src for the rows of a Producer, and dst with exactly-once for those of a Consumer. The name is the
-// consumer group and the prefix of transactions.
+// consumer group and begins the prefix of transactions.
 func (b *Broker) Tables(name, in, out string) string {
 	return fmt.Sprintf(`CREATE TABLE src (n BIGINT, k INT, t AS PROCTIME()) WITH (
   'connector' = 'kafka', 'topic' = '%[2]s', 'format' = 'json',
@@ -27,7 +27,7 @@ func (b *Broker) Tables(name, in, out string) string {
   %[4]s);
 CREATE TABLE dst (n BIGINT, c BIGINT) WITH (
   'connector' = 'kafka', 'topic' = '%[3]s', 'format' = 'json',
-  'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = '%[1]s',
+  'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = '%[1]s-$(WATERWHEEL_TERM)-tx',
   'properties.transaction.timeout.ms' = '900000',
   %[4]s);
 `, name, in, out, b.Connection())

@@ -57,7 +57,15 @@ func (p *Platform) Partition(t *testing.T, cluster string) func() {
 	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).Unblock(framework.Context(t), p.Vendor.NodeIP)) })
 }
 
-// Freeze stops the node of a cluster with all that runs in it.
+// Crash implements framework.Platform. When the node is back, high availability starts its jobs again.
+func (p *Platform) Crash(t *testing.T, cluster string) (back func()) {
+	t.Helper()
+	_, err := p.Node(cluster).Kill(framework.Context(t), fleet.JobNamespace, "waterwheel.dev/component in (jobmanager,taskmanager)")
+	framework.Must(t, err)
+	return p.Freeze(t, cluster)
+}
+
+// Freeze implements framework.Platform: it stops the cluster's node.
 func (p *Platform) Freeze(t *testing.T, cluster string) (thaw func()) {
 	t.Helper()
 	framework.Must(t, p.Node(cluster).Pause(framework.Context(t)))

@@ -147,6 +147,7 @@ function Verdict({ job }: { job: Job }) {
       <div class="row">
         <Remedies job={job} />
       </div>
+      <Failover job={job} />
       {move && (isMoving(move) || Date.now() / 1000 - secondsOf(move.since) < moveShownFor) && (
         <>
           <p class="muted">
@@ -157,6 +158,18 @@ function Verdict({ job }: { job: Job }) {
         </>
       )}
     </section>
+  );
+}
+
+function Failover({ job }: { job: Job }) {
+  const { failover, fence } = job.status ?? {};
+  if (!failover) return null;
+  return (
+    <p class="muted">
+      <Badge tone={fence?.on ? "good" : "idle"}>{fence?.on ? "Fenced" : "Not fenced"}</Badge> Failover is{" "}
+      {failover.automatic ? `automatic after ${job.spec?.failover?.after || "2m"}` : "manual"}.{" "}
+      <Sentence text={failover.limits.join(" ") || "It writes nothing twice."} />
+    </p>
   );
 }
 

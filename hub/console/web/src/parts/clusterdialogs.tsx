@@ -12,10 +12,10 @@ export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
   const [down, setDown] = useState(false);
   const call = (dryRun: boolean) => {
     const request = { name, to: target ? [target] : [], dryRun };
-    return lost ? api.clusters.failOverCluster({ ...request, confirmedDown: down }) : api.clusters.drainCluster(request);
+    return lost ? api.clusters.failOverCluster({ ...request, confirmedDown: down, witness: dryRun }) : api.clusters.drainCluster(request);
   };
   const clusters = useLoad([], (c) => api.clusters.listClusters({}, c));
-  const plan = useLoad(target, async () => ({ target, moves: (await call(true)).plan }));
+  const plan = useLoad(target, async () => ({ target, moves: (await call(true)).plan }), lost ? { every: 2 } : {});
   const others = clusters.data?.items.filter((c) => c.name !== name && c.state === "joined").map((c) => c.name) ?? [];
   const verb = lost ? "Fail over" : "Drain";
   const run = async () => `Moves begin for ${plural((await call(false)).plan.filter((m) => m.to).length, "job")} of ${name}.`;
@@ -38,11 +38,17 @@ export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
           moves.length === 0 ? (
             <p class="muted">The cluster has no jobs.</p>
           ) : (
-            <Table columns={["Job", "Goes to", lost ? "Snapshot" : "Outage", "Notes"]}>
+            <Table columns={["Job", "Goes to", ...(lost ? ["Sign of life", "Snapshot"] : ["Outage"]), "Notes"]}>
               {moves.map((m) => (
                 <tr key={`${m.tenant}/${m.name}`}>
                   <th scope="row">{m.name}</th>
                   <td class="nowrap">{m.to || <Badge tone="warn">Stays</Badge>}</td>
+                  {lost && (
+                    <td>
+                      {m.signPending ? "Reading the state storage…" : m.sign}{" "}
+                      <Badge tone={m.fenced ? "good" : "warn"}>{m.fenced ? "Fenced" : "Not fenced"}</Badge>
+                    </td>
+                  )}
                   <td class="nowrap">{lost ? <Ago at={m.snapshotAt} /> : m.outage ? span(secondsOf(m.outage)) : unknown}</td>
                   <td class="muted">
                     <Sentence text={[m.message, ...m.effects].join(" ")} />
@@ -56,7 +62,7 @@ export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
       {lost && (
         <label class="row">
           <input type="checkbox" checked={down} onChange={(e) => setDown(e.currentTarget.checked)} />
-          {name} is down. If it is not, its jobs run twice until it reaches the hub again.
+          {name} is down. If it is not, its jobs without a fence run twice until it reaches the hub again.
         </label>
       )}
     </Ask>

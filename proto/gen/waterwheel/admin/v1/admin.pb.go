@@ -2175,19 +2175,22 @@ func (b0 Drain_builder) Build() *Drain {
 
 // PlannedMove is one move of a plan.
 type PlannedMove struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Tenant     string                 `protobuf:"bytes,1,opt,name=tenant"`
-	xxx_hidden_Name       string                 `protobuf:"bytes,2,opt,name=name"`
-	xxx_hidden_From       string                 `protobuf:"bytes,3,opt,name=from"`
-	xxx_hidden_To         string                 `protobuf:"bytes,4,opt,name=to"`
-	xxx_hidden_Priority   int32                  `protobuf:"varint,5,opt,name=priority"`
-	xxx_hidden_Outage     *durationpb.Duration   `protobuf:"bytes,6,opt,name=outage"`
-	xxx_hidden_Message    string                 `protobuf:"bytes,7,opt,name=message"`
-	xxx_hidden_SnapshotAt *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=snapshot_at,json=snapshotAt"`
-	xxx_hidden_StateBytes int64                  `protobuf:"varint,9,opt,name=state_bytes,json=stateBytes"`
-	xxx_hidden_Effects    []string               `protobuf:"bytes,10,rep,name=effects"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant      string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Name        string                 `protobuf:"bytes,2,opt,name=name"`
+	xxx_hidden_From        string                 `protobuf:"bytes,3,opt,name=from"`
+	xxx_hidden_To          string                 `protobuf:"bytes,4,opt,name=to"`
+	xxx_hidden_Priority    int32                  `protobuf:"varint,5,opt,name=priority"`
+	xxx_hidden_Outage      *durationpb.Duration   `protobuf:"bytes,6,opt,name=outage"`
+	xxx_hidden_Message     string                 `protobuf:"bytes,7,opt,name=message"`
+	xxx_hidden_SnapshotAt  *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=snapshot_at,json=snapshotAt"`
+	xxx_hidden_StateBytes  int64                  `protobuf:"varint,9,opt,name=state_bytes,json=stateBytes"`
+	xxx_hidden_Effects     []string               `protobuf:"bytes,10,rep,name=effects"`
+	xxx_hidden_Sign        string                 `protobuf:"bytes,11,opt,name=sign"`
+	xxx_hidden_SignPending bool                   `protobuf:"varint,12,opt,name=sign_pending,json=signPending"`
+	xxx_hidden_Fenced      bool                   `protobuf:"varint,13,opt,name=fenced"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *PlannedMove) Reset() {
@@ -2285,6 +2288,27 @@ func (x *PlannedMove) GetEffects() []string {
 	return nil
 }
 
+func (x *PlannedMove) GetSign() string {
+	if x != nil {
+		return x.xxx_hidden_Sign
+	}
+	return ""
+}
+
+func (x *PlannedMove) GetSignPending() bool {
+	if x != nil {
+		return x.xxx_hidden_SignPending
+	}
+	return false
+}
+
+func (x *PlannedMove) GetFenced() bool {
+	if x != nil {
+		return x.xxx_hidden_Fenced
+	}
+	return false
+}
+
 func (x *PlannedMove) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
@@ -2323,6 +2347,18 @@ func (x *PlannedMove) SetStateBytes(v int64) {
 
 func (x *PlannedMove) SetEffects(v []string) {
 	x.xxx_hidden_Effects = v
+}
+
+func (x *PlannedMove) SetSign(v string) {
+	x.xxx_hidden_Sign = v
+}
+
+func (x *PlannedMove) SetSignPending(v bool) {
+	x.xxx_hidden_SignPending = v
+}
+
+func (x *PlannedMove) SetFenced(v bool) {
+	x.xxx_hidden_Fenced = v
 }
 
 func (x *PlannedMove) HasOutage() bool {
@@ -2365,6 +2401,12 @@ type PlannedMove_builder struct {
 	StateBytes int64
 	// Whether output can be written twice or get lost, in sentences.
 	Effects []string
+	// Of a failover: what is known of the job's life, such as "still running, last sign 4s ago" or "silent for 3m0s".
+	Sign string
+	// Another cluster is about to read the sign from the state storage: ask again.
+	SignPending bool
+	// The failover stops the job in the lost cluster, if that still runs it.
+	Fenced bool
 }
 
 func (b0 PlannedMove_builder) Build() *PlannedMove {
@@ -2381,6 +2423,9 @@ func (b0 PlannedMove_builder) Build() *PlannedMove {
 	x.xxx_hidden_SnapshotAt = b.SnapshotAt
 	x.xxx_hidden_StateBytes = b.StateBytes
 	x.xxx_hidden_Effects = b.Effects
+	x.xxx_hidden_Sign = b.Sign
+	x.xxx_hidden_SignPending = b.SignPending
+	x.xxx_hidden_Fenced = b.Fenced
 	return m0
 }
 
@@ -2793,6 +2838,7 @@ type FailOverClusterRequest struct {
 	xxx_hidden_To            []string               `protobuf:"bytes,2,rep,name=to"`
 	xxx_hidden_DryRun        bool                   `protobuf:"varint,3,opt,name=dry_run,json=dryRun"`
 	xxx_hidden_ConfirmedDown bool                   `protobuf:"varint,4,opt,name=confirmed_down,json=confirmedDown"`
+	xxx_hidden_Witness       bool                   `protobuf:"varint,5,opt,name=witness"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -2850,6 +2896,13 @@ func (x *FailOverClusterRequest) GetConfirmedDown() bool {
 	return false
 }
 
+func (x *FailOverClusterRequest) GetWitness() bool {
+	if x != nil {
+		return x.xxx_hidden_Witness
+	}
+	return false
+}
+
 func (x *FailOverClusterRequest) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -2866,6 +2919,10 @@ func (x *FailOverClusterRequest) SetConfirmedDown(v bool) {
 	x.xxx_hidden_ConfirmedDown = v
 }
 
+func (x *FailOverClusterRequest) SetWitness(v bool) {
+	x.xxx_hidden_Witness = v
+}
+
 type FailOverClusterRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2873,8 +2930,11 @@ type FailOverClusterRequest_builder struct {
 	// As in DrainClusterRequest.
 	To     []string
 	DryRun bool
-	// A person confirms that the cluster is down. If it is not, its jobs run twice until it reaches the hub again.
+	// A person confirms that the cluster is down. If it is not, its jobs without a fence run twice until it reaches the hub again.
 	ConfirmedDown bool
+	// With dry_run: if the cluster is silent, start Flink for each job in the cluster that it would go to, and read the job's sign
+	// of life from the state storage. These runs stand by for 10 minutes, or until the cluster is back.
+	Witness bool
 }
 
 func (b0 FailOverClusterRequest_builder) Build() *FailOverClusterRequest {
@@ -2885,6 +2945,7 @@ func (b0 FailOverClusterRequest_builder) Build() *FailOverClusterRequest {
 	x.xxx_hidden_To = b.To
 	x.xxx_hidden_DryRun = b.DryRun
 	x.xxx_hidden_ConfirmedDown = b.ConfirmedDown
+	x.xxx_hidden_Witness = b.Witness
 	return m0
 }
 
@@ -7817,7 +7878,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x17\n" +
 	"\aat_once\x18\x03 \x01(\x05R\x06atOnce\x12\x0e\n" +
 	"\x02to\x18\x04 \x03(\tR\x02to\x12\x16\n" +
-	"\x06paused\x18\x05 \x01(\bR\x06paused\"\xbe\x02\n" +
+	"\x06paused\x18\x05 \x01(\bR\x06paused\"\x8d\x03\n" +
 	"\vPlannedMove\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -7831,7 +7892,10 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\vstate_bytes\x18\t \x01(\x03R\n" +
 	"stateBytes\x12\x18\n" +
 	"\aeffects\x18\n" +
-	" \x03(\tR\aeffects\"\xfc\x01\n" +
+	" \x03(\tR\aeffects\x12\x12\n" +
+	"\x04sign\x18\v \x01(\tR\x04sign\x12!\n" +
+	"\fsign_pending\x18\f \x01(\bR\vsignPending\x12\x16\n" +
+	"\x06fenced\x18\r \x01(\bR\x06fenced\"\xfc\x01\n" +
 	"\x14UpdateClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12M\n" +
 	"\x06labels\x18\x02 \x03(\v25.waterwheel.admin.v1.UpdateClusterRequest.LabelsEntryR\x06labels\x12#\n" +
@@ -7851,12 +7915,13 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06resume\x18\x06 \x01(\bR\x06resume\"\x84\x01\n" +
 	"\x14DrainClusterResponse\x124\n" +
 	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\x126\n" +
-	"\acluster\x18\x02 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\"|\n" +
+	"\acluster\x18\x02 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\"\x96\x01\n" +
 	"\x16FailOverClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02to\x18\x02 \x03(\tR\x02to\x12\x17\n" +
 	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12%\n" +
-	"\x0econfirmed_down\x18\x04 \x01(\bR\rconfirmedDown\"O\n" +
+	"\x0econfirmed_down\x18\x04 \x01(\bR\rconfirmedDown\x12\x18\n" +
+	"\awitness\x18\x05 \x01(\bR\awitness\"O\n" +
 	"\x17FailOverClusterResponse\x124\n" +
 	"\x04plan\x18\x01 \x03(\v2 .waterwheel.admin.v1.PlannedMoveR\x04plan\"L\n" +
 	"\x18RebalanceClustersRequest\x12\x17\n" +

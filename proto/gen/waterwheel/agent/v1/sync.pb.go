@@ -1976,6 +1976,8 @@ type Request struct {
 	xxx_hidden_Spec     *v1.JobSpec            `protobuf:"bytes,5,opt,name=spec"`
 	xxx_hidden_To       string                 `protobuf:"bytes,6,opt,name=to"`
 	xxx_hidden_Below    string                 `protobuf:"bytes,7,opt,name=below"`
+	xxx_hidden_Watch    int32                  `protobuf:"varint,8,opt,name=watch"`
+	xxx_hidden_Fence    bool                   `protobuf:"varint,9,opt,name=fence"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -2054,6 +2056,20 @@ func (x *Request) GetBelow() string {
 	return ""
 }
 
+func (x *Request) GetWatch() int32 {
+	if x != nil {
+		return x.xxx_hidden_Watch
+	}
+	return 0
+}
+
+func (x *Request) GetFence() bool {
+	if x != nil {
+		return x.xxx_hidden_Fence
+	}
+	return false
+}
+
 func (x *Request) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -2080,6 +2096,14 @@ func (x *Request) SetTo(v string) {
 
 func (x *Request) SetBelow(v string) {
 	x.xxx_hidden_Below = v
+}
+
+func (x *Request) SetWatch(v int32) {
+	x.xxx_hidden_Watch = v
+}
+
+func (x *Request) SetFence(v bool) {
+	x.xxx_hidden_Fence = v
 }
 
 func (x *Request) HasNotAfter() bool {
@@ -2120,6 +2144,10 @@ type Request_builder struct {
 	To string
 	// Of stand-by: the job's directory in the state storage of a cluster that was lost. The inventory tells what is there.
 	Below string
+	// With below: the term whose heartbeat to watch there. Sent only to agents that offer the feature, as is the next field.
+	Watch int32
+	// With watch: end all earlier terms with a marker, before the inventory is read.
+	Fence bool
 }
 
 func (b0 Request_builder) Build() *Request {
@@ -2133,6 +2161,8 @@ func (b0 Request_builder) Build() *Request {
 	x.xxx_hidden_Spec = b.Spec
 	x.xxx_hidden_To = b.To
 	x.xxx_hidden_Below = b.Below
+	x.xxx_hidden_Watch = b.Watch
+	x.xxx_hidden_Fence = b.Fence
 	return m0
 }
 
@@ -4628,7 +4658,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"generation\x18\x01 \x01(\x05R\n" +
 	"generation\x120\n" +
 	"\x04spec\x18\x02 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\x12;\n" +
-	"\toverrides\x18\x03 \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\"\xd6\x01\n" +
+	"\toverrides\x18\x03 \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\"\x82\x02\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04verb\x18\x02 \x01(\tR\x04verb\x127\n" +
@@ -4636,7 +4666,9 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x06target\x18\x04 \x01(\tR\x06target\x120\n" +
 	"\x04spec\x18\x05 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\x12\x0e\n" +
 	"\x02to\x18\x06 \x01(\tR\x02to\x12\x14\n" +
-	"\x05below\x18\a \x01(\tR\x05below\"\x85\x03\n" +
+	"\x05below\x18\a \x01(\tR\x05below\x12\x14\n" +
+	"\x05watch\x18\b \x01(\x05R\x05watch\x12\x14\n" +
+	"\x05fence\x18\t \x01(\bR\x05fence\"\x85\x03\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x05R\aversion\x12\x1a\n" +
 	"\bfeatures\x18\x02 \x01(\x04R\bfeatures\x12#\n" +

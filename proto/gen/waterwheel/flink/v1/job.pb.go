@@ -444,6 +444,7 @@ type JobSpec struct {
 	xxx_hidden_ShareWith             string                 `protobuf:"bytes,33,opt,name=share_with,json=shareWith"`
 	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
 	xxx_hidden_Connectors            []string               `protobuf:"bytes,35,rep,name=connectors"`
+	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
 	XXX_presence                     [2]uint32
 	unknownFields                    protoimpl.UnknownFields
@@ -724,6 +725,13 @@ func (x *JobSpec) GetConnectors() []string {
 	return nil
 }
 
+func (x *JobSpec) GetFailover() *Failover {
+	if x != nil {
+		return x.xxx_hidden_Failover
+	}
+	return nil
+}
+
 func (x *JobSpec) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -806,7 +814,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 35)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 36)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -863,6 +871,10 @@ func (x *JobSpec) SetCheck(v string) {
 
 func (x *JobSpec) SetConnectors(v []string) {
 	x.xxx_hidden_Connectors = v
+}
+
+func (x *JobSpec) SetFailover(v *Failover) {
+	x.xxx_hidden_Failover = v
 }
 
 func (x *JobSpec) HasJar() bool {
@@ -949,6 +961,13 @@ func (x *JobSpec) HasPodTemplate() bool {
 	return x.xxx_hidden_PodTemplate != nil
 }
 
+func (x *JobSpec) HasFailover() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Failover != nil
+}
+
 func (x *JobSpec) ClearJar() {
 	x.xxx_hidden_Jar = nil
 }
@@ -996,6 +1015,10 @@ func (x *JobSpec) ClearHealing() {
 
 func (x *JobSpec) ClearPodTemplate() {
 	x.xxx_hidden_PodTemplate = nil
+}
+
+func (x *JobSpec) ClearFailover() {
+	x.xxx_hidden_Failover = nil
 }
 
 type JobSpec_builder struct {
@@ -1073,6 +1096,8 @@ type JobSpec_builder struct {
 	// Connectors, formats and drivers for the program, such as kafka, jdbc, postgres-cdc or paimon. The job gets their jars for
 	// its version of Flink from the cluster's Maven repository.
 	Connectors []string
+	// What happens when the job's cluster is lost.
+	Failover *Failover
 }
 
 func (b0 JobSpec_builder) Build() *JobSpec {
@@ -1100,7 +1125,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 35)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 36)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1117,6 +1142,82 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_ShareWith = b.ShareWith
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_Connectors = b.Connectors
+	x.xxx_hidden_Failover = b.Failover
+	return m0
+}
+
+// Failover says who starts a job elsewhere when its cluster is lost.
+type Failover struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Mode  string                 `protobuf:"bytes,1,opt,name=mode"`
+	xxx_hidden_After string                 `protobuf:"bytes,2,opt,name=after"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *Failover) Reset() {
+	*x = Failover{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Failover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Failover) ProtoMessage() {}
+
+func (x *Failover) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Failover) GetMode() string {
+	if x != nil {
+		return x.xxx_hidden_Mode
+	}
+	return ""
+}
+
+func (x *Failover) GetAfter() string {
+	if x != nil {
+		return x.xxx_hidden_After
+	}
+	return ""
+}
+
+func (x *Failover) SetMode(v string) {
+	x.xxx_hidden_Mode = v
+}
+
+func (x *Failover) SetAfter(v string) {
+	x.xxx_hidden_After = v
+}
+
+type Failover_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// manual: a person, with `waterwheel failover`. auto: the hub, when the agent is gone and the state storage shows no sign of
+	// the job. Default manual.
+	Mode string
+	// With auto: how long both must have been silent, such as 2m. Default 2m.
+	After string
+}
+
+func (b0 Failover_builder) Build() *Failover {
+	m0 := &Failover{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Mode = b.Mode
+	x.xxx_hidden_After = b.After
 	return m0
 }
 
@@ -1133,7 +1234,7 @@ type Variable struct {
 
 func (x *Variable) Reset() {
 	*x = Variable{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1145,7 +1246,7 @@ func (x *Variable) String() string {
 func (*Variable) ProtoMessage() {}
 
 func (x *Variable) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1359,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1270,7 +1371,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1395,7 +1496,7 @@ type KeyOf struct {
 
 func (x *KeyOf) Reset() {
 	*x = KeyOf{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1407,7 +1508,7 @@ func (x *KeyOf) String() string {
 func (*KeyOf) ProtoMessage() {}
 
 func (x *KeyOf) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1470,7 +1571,7 @@ type Autoscale struct {
 
 func (x *Autoscale) Reset() {
 	*x = Autoscale{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1482,7 +1583,7 @@ func (x *Autoscale) String() string {
 func (*Autoscale) ProtoMessage() {}
 
 func (x *Autoscale) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1591,7 +1692,7 @@ type ParallelismRange struct {
 
 func (x *ParallelismRange) Reset() {
 	*x = ParallelismRange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1603,7 +1704,7 @@ func (x *ParallelismRange) String() string {
 func (*ParallelismRange) ProtoMessage() {}
 
 func (x *ParallelismRange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1663,7 +1764,7 @@ type MemoryLimit struct {
 
 func (x *MemoryLimit) Reset() {
 	*x = MemoryLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1776,7 @@ func (x *MemoryLimit) String() string {
 func (*MemoryLimit) ProtoMessage() {}
 
 func (x *MemoryLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1723,7 +1824,7 @@ type Healing struct {
 
 func (x *Healing) Reset() {
 	*x = Healing{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1735,7 +1836,7 @@ func (x *Healing) String() string {
 func (*Healing) ProtoMessage() {}
 
 func (x *Healing) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1803,7 +1904,7 @@ type HealingRule struct {
 
 func (x *HealingRule) Reset() {
 	*x = HealingRule{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1815,7 +1916,7 @@ func (x *HealingRule) String() string {
 func (*HealingRule) ProtoMessage() {}
 
 func (x *HealingRule) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1946,7 +2047,7 @@ type HealingValues struct {
 
 func (x *HealingValues) Reset() {
 	*x = HealingValues{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1958,7 +2059,7 @@ func (x *HealingValues) String() string {
 func (*HealingValues) ProtoMessage() {}
 
 func (x *HealingValues) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2064,7 +2165,7 @@ type ProcessMemory struct {
 
 func (x *ProcessMemory) Reset() {
 	*x = ProcessMemory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2076,7 +2177,7 @@ func (x *ProcessMemory) String() string {
 func (*ProcessMemory) ProtoMessage() {}
 
 func (x *ProcessMemory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2125,7 +2226,7 @@ type HealingRules struct {
 
 func (x *HealingRules) Reset() {
 	*x = HealingRules{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2137,7 +2238,7 @@ func (x *HealingRules) String() string {
 func (*HealingRules) ProtoMessage() {}
 
 func (x *HealingRules) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2216,7 +2317,7 @@ type Placement struct {
 
 func (x *Placement) Reset() {
 	*x = Placement{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2228,7 +2329,7 @@ func (x *Placement) String() string {
 func (*Placement) ProtoMessage() {}
 
 func (x *Placement) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2304,7 +2405,7 @@ type Snapshots struct {
 
 func (x *Snapshots) Reset() {
 	*x = Snapshots{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2316,7 +2417,7 @@ func (x *Snapshots) String() string {
 func (*Snapshots) ProtoMessage() {}
 
 func (x *Snapshots) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2381,7 +2482,7 @@ type Jar struct {
 
 func (x *Jar) Reset() {
 	*x = Jar{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2393,7 +2494,7 @@ func (x *Jar) String() string {
 func (*Jar) ProtoMessage() {}
 
 func (x *Jar) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2497,7 +2598,7 @@ type Library struct {
 
 func (x *Library) Reset() {
 	*x = Library{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2509,7 +2610,7 @@ func (x *Library) String() string {
 func (*Library) ProtoMessage() {}
 
 func (x *Library) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2569,7 +2670,7 @@ type StateStorage struct {
 
 func (x *StateStorage) Reset() {
 	*x = StateStorage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2581,7 +2682,7 @@ func (x *StateStorage) String() string {
 func (*StateStorage) ProtoMessage() {}
 
 func (x *StateStorage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2627,7 +2728,7 @@ type Checkpointing struct {
 
 func (x *Checkpointing) Reset() {
 	*x = Checkpointing{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2639,7 +2740,7 @@ func (x *Checkpointing) String() string {
 func (*Checkpointing) ProtoMessage() {}
 
 func (x *Checkpointing) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2686,7 +2787,7 @@ type Resources struct {
 
 func (x *Resources) Reset() {
 	*x = Resources{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2698,7 +2799,7 @@ func (x *Resources) String() string {
 func (*Resources) ProtoMessage() {}
 
 func (x *Resources) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2760,7 +2861,7 @@ type TaskManager struct {
 
 func (x *TaskManager) Reset() {
 	*x = TaskManager{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2772,7 +2873,7 @@ func (x *TaskManager) String() string {
 func (*TaskManager) ProtoMessage() {}
 
 func (x *TaskManager) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2844,7 +2945,7 @@ type StartFrom struct {
 
 func (x *StartFrom) Reset() {
 	*x = StartFrom{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2856,7 +2957,7 @@ func (x *StartFrom) String() string {
 func (*StartFrom) ProtoMessage() {}
 
 func (x *StartFrom) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2928,13 +3029,15 @@ type JobStatus struct {
 	xxx_hidden_Overrides            *[]*Override           `protobuf:"bytes,30,rep,name=overrides"`
 	xxx_hidden_DecisionsPausedUntil *timestamppb.Timestamp `protobuf:"bytes,31,opt,name=decisions_paused_until,json=decisionsPausedUntil"`
 	xxx_hidden_Summary              *Summary               `protobuf:"bytes,32,opt,name=summary"`
+	xxx_hidden_Fence                *Fence                 `protobuf:"bytes,33,opt,name=fence"`
+	xxx_hidden_Failover             *FailoverStatus        `protobuf:"bytes,34,opt,name=failover"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
 
 func (x *JobStatus) Reset() {
 	*x = JobStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2946,7 +3049,7 @@ func (x *JobStatus) String() string {
 func (*JobStatus) ProtoMessage() {}
 
 func (x *JobStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3193,6 +3296,20 @@ func (x *JobStatus) GetSummary() *Summary {
 	return nil
 }
 
+func (x *JobStatus) GetFence() *Fence {
+	if x != nil {
+		return x.xxx_hidden_Fence
+	}
+	return nil
+}
+
+func (x *JobStatus) GetFailover() *FailoverStatus {
+	if x != nil {
+		return x.xxx_hidden_Failover
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3321,6 +3438,14 @@ func (x *JobStatus) SetSummary(v *Summary) {
 	x.xxx_hidden_Summary = v
 }
 
+func (x *JobStatus) SetFence(v *Fence) {
+	x.xxx_hidden_Fence = v
+}
+
+func (x *JobStatus) SetFailover(v *FailoverStatus) {
+	x.xxx_hidden_Failover = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3419,6 +3544,20 @@ func (x *JobStatus) HasSummary() bool {
 	return x.xxx_hidden_Summary != nil
 }
 
+func (x *JobStatus) HasFence() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Fence != nil
+}
+
+func (x *JobStatus) HasFailover() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Failover != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3473,6 +3612,14 @@ func (x *JobStatus) ClearDecisionsPausedUntil() {
 
 func (x *JobStatus) ClearSummary() {
 	x.xxx_hidden_Summary = nil
+}
+
+func (x *JobStatus) ClearFence() {
+	x.xxx_hidden_Fence = nil
+}
+
+func (x *JobStatus) ClearFailover() {
+	x.xxx_hidden_Failover = nil
 }
 
 type JobStatus_builder struct {
@@ -3532,6 +3679,10 @@ type JobStatus_builder struct {
 	DecisionsPausedUntil *timestamppb.Timestamp
 	// What the hub concludes from the rest of the status. Older hubs do not set it.
 	Summary *Summary
+	// Whether a failover can stop the job through its state storage. Absent: not known yet, or its agent is older.
+	Fence *Fence
+	// What a failover would mean for the job. Set by the hub; not in the light view of lists.
+	Failover *FailoverStatus
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -3570,6 +3721,186 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Overrides = &b.Overrides
 	x.xxx_hidden_DecisionsPausedUntil = b.DecisionsPausedUntil
 	x.xxx_hidden_Summary = b.Summary
+	x.xxx_hidden_Fence = b.Fence
+	x.xxx_hidden_Failover = b.Failover
+	return m0
+}
+
+// Fence is what a run's JobManager says about the gates that keep it from committing after a failover.
+type Fence struct {
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_On             bool                   `protobuf:"varint,1,opt,name=on"`
+	xxx_hidden_Limits         []string               `protobuf:"bytes,2,rep,name=limits"`
+	xxx_hidden_RepeatingSinks []string               `protobuf:"bytes,3,rep,name=repeating_sinks,json=repeatingSinks"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
+}
+
+func (x *Fence) Reset() {
+	*x = Fence{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Fence) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Fence) ProtoMessage() {}
+
+func (x *Fence) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Fence) GetOn() bool {
+	if x != nil {
+		return x.xxx_hidden_On
+	}
+	return false
+}
+
+func (x *Fence) GetLimits() []string {
+	if x != nil {
+		return x.xxx_hidden_Limits
+	}
+	return nil
+}
+
+func (x *Fence) GetRepeatingSinks() []string {
+	if x != nil {
+		return x.xxx_hidden_RepeatingSinks
+	}
+	return nil
+}
+
+func (x *Fence) SetOn(v bool) {
+	x.xxx_hidden_On = v
+}
+
+func (x *Fence) SetLimits(v []string) {
+	x.xxx_hidden_Limits = v
+}
+
+func (x *Fence) SetRepeatingSinks(v []string) {
+	x.xxx_hidden_RepeatingSinks = v
+}
+
+type Fence_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	On bool
+	// Why it is off, and what it cannot prevent: OlderRun FlinkBuild SwitchedOff NoStorage NoCheckpoints CheckpointsElsewhere
+	// FileMerging Changelog AtLeastOnce KafkaPrefix.
+	Limits []string
+	// The names of at most 10 sinks without transactions.
+	RepeatingSinks []string
+}
+
+func (b0 Fence_builder) Build() *Fence {
+	m0 := &Fence{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_On = b.On
+	x.xxx_hidden_Limits = b.Limits
+	x.xxx_hidden_RepeatingSinks = b.RepeatingSinks
+	return m0
+}
+
+type FailoverStatus struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Automatic bool                   `protobuf:"varint,1,opt,name=automatic"`
+	xxx_hidden_Limits    []string               `protobuf:"bytes,2,rep,name=limits"`
+	xxx_hidden_Sign      string                 `protobuf:"bytes,3,opt,name=sign"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *FailoverStatus) Reset() {
+	*x = FailoverStatus{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FailoverStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FailoverStatus) ProtoMessage() {}
+
+func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *FailoverStatus) GetAutomatic() bool {
+	if x != nil {
+		return x.xxx_hidden_Automatic
+	}
+	return false
+}
+
+func (x *FailoverStatus) GetLimits() []string {
+	if x != nil {
+		return x.xxx_hidden_Limits
+	}
+	return nil
+}
+
+func (x *FailoverStatus) GetSign() string {
+	if x != nil {
+		return x.xxx_hidden_Sign
+	}
+	return ""
+}
+
+func (x *FailoverStatus) SetAutomatic(v bool) {
+	x.xxx_hidden_Automatic = v
+}
+
+func (x *FailoverStatus) SetLimits(v []string) {
+	x.xxx_hidden_Limits = v
+}
+
+func (x *FailoverStatus) SetSign(v string) {
+	x.xxx_hidden_Sign = v
+}
+
+type FailoverStatus_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The hub fails the job over by itself. False also if the spec asks for it and limits stand against it.
+	Automatic bool
+	// Why a failover could write output twice or lose it, in sentences. None: it cannot.
+	Limits []string
+	// While the job's cluster is silent and another one watches its state storage: "still running, last sign 4s ago" or
+	// "silent for 3m0s".
+	Sign string
+}
+
+func (b0 FailoverStatus_builder) Build() *FailoverStatus {
+	m0 := &FailoverStatus{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Automatic = b.Automatic
+	x.xxx_hidden_Limits = b.Limits
+	x.xxx_hidden_Sign = b.Sign
 	return m0
 }
 
@@ -3595,7 +3926,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3607,7 +3938,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3793,7 +4124,7 @@ type Summary_builder struct {
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
 	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
-	// Disconnected (a change waits for the cluster) or Lagging.
+	// Disconnected (a change waits for the cluster), Lagging, FailoverWaits or AutoFailoverRefused.
 	Reason string
 	// With needs_person: since when. Absent: not known.
 	Since *timestamppb.Timestamp
@@ -3845,7 +4176,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3857,7 +4188,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4055,7 +4386,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4067,7 +4398,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4316,7 +4647,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4328,7 +4659,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4405,7 +4736,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4417,7 +4748,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4516,7 +4847,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4528,7 +4859,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4746,19 +5077,20 @@ func (b0 Figures_builder) Build() *Figures {
 
 // Home is what came of the last check whether a cluster can take a job over.
 type Home struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Cluster   string                 `protobuf:"bytes,1,opt,name=cluster"`
-	xxx_hidden_CheckedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=checked_at,json=checkedAt"`
-	xxx_hidden_Ready     bool                   `protobuf:"varint,3,opt,name=ready"`
-	xxx_hidden_Message   string                 `protobuf:"bytes,4,opt,name=message"`
-	xxx_hidden_Took      *durationpb.Duration   `protobuf:"bytes,5,opt,name=took"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Cluster       string                 `protobuf:"bytes,1,opt,name=cluster"`
+	xxx_hidden_CheckedAt     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=checked_at,json=checkedAt"`
+	xxx_hidden_Ready         bool                   `protobuf:"varint,3,opt,name=ready"`
+	xxx_hidden_Message       string                 `protobuf:"bytes,4,opt,name=message"`
+	xxx_hidden_Took          *durationpb.Duration   `protobuf:"bytes,5,opt,name=took"`
+	xxx_hidden_StorageIsCopy bool                   `protobuf:"varint,6,opt,name=storage_is_copy,json=storageIsCopy"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4770,7 +5102,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4816,6 +5148,13 @@ func (x *Home) GetTook() *durationpb.Duration {
 	return nil
 }
 
+func (x *Home) GetStorageIsCopy() bool {
+	if x != nil {
+		return x.xxx_hidden_StorageIsCopy
+	}
+	return false
+}
+
 func (x *Home) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -4834,6 +5173,10 @@ func (x *Home) SetMessage(v string) {
 
 func (x *Home) SetTook(v *durationpb.Duration) {
 	x.xxx_hidden_Took = v
+}
+
+func (x *Home) SetStorageIsCopy(v bool) {
+	x.xxx_hidden_StorageIsCopy = v
 }
 
 func (x *Home) HasCheckedAt() bool {
@@ -4864,10 +5207,12 @@ type Home_builder struct {
 	Cluster   string
 	CheckedAt *timestamppb.Timestamp
 	Ready     bool
-	// Why it is not ready.
+	// Why it is not ready, or what to know of it.
 	Message string
 	// How long it took until the cluster was ready.
 	Took *durationpb.Duration
+	// It reads a copy of the job's state storage, so a failover to it cannot stop the first cluster.
+	StorageIsCopy bool
 }
 
 func (b0 Home_builder) Build() *Home {
@@ -4879,6 +5224,7 @@ func (b0 Home_builder) Build() *Home {
 	x.xxx_hidden_Ready = b.Ready
 	x.xxx_hidden_Message = b.Message
 	x.xxx_hidden_Took = b.Took
+	x.xxx_hidden_StorageIsCopy = b.StorageIsCopy
 	return m0
 }
 
@@ -4901,7 +5247,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4913,7 +5259,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5143,7 +5489,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5155,7 +5501,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5228,7 +5574,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5240,7 +5586,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5339,13 +5685,14 @@ type Inventory struct {
 	xxx_hidden_Trouble string                 `protobuf:"bytes,4,opt,name=trouble"`
 	xxx_hidden_Copied  []string               `protobuf:"bytes,5,rep,name=copied"`
 	xxx_hidden_Results *[]*SnapshotResult     `protobuf:"bytes,6,rep,name=results"`
+	xxx_hidden_Sign    *Sign                  `protobuf:"bytes,7,opt,name=sign"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5357,7 +5704,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5414,6 +5761,13 @@ func (x *Inventory) GetResults() []*SnapshotResult {
 	return nil
 }
 
+func (x *Inventory) GetSign() *Sign {
+	if x != nil {
+		return x.xxx_hidden_Sign
+	}
+	return nil
+}
+
 func (x *Inventory) SetReadAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ReadAt = v
 }
@@ -5438,6 +5792,10 @@ func (x *Inventory) SetResults(v []*SnapshotResult) {
 	x.xxx_hidden_Results = &v
 }
 
+func (x *Inventory) SetSign(v *Sign) {
+	x.xxx_hidden_Sign = v
+}
+
 func (x *Inventory) HasReadAt() bool {
 	if x == nil {
 		return false
@@ -5445,8 +5803,19 @@ func (x *Inventory) HasReadAt() bool {
 	return x.xxx_hidden_ReadAt != nil
 }
 
+func (x *Inventory) HasSign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Sign != nil
+}
+
 func (x *Inventory) ClearReadAt() {
 	x.xxx_hidden_ReadAt = nil
+}
+
+func (x *Inventory) ClearSign() {
+	x.xxx_hidden_Sign = nil
 }
 
 type Inventory_builder struct {
@@ -5463,6 +5832,8 @@ type Inventory_builder struct {
 	Copied []string
 	// Deletions and prunes that are over, and refused exports.
 	Results []*SnapshotResult
+	// What the storage shows of the job in a cluster that is silent.
+	Sign *Sign
 }
 
 func (b0 Inventory_builder) Build() *Inventory {
@@ -5475,6 +5846,248 @@ func (b0 Inventory_builder) Build() *Inventory {
 	x.xxx_hidden_Trouble = b.Trouble
 	x.xxx_hidden_Copied = b.Copied
 	x.xxx_hidden_Results = &b.Results
+	x.xxx_hidden_Sign = b.Sign
+	return m0
+}
+
+// Sign is what a run that stands by has seen of another term in the state storage.
+type Sign struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Request     string                 `protobuf:"bytes,1,opt,name=request"`
+	xxx_hidden_State       string                 `protobuf:"bytes,2,opt,name=state"`
+	xxx_hidden_Every       *durationpb.Duration   `protobuf:"bytes,3,opt,name=every"`
+	xxx_hidden_Age         *durationpb.Duration   `protobuf:"bytes,4,opt,name=age"`
+	xxx_hidden_Watched     *durationpb.Duration   `protobuf:"bytes,5,opt,name=watched"`
+	xxx_hidden_Interrupted bool                   `protobuf:"varint,6,opt,name=interrupted"`
+	xxx_hidden_Storage     string                 `protobuf:"bytes,7,opt,name=storage"`
+	xxx_hidden_Marked      bool                   `protobuf:"varint,8,opt,name=marked"`
+	xxx_hidden_Stopping    bool                   `protobuf:"varint,9,opt,name=stopping"`
+	xxx_hidden_Run         int32                  `protobuf:"varint,10,opt,name=run"`
+	xxx_hidden_Origin      string                 `protobuf:"bytes,11,opt,name=origin"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *Sign) Reset() {
+	*x = Sign{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sign) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sign) ProtoMessage() {}
+
+func (x *Sign) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Sign) GetRequest() string {
+	if x != nil {
+		return x.xxx_hidden_Request
+	}
+	return ""
+}
+
+func (x *Sign) GetState() string {
+	if x != nil {
+		return x.xxx_hidden_State
+	}
+	return ""
+}
+
+func (x *Sign) GetEvery() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_Every
+	}
+	return nil
+}
+
+func (x *Sign) GetAge() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_Age
+	}
+	return nil
+}
+
+func (x *Sign) GetWatched() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_Watched
+	}
+	return nil
+}
+
+func (x *Sign) GetInterrupted() bool {
+	if x != nil {
+		return x.xxx_hidden_Interrupted
+	}
+	return false
+}
+
+func (x *Sign) GetStorage() string {
+	if x != nil {
+		return x.xxx_hidden_Storage
+	}
+	return ""
+}
+
+func (x *Sign) GetMarked() bool {
+	if x != nil {
+		return x.xxx_hidden_Marked
+	}
+	return false
+}
+
+func (x *Sign) GetStopping() bool {
+	if x != nil {
+		return x.xxx_hidden_Stopping
+	}
+	return false
+}
+
+func (x *Sign) GetRun() int32 {
+	if x != nil {
+		return x.xxx_hidden_Run
+	}
+	return 0
+}
+
+func (x *Sign) GetOrigin() string {
+	if x != nil {
+		return x.xxx_hidden_Origin
+	}
+	return ""
+}
+
+func (x *Sign) SetRequest(v string) {
+	x.xxx_hidden_Request = v
+}
+
+func (x *Sign) SetState(v string) {
+	x.xxx_hidden_State = v
+}
+
+func (x *Sign) SetEvery(v *durationpb.Duration) {
+	x.xxx_hidden_Every = v
+}
+
+func (x *Sign) SetAge(v *durationpb.Duration) {
+	x.xxx_hidden_Age = v
+}
+
+func (x *Sign) SetWatched(v *durationpb.Duration) {
+	x.xxx_hidden_Watched = v
+}
+
+func (x *Sign) SetInterrupted(v bool) {
+	x.xxx_hidden_Interrupted = v
+}
+
+func (x *Sign) SetStorage(v string) {
+	x.xxx_hidden_Storage = v
+}
+
+func (x *Sign) SetMarked(v bool) {
+	x.xxx_hidden_Marked = v
+}
+
+func (x *Sign) SetStopping(v bool) {
+	x.xxx_hidden_Stopping = v
+}
+
+func (x *Sign) SetRun(v int32) {
+	x.xxx_hidden_Run = v
+}
+
+func (x *Sign) SetOrigin(v string) {
+	x.xxx_hidden_Origin = v
+}
+
+func (x *Sign) HasEvery() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Every != nil
+}
+
+func (x *Sign) HasAge() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Age != nil
+}
+
+func (x *Sign) HasWatched() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Watched != nil
+}
+
+func (x *Sign) ClearEvery() {
+	x.xxx_hidden_Every = nil
+}
+
+func (x *Sign) ClearAge() {
+	x.xxx_hidden_Age = nil
+}
+
+func (x *Sign) ClearWatched() {
+	x.xxx_hidden_Watched = nil
+}
+
+type Sign_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The id of the request.
+	Request string
+	// Of the last heartbeat: running, stopped, ended or finished. Empty: the term's last run wrote none.
+	State string
+	// Between two heartbeats.
+	Every *durationpb.Duration
+	// Of the last heartbeat, by the storage's clock.
+	Age *durationpb.Duration
+	// For how long the run has seen no new heartbeat, and no error.
+	Watched *durationpb.Duration
+	// The storage failed at some time.
+	Interrupted bool
+	// same or copy: whether both terms use one storage. Empty: not known.
+	Storage string
+	// The marker is written.
+	Marked bool
+	// The term announced a stop whose savepoint can still come.
+	Stopping bool
+	// The last run of the term whose job began, and the snapshot that it started from.
+	Run    int32
+	Origin string
+}
+
+func (b0 Sign_builder) Build() *Sign {
+	m0 := &Sign{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Request = b.Request
+	x.xxx_hidden_State = b.State
+	x.xxx_hidden_Every = b.Every
+	x.xxx_hidden_Age = b.Age
+	x.xxx_hidden_Watched = b.Watched
+	x.xxx_hidden_Interrupted = b.Interrupted
+	x.xxx_hidden_Storage = b.Storage
+	x.xxx_hidden_Marked = b.Marked
+	x.xxx_hidden_Stopping = b.Stopping
+	x.xxx_hidden_Run = b.Run
+	x.xxx_hidden_Origin = b.Origin
 	return m0
 }
 
@@ -5492,7 +6105,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5504,7 +6117,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5609,13 +6222,14 @@ type StoredSnapshot struct {
 	xxx_hidden_Asked       bool                   `protobuf:"varint,7,opt,name=asked"`
 	xxx_hidden_Partly      bool                   `protobuf:"varint,8,opt,name=partly"`
 	xxx_hidden_Number      int64                  `protobuf:"varint,9,opt,name=number"`
+	xxx_hidden_Abandoned   bool                   `protobuf:"varint,10,opt,name=abandoned"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5627,7 +6241,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5701,6 +6315,13 @@ func (x *StoredSnapshot) GetNumber() int64 {
 	return 0
 }
 
+func (x *StoredSnapshot) GetAbandoned() bool {
+	if x != nil {
+		return x.xxx_hidden_Abandoned
+	}
+	return false
+}
+
 func (x *StoredSnapshot) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -5737,6 +6358,10 @@ func (x *StoredSnapshot) SetNumber(v int64) {
 	x.xxx_hidden_Number = v
 }
 
+func (x *StoredSnapshot) SetAbandoned(v bool) {
+	x.xxx_hidden_Abandoned = v
+}
+
 func (x *StoredSnapshot) HasCompletedAt() bool {
 	if x == nil {
 		return false
@@ -5767,6 +6392,8 @@ type StoredSnapshot_builder struct {
 	Partly bool
 	// Of a stop's savepoint: its number among the checkpoints of its run. 0: not read.
 	Number int64
+	// Of a stop's savepoint: the job went on from an earlier snapshot, so a start from this one can lose output.
+	Abandoned bool
 }
 
 func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
@@ -5782,6 +6409,7 @@ func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
 	x.xxx_hidden_Asked = b.Asked
 	x.xxx_hidden_Partly = b.Partly
 	x.xxx_hidden_Number = b.Number
+	x.xxx_hidden_Abandoned = b.Abandoned
 	return m0
 }
 
@@ -5801,7 +6429,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5813,7 +6441,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5966,7 +6594,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5978,7 +6606,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6103,7 +6731,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6115,7 +6743,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6190,7 +6818,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6202,7 +6830,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6316,7 +6944,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6328,7 +6956,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6439,7 +7067,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6451,7 +7079,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6538,7 +7166,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6550,7 +7178,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6670,7 +7298,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xba\r\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xf5\r\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -6714,13 +7342,17 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05check\x18\" \x01(\tR\x05check\x12\x1e\n" +
 	"\n" +
 	"connectors\x18# \x03(\tR\n" +
-	"connectors\x1aE\n" +
+	"connectors\x129\n" +
+	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
 	"\x0eLogLevelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa3\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"4\n" +
+	"\bFailover\x12\x12\n" +
+	"\x04mode\x18\x01 \x01(\tR\x04mode\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\tR\x05after\"\xa3\x01\n" +
 	"\bVariable\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x122\n" +
@@ -6808,7 +7440,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06memory\x18\x02 \x01(\tR\x06memory\x12\x14\n" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x89\f\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xfc\f\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -6845,7 +7477,17 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\tdecisions\x18\x1d \x03(\v2\x1d.waterwheel.flink.v1.DecisionR\tdecisions\x12;\n" +
 	"\toverrides\x18\x1e \x03(\v2\x1d.waterwheel.flink.v1.OverrideR\toverrides\x12P\n" +
 	"\x16decisions_paused_until\x18\x1f \x01(\v2\x1a.google.protobuf.TimestampR\x14decisionsPausedUntil\x126\n" +
-	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\"\xa3\x03\n" +
+	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\x120\n" +
+	"\x05fence\x18! \x01(\v2\x1a.waterwheel.flink.v1.FenceR\x05fence\x12?\n" +
+	"\bfailover\x18\" \x01(\v2#.waterwheel.flink.v1.FailoverStatusR\bfailover\"X\n" +
+	"\x05Fence\x12\x0e\n" +
+	"\x02on\x18\x01 \x01(\bR\x02on\x12\x16\n" +
+	"\x06limits\x18\x02 \x03(\tR\x06limits\x12'\n" +
+	"\x0frepeating_sinks\x18\x03 \x03(\tR\x0erepeatingSinks\"Z\n" +
+	"\x0eFailoverStatus\x12\x1c\n" +
+	"\tautomatic\x18\x01 \x01(\bR\tautomatic\x12\x16\n" +
+	"\x06limits\x18\x02 \x03(\tR\x06limits\x12\x12\n" +
+	"\x04sign\x18\x03 \x01(\tR\x04sign\"\xa3\x03\n" +
 	"\aSummary\x12\x14\n" +
 	"\x05ready\x18\x01 \x01(\bR\x05ready\x12\x18\n" +
 	"\acurrent\x18\x02 \x01(\bR\acurrent\x12\x1c\n" +
@@ -6917,14 +7559,15 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vlag_seconds\x18\v \x01(\x01B\x05\xaa\x01\x02\b\x01R\n" +
 	"lagSeconds\x12 \n" +
 	"\flag_at_least\x18\f \x01(\bR\n" +
-	"lagAtLeast\"\xba\x01\n" +
+	"lagAtLeast\"\xe2\x01\n" +
 	"\x04Home\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x129\n" +
 	"\n" +
 	"checked_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\tcheckedAt\x12\x14\n" +
 	"\x05ready\x18\x03 \x01(\bR\x05ready\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12-\n" +
-	"\x04took\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04took\"\x94\x03\n" +
+	"\x04took\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04took\x12&\n" +
+	"\x0fstorage_is_copy\x18\x06 \x01(\bR\rstorageIsCopy\"\x94\x03\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x14\n" +
@@ -6947,20 +7590,34 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x16\n" +
-	"\x06report\x18\x05 \x01(\tR\x06report\"\x80\x02\n" +
+	"\x06report\x18\x05 \x01(\tR\x06report\"\xaf\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\x05R\x04more\x12\x18\n" +
 	"\atrouble\x18\x04 \x01(\tR\atrouble\x12\x16\n" +
 	"\x06copied\x18\x05 \x03(\tR\x06copied\x12=\n" +
-	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\"|\n" +
+	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\x12-\n" +
+	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\xe3\x02\n" +
+	"\x04Sign\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
+	"\x05every\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\x05every\x12+\n" +
+	"\x03age\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x03age\x123\n" +
+	"\awatched\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\awatched\x12 \n" +
+	"\vinterrupted\x18\x06 \x01(\bR\vinterrupted\x12\x18\n" +
+	"\astorage\x18\a \x01(\tR\astorage\x12\x16\n" +
+	"\x06marked\x18\b \x01(\bR\x06marked\x12\x1a\n" +
+	"\bstopping\x18\t \x01(\bR\bstopping\x12\x10\n" +
+	"\x03run\x18\n" +
+	" \x01(\x05R\x03run\x12\x16\n" +
+	"\x06origin\x18\v \x01(\tR\x06origin\"|\n" +
 	"\x0eSnapshotResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\arefused\x18\x02 \x01(\tR\arefused\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x05R\x05count\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12\x14\n" +
-	"\x05names\x18\x05 \x03(\tR\x05names\"\xfe\x01\n" +
+	"\x05names\x18\x05 \x03(\tR\x05names\"\x9c\x02\n" +
 	"\x0eStoredSnapshot\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x12\n" +
@@ -6970,7 +7627,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06in_use\x18\x06 \x01(\bR\x05inUse\x12\x14\n" +
 	"\x05asked\x18\a \x01(\bR\x05asked\x12\x16\n" +
 	"\x06partly\x18\b \x01(\bR\x06partly\x12\x16\n" +
-	"\x06number\x18\t \x01(\x03R\x06number\"\x99\x02\n" +
+	"\x06number\x18\t \x01(\x03R\x06number\x12\x1c\n" +
+	"\tabandoned\x18\n" +
+	" \x01(\bR\tabandoned\"\x99\x02\n" +
 	"\vFlinkStatus\x12\x15\n" +
 	"\x06job_id\x18\x01 \x01(\tR\x05jobId\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -7018,150 +7677,161 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
 	(*JobSpec)(nil),               // 2: waterwheel.flink.v1.JobSpec
-	(*Variable)(nil),              // 3: waterwheel.flink.v1.Variable
-	(*File)(nil),                  // 4: waterwheel.flink.v1.File
-	(*KeyOf)(nil),                 // 5: waterwheel.flink.v1.KeyOf
-	(*Autoscale)(nil),             // 6: waterwheel.flink.v1.Autoscale
-	(*ParallelismRange)(nil),      // 7: waterwheel.flink.v1.ParallelismRange
-	(*MemoryLimit)(nil),           // 8: waterwheel.flink.v1.MemoryLimit
-	(*Healing)(nil),               // 9: waterwheel.flink.v1.Healing
-	(*HealingRule)(nil),           // 10: waterwheel.flink.v1.HealingRule
-	(*HealingValues)(nil),         // 11: waterwheel.flink.v1.HealingValues
-	(*ProcessMemory)(nil),         // 12: waterwheel.flink.v1.ProcessMemory
-	(*HealingRules)(nil),          // 13: waterwheel.flink.v1.HealingRules
-	(*Placement)(nil),             // 14: waterwheel.flink.v1.Placement
-	(*Snapshots)(nil),             // 15: waterwheel.flink.v1.Snapshots
-	(*Jar)(nil),                   // 16: waterwheel.flink.v1.Jar
-	(*Library)(nil),               // 17: waterwheel.flink.v1.Library
-	(*StateStorage)(nil),          // 18: waterwheel.flink.v1.StateStorage
-	(*Checkpointing)(nil),         // 19: waterwheel.flink.v1.Checkpointing
-	(*Resources)(nil),             // 20: waterwheel.flink.v1.Resources
-	(*TaskManager)(nil),           // 21: waterwheel.flink.v1.TaskManager
-	(*StartFrom)(nil),             // 22: waterwheel.flink.v1.StartFrom
-	(*JobStatus)(nil),             // 23: waterwheel.flink.v1.JobStatus
-	(*Summary)(nil),               // 24: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 25: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 26: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 27: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 28: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 29: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 30: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 31: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 32: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 33: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 34: waterwheel.flink.v1.Inventory
-	(*SnapshotResult)(nil),        // 35: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 36: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 37: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 38: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 39: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 40: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 41: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 42: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 43: waterwheel.flink.v1.Nack
-	nil,                           // 44: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 45: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 46: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 47: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 48: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 49: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 50: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 51: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 52: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 53: google.protobuf.Duration
+	(*Failover)(nil),              // 3: waterwheel.flink.v1.Failover
+	(*Variable)(nil),              // 4: waterwheel.flink.v1.Variable
+	(*File)(nil),                  // 5: waterwheel.flink.v1.File
+	(*KeyOf)(nil),                 // 6: waterwheel.flink.v1.KeyOf
+	(*Autoscale)(nil),             // 7: waterwheel.flink.v1.Autoscale
+	(*ParallelismRange)(nil),      // 8: waterwheel.flink.v1.ParallelismRange
+	(*MemoryLimit)(nil),           // 9: waterwheel.flink.v1.MemoryLimit
+	(*Healing)(nil),               // 10: waterwheel.flink.v1.Healing
+	(*HealingRule)(nil),           // 11: waterwheel.flink.v1.HealingRule
+	(*HealingValues)(nil),         // 12: waterwheel.flink.v1.HealingValues
+	(*ProcessMemory)(nil),         // 13: waterwheel.flink.v1.ProcessMemory
+	(*HealingRules)(nil),          // 14: waterwheel.flink.v1.HealingRules
+	(*Placement)(nil),             // 15: waterwheel.flink.v1.Placement
+	(*Snapshots)(nil),             // 16: waterwheel.flink.v1.Snapshots
+	(*Jar)(nil),                   // 17: waterwheel.flink.v1.Jar
+	(*Library)(nil),               // 18: waterwheel.flink.v1.Library
+	(*StateStorage)(nil),          // 19: waterwheel.flink.v1.StateStorage
+	(*Checkpointing)(nil),         // 20: waterwheel.flink.v1.Checkpointing
+	(*Resources)(nil),             // 21: waterwheel.flink.v1.Resources
+	(*TaskManager)(nil),           // 22: waterwheel.flink.v1.TaskManager
+	(*StartFrom)(nil),             // 23: waterwheel.flink.v1.StartFrom
+	(*JobStatus)(nil),             // 24: waterwheel.flink.v1.JobStatus
+	(*Fence)(nil),                 // 25: waterwheel.flink.v1.Fence
+	(*FailoverStatus)(nil),        // 26: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 27: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 28: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 29: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 30: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 31: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 32: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 33: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 34: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 35: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 36: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 37: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 38: waterwheel.flink.v1.Sign
+	(*SnapshotResult)(nil),        // 39: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 40: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 41: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 42: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 43: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 44: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 45: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 46: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 47: waterwheel.flink.v1.Nack
+	nil,                           // 48: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 49: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 50: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 51: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 52: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 53: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 54: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 55: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 56: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 57: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
-	23, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	44, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	51, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	51, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	45, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
-	16, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
-	18, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
-	19, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
-	20, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
-	21, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	46, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	22, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
-	15, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
-	14, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
-	6,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
-	9,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
-	3,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	47, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	52, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
-	4,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
-	5,  // 22: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
-	5,  // 23: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	5,  // 24: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
-	5,  // 25: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	7,  // 26: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
-	8,  // 27: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
-	10, // 28: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
-	11, // 29: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
-	12, // 30: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	12, // 31: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	48, // 32: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	10, // 33: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	49, // 34: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	50, // 35: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
-	17, // 36: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	37, // 37: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	38, // 38: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	39, // 39: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	51, // 40: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	40, // 41: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	41, // 42: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	42, // 43: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	43, // 44: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	34, // 45: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	33, // 46: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	53, // 47: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	31, // 48: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	31, // 49: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	30, // 50: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	31, // 51: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	29, // 52: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	26, // 53: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	28, // 54: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	51, // 55: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	24, // 56: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	51, // 57: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	25, // 58: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	51, // 59: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	27, // 60: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	51, // 61: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	51, // 62: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	51, // 63: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	51, // 64: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	53, // 65: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	51, // 66: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	51, // 67: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	53, // 68: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	32, // 69: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	51, // 70: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	51, // 71: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	51, // 72: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	36, // 73: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	35, // 74: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	51, // 75: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	51, // 76: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	51, // 77: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	51, // 78: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	51, // 79: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	51, // 80: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	81, // [81:81] is the sub-list for method output_type
-	81, // [81:81] is the sub-list for method input_type
-	81, // [81:81] is the sub-list for extension type_name
-	81, // [81:81] is the sub-list for extension extendee
-	0,  // [0:81] is the sub-list for field type_name
+	24, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
+	48, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	55, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	55, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	49, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	17, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
+	19, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
+	20, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
+	21, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
+	22, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
+	50, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	23, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
+	16, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
+	15, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
+	7,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
+	10, // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
+	4,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
+	51, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	56, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	5,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
+	3,  // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
+	6,  // 23: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
+	6,  // 24: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	6,  // 25: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
+	6,  // 26: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	8,  // 27: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
+	9,  // 28: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
+	11, // 29: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
+	12, // 30: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
+	13, // 31: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	13, // 32: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	52, // 33: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	11, // 34: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
+	53, // 35: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	54, // 36: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	18, // 37: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
+	41, // 38: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	42, // 39: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	43, // 40: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	55, // 41: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	44, // 42: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	45, // 43: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	46, // 44: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	47, // 45: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	37, // 46: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	36, // 47: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	57, // 48: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	34, // 49: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	34, // 50: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	33, // 51: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	34, // 52: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	32, // 53: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	29, // 54: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	31, // 55: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	55, // 56: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	27, // 57: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	25, // 58: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	26, // 59: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	55, // 60: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	28, // 61: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	55, // 62: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	30, // 63: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	55, // 64: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	55, // 65: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	55, // 66: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	55, // 67: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	57, // 68: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	55, // 69: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	55, // 70: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	57, // 71: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	35, // 72: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	55, // 73: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	55, // 74: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	55, // 75: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	40, // 76: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	39, // 77: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	38, // 78: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	57, // 79: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	57, // 80: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	57, // 81: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	55, // 82: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	55, // 83: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	55, // 84: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	55, // 85: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	55, // 86: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	55, // 87: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	88, // [88:88] is the sub-list for method output_type
+	88, // [88:88] is the sub-list for method input_type
+	88, // [88:88] is the sub-list for extension type_name
+	88, // [88:88] is the sub-list for extension extendee
+	0,  // [0:88] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -7175,7 +7845,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   51,
+			NumMessages:   55,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

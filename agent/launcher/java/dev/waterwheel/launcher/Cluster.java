@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.client.deployment.application.EmbeddedJobClient;
+import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
 import org.apache.flink.runtime.checkpoint.CheckpointStatsSnapshot;
@@ -35,6 +36,8 @@ final class Cluster {
     final PipelineExecutorServiceLoader loader;
     /** Ids of the jobs that this call handed in: the first is the call's answer. */
     final Collection<JobID> submitted;
+    /** The directory that the agent named for the job's checkpoints, whatever the program sets; null: none. */
+    final String checkpoints;
     private final DispatcherGateway gateway;
 
     @SuppressWarnings("unchecked")
@@ -42,6 +45,7 @@ final class Cluster {
         loader = (PipelineExecutorServiceLoader) field(StreamExecutionEnvironment.class, PipelineExecutorServiceLoader.class).get(env);
         submitted = (Collection<JobID>) field(loader.getClass(), Collection.class).get(loader);
         gateway = (DispatcherGateway) field(loader.getClass(), DispatcherGateway.class).get(loader);
+        checkpoints = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
     }
 
     /** Whether this JVM is shutting down. */
@@ -63,7 +67,7 @@ final class Cluster {
     }
 
     /** The first field of a type: names of fields change more often. */
-    private static Field field(Class<?> owner, Class<?> type) throws NoSuchFieldException {
+    static Field field(Class<?> owner, Class<?> type) throws NoSuchFieldException {
         for (Field field : owner.getDeclaredFields()) {
             if (field.getType() == type) {
                 field.setAccessible(true);
@@ -75,7 +79,7 @@ final class Cluster {
 
     /** Calls a method of the dispatcher that takes a job id and a timeout. */
     @SuppressWarnings("unchecked")
-    private <T> CompletableFuture<T> ask(String name, JobID job) {
+    static <T> CompletableFuture<T> ask(DispatcherGateway gateway, String name, JobID job) {
         for (Method method : DispatcherGateway.class.getMethods()) {
             Class<?>[] types = method.getParameterTypes();
             if (!method.getName().equals(name) || types.length != 2 || types[0] != JobID.class) {
@@ -99,7 +103,7 @@ final class Cluster {
     /** Whether the JobManager has, or had, a job of this id. */
     boolean knows(JobID job) throws Exception {
         try {
-            this.<JobStatus>ask("requestJobStatus", job).get();
+            Cluster.<JobStatus>ask(gateway, "requestJobStatus", job).get();
             return true;
         } catch (ExecutionException e) {
             if (ExceptionUtils.findThrowable(e, FlinkJobNotFoundException.class).isPresent()) {
@@ -110,12 +114,12 @@ final class Cluster {
     }
 
     void cancel(JobID job) {
-        ask("cancelJob", job);
+        ask(gateway, "cancelJob", job);
     }
 
     /** Whether a job that finished did so since it was stopped with a savepoint. */
     CompletableFuture<Boolean> stopped(JobID job) {
-        return this.<ExecutionGraphInfo>ask("requestExecutionGraphInfo", job).thenApply(info -> {
+        return Cluster.<ExecutionGraphInfo>ask(gateway, "requestExecutionGraphInfo", job).thenApply(info -> {
             CheckpointStatsSnapshot stats = info.getArchivedExecutionGraph().getCheckpointStatsSnapshot();
             if (stats == null) {
                 return false;

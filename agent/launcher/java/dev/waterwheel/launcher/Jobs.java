@@ -121,6 +121,9 @@ final class Jobs extends Submitter {
                 getClass().getClassLoader(),
                 new Class<?>[] {JobClient.class, CoordinationRequestGateway.class},
                 (proxy, method, args) -> {
+                    if (method.getName().equals("stopWithSavepoint")) {
+                        Fence.expectStop(id, false);
+                    }
                     Object answer;
                     try {
                         answer = method.invoke(client, args);

@@ -3,6 +3,8 @@ package dev.waterwheel.launcher;
 import java.io.DataInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
 
@@ -11,19 +13,39 @@ final class Snapshots {
     static final String CHECKPOINT = "chk-";
     static final String COMPLETE = "_metadata";
 
+    /** Records of a job's {@link Fence}, beside its checkpoints: where it started from, a stop by number, and abandoned numbers. */
+    static final String ORIGIN = "_origin", STOPPING = "_stopping-", VOID = "_void-";
+
+    private static final Pattern BETWEEN = Pattern.compile(VOID + "([0-9]{1,18})-([0-9]{1,18})");
+
     private Snapshots() {}
 
-    /** The checkpoint with the highest number in a job's directory; null when there is none. */
+    /** The checkpoint with the highest number in a job's directory that is not void; null when there is none. */
     static Path newestCheckpoint(Path directory) throws IOException {
+        return newestCheckpoint(list(directory));
+    }
+
+    static Path newestCheckpoint(FileStatus[] all) throws IOException {
         Path newest = null;
-        for (FileStatus status : list(directory)) {
+        for (FileStatus status : all) {
             Path path = status.getPath();
             boolean newer = number(path) >= 0 && (newest == null || number(path) > number(newest));
-            if (newer && complete(path)) {
+            if (newer && !isVoid(all, number(path)) && complete(path)) {
                 newest = path;
             }
         }
         return newest;
+    }
+
+    /** Whether the job went back to an earlier snapshot than that of a number. Its sinks then aborted the transactions of this one. */
+    static boolean isVoid(FileStatus[] directory, long number) {
+        for (FileStatus status : directory) {
+            Matcher range = BETWEEN.matcher(status.getPath().getName());
+            if (range.matches() && Long.parseLong(range.group(1)) < number && number < Long.parseLong(range.group(2))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The savepoint in a directory that was given to one stop alone; null when there is none. */
@@ -31,6 +53,17 @@ final class Snapshots {
         for (FileStatus status : list(directory)) {
             if (complete(status.getPath())) {
                 return status.getPath();
+            }
+        }
+        return null;
+    }
+
+    /** The savepoint of a run's stop whose number is at least one; null when there is none. */
+    static Path ofStop(Path job, int term, int run, long least) throws IOException {
+        for (FileStatus stop : list(new Path(job, "savepoints"))) {
+            Path savepoint = stop.getPath().getName().matches("t" + term + "-r" + run + "-[0-9]+") ? savepoint(stop.getPath()) : null;
+            if (savepoint != null && savepointNumber(savepoint) >= least) {
+                return savepoint;
             }
         }
         return null;

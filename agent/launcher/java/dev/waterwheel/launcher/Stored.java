@@ -8,6 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
 
@@ -31,6 +33,7 @@ public final class Stored {
             }
         }
         Set<String> checkpointed = new HashSet<>();
+        Map<String, FileStatus[]> voided = new HashMap<>();
         for (FileStatus term : Snapshots.list(job)) {
             if (!term.getPath().getName().matches("t[0-9]+")) {
                 continue;
@@ -38,10 +41,11 @@ public final class Stored {
             for (FileStatus run : Snapshots.list(term.getPath())) {
                 if (run.getPath().getName().matches("r[0-9]+")) {
                     Path path = run.getPath();
-                    Path checkpoint = newest(path);
+                    String stops = "savepoints/" + term.getPath().getName() + "-" + path.getName();
+                    Path checkpoint = newest(path, records -> voided.put(stops, records));
                     parts.add(new Part(term.getPath().getName() + "/" + path.getName(), path, checkpoint, false, count));
                     if (checkpoint != null) {
-                        checkpointed.add("savepoints/" + term.getPath().getName() + "-" + path.getName());
+                        checkpointed.add(stops);
                     }
                 }
             }
@@ -51,20 +55,35 @@ public final class Stored {
         for (Part part : parts.subList(0, Math.min(parts.size(), PARTS))) {
             Map<String, Object> entry = part.told();
             // If a run left a checkpoint and the savepoint of a stop, only their numbers tell which is newer.
-            if (part.snapshot != null && checkpointed.contains(part.name.replaceFirst("-[0-9]+$", ""))) {
+            if (part.snapshot != null && checkpointed.contains(stopped(part))) {
                 entry.put("number", Snapshots.savepointNumber(part.snapshot));
+            }
+            if (part.snapshot != null && part.name.matches("savepoints/t[0-9]+-r[0-9]+-[0-9]+") && voided.containsKey(stopped(part))) {
+                entry.put("void", Snapshots.isVoid(voided.get(stopped(part)), Snapshots.savepointNumber(part.snapshot)));
             }
             told.add(entry);
         }
         Answer.give(Map.of("stored", told, "more", parts.size() - told.size()));
     }
 
-    /** The newest checkpoint of a run; null when there is none. Its program may have started several jobs. */
-    private static Path newest(Path run) throws IOException {
+    /** The name of a stop's savepoint without its attempt. */
+    private static String stopped(Part part) {
+        return part.name.replaceFirst("-[0-9]+$", "");
+    }
+
+    /**
+     * The newest checkpoint of a run; null when there is none. Its program may have started several jobs. voided gets the files
+     * of a job that has void snapshots.
+     */
+    private static Path newest(Path run, Consumer<FileStatus[]> voided) throws IOException {
         Path newest = null;
         long at = -1;
         for (FileStatus job : Snapshots.list(new Path(run, "checkpoints"))) {
-            Path found = job.isDir() ? Snapshots.newestCheckpoint(job.getPath()) : null;
+            FileStatus[] files = job.isDir() ? Snapshots.list(job.getPath()) : new FileStatus[0];
+            if (Stream.of(files).anyMatch(file -> file.getPath().getName().startsWith(Snapshots.VOID))) {
+                voided.accept(files);
+            }
+            Path found = Snapshots.newestCheckpoint(files);
             long time = found == null ? -1 : Snapshots.completedAt(found);
             if (found != null && time > at) {
                 newest = found;

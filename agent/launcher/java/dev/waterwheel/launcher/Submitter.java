@@ -18,6 +18,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
     }
 
     CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
+        FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         KafkaSinks.wrap(pipeline, config);
         return cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
     }

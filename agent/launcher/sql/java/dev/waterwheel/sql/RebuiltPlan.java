@@ -14,7 +14,7 @@ final class RebuiltPlan {
 
     /** Plans the statements that wrote the snapshot again. Where the agent names no others, these are the job's own. */
     static Plan of(Snapshot snapshot, Configuration config, List<Statement> own, Start start) {
-        List<Statement> script = start.writer == null ? own : Statement.all(start.writer, Variables.of(config));
+        List<Statement> script = start.writer == null ? own : Statement.all(start.writer, Variables.of(config, start));
         // Flink's ids depend on the parallelism, by way of the chains of operators.
         Set<Integer> parallelisms = new TreeSet<>(Comparator.reverseOrder());
         snapshot.operators.values().forEach(state -> parallelisms.add(state.getParallelism()));

@@ -27,7 +27,7 @@ public final class Sql {
     private final Set<String> done;
 
     private Sql(String steps, Start start) throws IOException {
-        script = Statement.all(PlanStore.JSON.readTree(steps), Variables.of(config));
+        script = Statement.all(PlanStore.JSON.readTree(steps), Variables.of(config, start));
         this.start = start;
         config.set(CoreOptions.DEFAULT_PARALLELISM, env.getParallelism());
         store = new PlanStore(config);

@@ -15,4 +15,7 @@ final class Start {
 
     /** The job exists already, and main() only waits for it again. */
     public boolean again;
+
+    /** The value of $(WATERWHEEL_TERM). A shared Flink has no such variable: its jobs have terms of their own. */
+    public int term;
 }

@@ -12,8 +12,9 @@ import org.apache.flink.configuration.Configuration;
 final class Variables {
     private Variables() {}
 
-    static Map<String, String> of(Configuration config) {
+    static Map<String, String> of(Configuration config, Start start) {
         Map<String, String> all = new HashMap<>(System.getenv());
+        all.put("WATERWHEEL_TERM", Integer.toString(start.term));
         String file = config.getString("waterwheel.variables", "");
         if (file.isEmpty()) {
             return all;

@@ -1,0 +1,93 @@
+package flinkrest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+)
+
+// fence asks for a job's fence. If that has canceled the job, it is the job's cause. It may also know a newer snapshot.
+func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObserved) error {
+	var a struct {
+		On        bool          `json:"on"`
+		Limits    []flink.Limit `json:"limits"`
+		Repeating []string      `json:"repeating"`
+		TakenOver bool          `json:"takenOver"`
+		SavedAs   string        `json:"savedAs"`
+	}
+	err := c.Tool(ctx, endpoint, "FenceState", []string{job.ID}, &a)
+	if errors.Is(err, ErrNoTools) {
+		a.Limits, err = []flink.Limit{flink.LimitOlderRun}, nil
+	}
+	if err != nil {
+		return err
+	}
+	job.Fence = flink.Fence{On: a.On, Limits: append([]flink.Limit(nil), a.Limits...)}
+	for _, name := range a.Repeating[:min(len(a.Repeating), flink.MaxRepeating)] {
+		job.Fence.Repeating = append(job.Fence.Repeating, failure.OneLine(name))
+	}
+	if a.SavedAs != "" {
+		job.Latest = flink.Snapshot{Path: flink.NormalizePath(a.SavedAs), Kind: flink.KindSavepoint}
+	}
+	if a.TakenOver {
+		job.Cause = &flink.Cause{Class: flink.FencedClass}
+	}
+	return nil
+}
+
+// stopWithin is well below the time for which Fence.java expects a stop that it was told of.
+const stopWithin = 20 * time.Second
+
+// stop triggers a stop. The job's fence must announce it in the state storage, since its savepoint commits without passing a gate.
+func (c *Client) stop(ctx context.Context, endpoint, jobID, triggerID string, body map[string]any) error {
+	ctx, cancel := context.WithTimeout(ctx, stopWithin)
+	defer cancel()
+	if err := c.Tool(ctx, endpoint, "ExpectStop", []string{jobID}, new(any)); err != nil && !errors.Is(err, ErrNoTools) {
+		return err
+	}
+	return c.savepoint(ctx, endpoint, jobID, "/stop", triggerID, body)
+}
+
+// Witness has a JobManager of one term read what the job's directory shows of an earlier one. With fence, it first writes the
+// marker that ends all earlier terms. A shared Flink of an older agent cannot do either, and sees nothing.
+func (c *Client) Witness(ctx context.Context, endpoint, directory string, watched, own int32, fence bool) (failover.Look, error) {
+	var a struct {
+		Beat     string `json:"beat"`
+		Run      int32  `json:"run"`
+		Every    int64  `json:"every"`
+		State    string `json:"state"`
+		Echo     bool   `json:"echo"`
+		Age      int64  `json:"age"`
+		LastRun  int32  `json:"lastRun"`
+		Origin   string `json:"origin"`
+		Stopping bool   `json:"stopping"`
+	}
+	how := "watch"
+	if fence {
+		how = "fence"
+	}
+	switch err := c.tool(ctx, listLimit, endpoint, "Witness", []string{directory, fmt.Sprint(watched), fmt.Sprint(own), how}, &a); {
+	case errors.Is(err, ErrNoTools):
+		return failover.Look{}, nil
+	case err != nil:
+		return failover.Look{}, err
+	}
+	l := failover.Look{
+		Beat: a.Beat, BeatRun: a.Run, Every: time.Duration(a.Every) * time.Millisecond, Age: time.Duration(a.Age) * time.Millisecond,
+		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping,
+	}
+	// Programs can write to the storage, and these two reach the hub as they are.
+	switch a.State {
+	case flink.BeatRunning, flink.BeatStopped, flink.BeatEnded, flink.BeatFinished:
+		l.State = a.State
+	}
+	if origin := flink.NormalizePath(a.Origin); a.Origin != "" && len(flink.ValidateSnapshot("", origin)) == 0 {
+		l.Origin = origin
+	}
+	return l, nil
+}

@@ -1,0 +1,14 @@
+package dev.waterwheel.launcher;
+
+import java.util.Map;
+import org.apache.flink.api.common.JobID;
+
+/** Tells a job's fence that the agent is about to stop the job with a savepoint. Takes the job's id. */
+public final class ExpectStop {
+    private ExpectStop() {}
+
+    public static void main(String[] args) throws Exception {
+        Fence.expectStop(JobID.fromHexString(args[0]), true);
+        Answer.give(Map.of());
+    }
+}

@@ -1,0 +1,219 @@
+package dev.waterwheel.launcher;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gates of one job. A failover writes a marker and then lists snapshots. Each gate records what the job is about to do and
+ * then reads the marker. So the list has everything that this job can still commit.
+ */
+final class Fence {
+    private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+    private static final Map<JobID, Fence> ALL = new ConcurrentHashMap<>();
+    static final ExecutorService THREADS = Executors.newCachedThreadPool(task -> Cluster.daemon(task, "waterwheel-fence"));
+
+    /** A gate holds the lock of Flink's checkpoint coordinator. */
+    private static final Duration GATE_LIMIT = Duration.ofSeconds(30);
+
+    private static final int TRIES = 3;
+
+    /** Flink aborts pending checkpoints when a stop begins. One that completes this long after the announcement shows that it is over. */
+    private static final Duration STOP_BEGINS_WITHIN = Duration.ofMinutes(1);
+
+    final FenceSetup setup;
+    private final JobID job;
+
+    volatile LongSupplier nextNumber;
+    volatile boolean takenOver;
+    /** The savepoint that made a restore needless; null: there was none. */
+    volatile Path savedAs;
+    private volatile Stop stop;
+    private volatile long triggered;
+    private volatile long committed;
+    private volatile CompletedCheckpoint origin;
+    private volatile Path lastVoid;
+    private volatile Path lastStopping;
+    private volatile boolean described;
+
+    private static final class Stop {
+        final long at = System.nanoTime();
+        final boolean byAgent;
+
+        Stop(boolean byAgent) {
+            this.byAgent = byAgent;
+        }
+    }
+
+    private Fence(JobID job, FenceSetup setup) {
+        this.job = job;
+        this.setup = setup;
+    }
+
+    static void register(JobID job, FenceSetup setup) {
+        if (setup != null) {
+            ALL.putIfAbsent(job, new Fence(job, setup));
+        }
+    }
+
+    /** Null: the launcher did not start this job. */
+    static Fence of(JobID job) {
+        return ALL.get(job);
+    }
+
+    /** Says that a stop with a savepoint follows. Its savepoint commits without passing the store, so it is announced first. */
+    static void expectStop(JobID job, boolean byAgent) {
+        Fence fence = of(job);
+        if (fence != null) {
+            fence.stop = new Stop(byAgent);
+        }
+    }
+
+    /** Whether a job that has finished did so with the savepoint of the agent's stop. */
+    boolean stoppedByAgent() {
+        Stop last = stop;
+        return last != null && last.byAgent && triggered > committed;
+    }
+
+    void beforeSnapshot(long number) throws IOException {
+        triggered = number;
+        if (takenOver) {
+            throw new Fenced();
+        }
+        if (stop != null) {
+            lastStopping = announce(lastStopping, Snapshots.STOPPING + number);
+        }
+    }
+
+    void beforeCommit(CompletedCheckpoint checkpoint) throws IOException {
+        if (own(checkpoint)) { // Flink also adds the snapshot that the job starts from, and restores it next
+            pass(GATE_LIMIT);
+        }
+    }
+
+    void afterCommit(CompletedCheckpoint checkpoint) {
+        committed = checkpoint.getCheckpointID();
+        Stop last = stop;
+        if (last != null && System.nanoTime() - last.at > STOP_BEGINS_WITHIN.toNanos()) {
+            stop = null;
+        }
+        if (own(checkpoint)) {
+            OldTransactions.end(setup, origin);
+        }
+    }
+
+    /** Tasks that start abort the transactions of all later snapshots. From null, the job has no snapshot. */
+    void beforeRestore(CompletedCheckpoint from) throws IOException {
+        if (takenOver) {
+            throw new Fenced();
+        }
+        if (from != null && !own(from) && origin == null) {
+            within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), from.getExternalPointer()));
+            origin = from;
+        }
+        long after = from == null ? 0 : from.getCheckpointID();
+        long before = nextNumber.getAsLong();
+        if (before > after + 1) {
+            // Flink would go back behind the savepoint of a stop, whose output may be committed.
+            savedAs = within(GATE_LIMIT, () -> Snapshots.ofStop(setup.job(), setup.term(), setup.run(), after + 1));
+            if (savedAs != null) {
+                throw new Saved();
+            }
+            lastVoid = announce(lastVoid, Snapshots.VOID + after + "-" + before);
+        } else {
+            pass(GATE_LIMIT);
+        }
+    }
+
+    /** Writes a record, reads the marker, and deletes the record that the new one replaces. */
+    private Path announce(Path earlier, String name) throws IOException {
+        Path record = within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(name), ""));
+        pass(GATE_LIMIT);
+        if (earlier != null && !earlier.equals(record)) {
+            THREADS.submit(() -> earlier.getFileSystem().delete(earlier, false)); // it does no harm if it stays
+        }
+        return record;
+    }
+
+    /** Returns only if the storage answered that there is no marker. The result are the names of the job's records. */
+    List<String> pass(Duration limit) throws IOException {
+        List<String> names = takenOver ? null : within(limit, this::records);
+        if (names != null && !TermFiles.fenced(names, setup.term())) {
+            return names;
+        }
+        if (!takenOver) {
+            LOG.warn("A failover has taken job {} over. It ends here, and keeps its checkpoints", job);
+        }
+        takenOver = true;
+        throw new Fenced();
+    }
+
+    /** A list counts only with a file of this term in it: some file systems show a directory that they cannot read as empty. */
+    private List<String> records() throws IOException {
+        TermFiles files = setup.files();
+        List<String> names = described ? files.names() : List.of();
+        if (!names.contains(files.sinks().getName())) {
+            TermFiles.write(files.sinks(), Answer.JSON.writeValueAsString(setup.prefixes));
+            described = true;
+            names = files.names();
+        }
+        if (!names.contains(files.sinks().getName())) {
+            throw new IOException("The state storage does not list " + files.sinks() + " after it was written");
+        }
+        return names;
+    }
+
+    /** To Flink, each snapshot that a job is started from is a savepoint. */
+    private static boolean own(CompletedCheckpoint checkpoint) {
+        return !checkpoint.getProperties().isSavepoint();
+    }
+
+    private Path inJobDirectory(String name) throws IOException {
+        return new Path(new Path(setup.checkpoints(), job.toHexString()), name);
+    }
+
+    /** Tries some work in the storage a few times, and gives up after a limit. */
+    static <T> T within(Duration limit, Callable<T> work) throws IOException {
+        Future<T> done = THREADS.submit(() -> {
+            for (int left = TRIES - 1; ; left--) {
+                try {
+                    return work.call();
+                } catch (IOException e) {
+                    if (left == 0) {
+                        throw e;
+                    }
+                    Thread.sleep(500);
+                }
+            }
+        });
+        try {
+            return done.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException("The job's fence in the state storage cannot be read or written", e.getCause());
+        } catch (TimeoutException e) {
+            throw new SocketTimeoutException("The state storage did not answer within " + limit.toSeconds() + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        } finally {
+            done.cancel(true);
+        }
+    }
+}

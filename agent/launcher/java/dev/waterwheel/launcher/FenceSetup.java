@@ -1,0 +1,118 @@
+package dev.waterwheel.launcher;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.fs.EntropyInjector;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.slf4j.LoggerFactory;
+
+/** What the fence must know of a job. It is part of the job's graph, so it outlives the JobManager. */
+final class FenceSetup {
+    private static final String KEY = "waterwheel.fence";
+    private static final Pattern RUN = Pattern.compile(".*/t([0-9]{1,9})/r([0-9]{1,10})/checkpoints");
+    private static final long FASTEST_BEAT = 2_000, SLOWEST_BEAT = 10_000;
+
+    /** Of the run's checkpoints, as the agent named it; empty: the job has no state storage. */
+    public String directory = "";
+
+    public long beatMillis;
+
+    /** Why the job runs without gates, as flink.Limit. */
+    public List<String> unfit = new ArrayList<>();
+
+    /** What the gates cannot prevent, as flink.Limit. */
+    public List<String> limits = new ArrayList<>();
+
+    /** The names of its sinks without transactions. */
+    public List<String> repeating = new ArrayList<>();
+
+    /** Of the transactions of its Kafka sinks. */
+    public List<String> prefixes = new ArrayList<>();
+
+    /** Gives a job its setup. If that fails, the job runs without a fence, and its status says so. */
+    static void attach(Pipeline pipeline, Configuration given, String directory, ClassLoader classes) {
+        if (!(pipeline instanceof StreamGraph)) {
+            return;
+        }
+        try {
+            StreamGraph graph = (StreamGraph) pipeline;
+            Configuration config = new Configuration(given);
+            config.addAll(graph.getJobConfiguration());
+            FenceSetup setup = new FenceSetup();
+            setup.read(graph, config, directory);
+            OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
+            graph.getJobConfiguration().setString(KEY, Answer.JSON.writeValueAsString(setup));
+        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+            LoggerFactory.getLogger(FenceSetup.class).warn("The fence does not fit this job, which runs without it", e);
+        }
+    }
+
+    private void read(StreamGraph graph, Configuration config, String checkpoints) {
+        beatMillis = Math.max(FASTEST_BEAT, Math.min(graph.getCheckpointConfig().getCheckpointInterval(), SLOWEST_BEAT));
+        if (checkpoints != null && RUN.matcher(checkpoints).matches()) {
+            directory = checkpoints;
+        } else {
+            unfit.add("NoStorage");
+        }
+        if (!graph.getCheckpointConfig().isCheckpointingEnabled()) {
+            unfit.add("NoCheckpoints");
+        }
+        // TaskManagers delete the merged files of a checkpoint that a gate refuses.
+        if (is(config, "true", "execution.checkpointing.file-merging.enabled")) {
+            unfit.add("FileMerging");
+        }
+        if (is(config, "true", "state.changelog.enabled", "state.backend.changelog.enabled")) {
+            unfit.add("Changelog");
+        }
+        if (graph.getCheckpointConfig().getCheckpointingConsistencyMode().name().equals("AT_LEAST_ONCE")) {
+            limits.add("AtLeastOnce");
+        }
+    }
+
+    private static boolean is(Configuration config, String value, String... keys) {
+        return List.of(keys).stream().anyMatch(key -> config.getString(key, "").trim().equalsIgnoreCase(value));
+    }
+
+    /** Null: the job has none. */
+    static FenceSetup of(Configuration job) throws IOException {
+        String text = job.getString(KEY, "");
+        return text.isEmpty() ? null : Answer.JSON.readValue(text, FenceSetup.class);
+    }
+
+    boolean fits() {
+        return unfit.isEmpty();
+    }
+
+    int term() {
+        return part(1);
+    }
+
+    int run() {
+        return part(2);
+    }
+
+    private int part(int group) {
+        Matcher parts = RUN.matcher(directory);
+        return parts.matches() ? Integer.parseInt(parts.group(group)) : 0;
+    }
+
+    /** Where Flink writes the files _metadata. */
+    Path checkpoints() throws IOException {
+        Path path = new Path(directory);
+        return EntropyInjector.removeEntropyMarkerIfPresent(path.getFileSystem(), path);
+    }
+
+    Path job() throws IOException {
+        return checkpoints().getParent().getParent().getParent();
+    }
+
+    TermFiles files() throws IOException {
+        return new TermFiles(job(), term());
+    }
+}

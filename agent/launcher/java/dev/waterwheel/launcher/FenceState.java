@@ -1,0 +1,28 @@
+package dev.waterwheel.launcher;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.flink.api.common.JobID;
+
+/** Answers whether a job has a fence, what that cannot prevent, and whether it has stopped the job. Takes the job's id. */
+public final class FenceState {
+    private FenceState() {}
+
+    public static void main(String[] args) throws Exception {
+        Fence fence = Fence.of(JobID.fromHexString(args[0]));
+        if (fence == null) {
+            Answer.give(Map.of("limits", List.of(JobManager.unfenced != null ? JobManager.unfenced : "FlinkBuild")));
+            return;
+        }
+        boolean on = fence.nextNumber != null; // Flink has asked for the job's counter
+        List<String> limits = new ArrayList<>(fence.setup.unfit);
+        if (!on && limits.isEmpty()) {
+            limits.add("NoCheckpoints");
+        }
+        limits.addAll(fence.setup.limits);
+        Answer.give(Map.of("on", on, "limits", limits, "repeating", fence.setup.repeating, "takenOver", fence.takenOver,
+                "savedAs", Objects.toString(fence.savedAs, "")));
+    }
+}

@@ -1,0 +1,191 @@
+package dev.waterwheel.launcher;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.checkpoint.CheckpointCoordinator;
+import org.apache.flink.runtime.checkpoint.CheckpointIDCounter;
+import org.apache.flink.runtime.checkpoint.CheckpointRecoveryFactory;
+import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
+import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
+import org.apache.flink.runtime.dispatcher.DispatcherGateway;
+import org.apache.flink.runtime.dispatcher.DispatcherId;
+import org.apache.flink.runtime.entrypoint.ClusterEntrypoint;
+import org.apache.flink.runtime.entrypoint.ClusterEntrypointUtils;
+import org.apache.flink.runtime.entrypoint.EntrypointClusterConfiguration;
+import org.apache.flink.runtime.entrypoint.EntrypointClusterConfigurationParserFactory;
+import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
+import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
+import org.apache.flink.runtime.leaderelection.LeaderInformation;
+import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
+import org.apache.flink.runtime.rpc.RpcService;
+import org.apache.flink.runtime.rpc.RpcSystemUtils;
+import org.apache.flink.runtime.util.EnvironmentInformation;
+import org.apache.flink.runtime.util.JvmShutdownSafeguard;
+import org.apache.flink.runtime.util.LeaderRetrievalUtils;
+import org.apache.flink.runtime.util.SignalHandler;
+
+/**
+ * Flink's session cluster, with a {@link Fence} around the checkpoint store and counter of each job. These are internal
+ * interfaces that differ between versions: hence the proxies, and {@link #checkFlink}.
+ */
+final class FencedSession extends StandaloneSessionClusterEntrypoint {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private volatile HighAvailabilityServices services;
+
+    private FencedSession(Configuration config) {
+        super(config);
+    }
+
+    /** Fails if this build of Flink lacks a place where the fence stands. A gate that is never called would protect nothing. */
+    static void checkFlink() throws ReflectiveOperationException {
+        ClusterEntrypoint.class.getDeclaredMethod("createHaServices", Configuration.class, Executor.class, RpcSystemUtils.class);
+        rpcField();
+        require(HighAvailabilityServices.class, "getCheckpointRecoveryFactory", "getJobGraphStore|getExecutionPlanStore");
+        require(CheckpointRecoveryFactory.class, "createRecoveredCompletedCheckpointStore", "createCheckpointIDCounter");
+        require(CompletedCheckpointStore.class, "addCheckpointAndSubsumeOldestOne", "getLatestCheckpoint", "shutdown");
+        require(CheckpointIDCounter.class, "getAndIncrement", "get");
+        require(CheckpointCoordinator.class, "restoreLatestCheckpointedStateInternal");
+        require(LeaderRetrievalUtils.class, "retrieveLeaderInformation");
+        require(ClusterEntrypointUtils.class, "parseParametersOrExit");
+    }
+
+    private static void require(Class<?> type, String... names) throws NoSuchMethodException {
+        for (String name : names) {
+            if (Stream.of(type.getDeclaredMethods()).noneMatch(method -> method.getName().matches(name))) {
+                throw new NoSuchMethodException(type.getName() + "." + name);
+            }
+        }
+    }
+
+    private static Field rpcField() throws NoSuchFieldException {
+        return Cluster.field(ClusterEntrypoint.class, RpcService.class);
+    }
+
+    static void start(String[] args) {
+        EnvironmentInformation.logEnvironmentInfo(LOG, FencedSession.class.getSimpleName(), args);
+        SignalHandler.register(LOG);
+        JvmShutdownSafeguard.installAsShutdownHook(LOG);
+        EntrypointClusterConfiguration given =
+                ClusterEntrypointUtils.parseParametersOrExit(args, new EntrypointClusterConfigurationParserFactory(), FencedSession.class);
+        runClusterEntrypoint(new FencedSession(loadConfiguration(given)));
+    }
+
+    @Override
+    protected HighAvailabilityServices createHaServices(Configuration config, Executor io, RpcSystemUtils rpc) throws Exception {
+        services = super.createHaServices(config, io, rpc);
+        return wrap(HighAvailabilityServices.class, services, (method, args, flink) -> {
+            switch (method.getName()) {
+                case "getCheckpointRecoveryFactory":
+                    return wrap(CheckpointRecoveryFactory.class, flink.call(), this::create);
+                case "getJobGraphStore":
+                case "getExecutionPlanStore":
+                    return wrap(method.getReturnType(), flink.call(), FencedSession::noteJob);
+                default:
+                    return flink.call();
+            }
+        });
+    }
+
+    /** Each job passes Flink's store of graphs before it starts, also one that high availability brings back. */
+    private static Object noteJob(Method method, Object[] args, Callable<Object> flink) throws Exception {
+        Object result = flink.call();
+        String name = method.getName();
+        Object graph = name.matches("put(JobGraph|ExecutionPlan)") ? args[0] : name.matches("recover(JobGraph|ExecutionPlan)") ? result : null;
+        if (graph != null) {
+            JobID job = (JobID) graph.getClass().getMethod("getJobID").invoke(graph);
+            Fence.register(job, FenceSetup.of((Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph)));
+        }
+        return result;
+    }
+
+    private Object create(Method method, Object[] args, Callable<Object> flink) throws Exception {
+        Object made = flink.call();
+        Fence fence = method.getName().startsWith("create") ? Fence.of((JobID) args[0]) : null;
+        if (fence == null || !fence.setup.fits()) {
+            return made;
+        }
+        return made instanceof CheckpointIDCounter ? counter(fence, (CheckpointIDCounter) made) : store(fence, (JobID) args[0], made);
+    }
+
+    private static Object counter(Fence fence, CheckpointIDCounter counter) {
+        fence.nextNumber = counter::get;
+        return wrap(CheckpointIDCounter.class, counter, (method, args, flink) -> {
+            Object result = flink.call();
+            if (method.getName().equals("getAndIncrement")) {
+                fence.beforeSnapshot((Long) result);
+            }
+            return result;
+        });
+    }
+
+    private Object store(Fence fence, JobID job, Object store) {
+        Heartbeat heartbeat = new Heartbeat(fence, () -> cancel(job));
+        return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
+            switch (method.getName()) {
+                case "addCheckpointAndSubsumeOldestOne":
+                    try {
+                        fence.beforeCommit((CompletedCheckpoint) args[0]);
+                        Object subsumed = flink.call();
+                        fence.afterCommit((CompletedCheckpoint) args[0]);
+                        return subsumed;
+                    } catch (Exception e) {
+                        // After any other exception Flink deletes the checkpoint, which a later term may have chosen.
+                        throw new PossibleInconsistentStateException(e);
+                    }
+                case "getLatestCheckpoint":
+                    Object latest = flink.call();
+                    if (restoring()) {
+                        fence.beforeRestore((CompletedCheckpoint) latest);
+                    }
+                    return latest;
+                case "shutdown":
+                    return heartbeat.end((JobStatus) args[0]) ? flink.call() : null;
+                default:
+                    return flink.call();
+            }
+        });
+    }
+
+    /** Flink also asks from its scheduler's main thread, which must not wait for the storage. */
+    private static boolean restoring() {
+        String caller = CheckpointCoordinator.class.getName();
+        return StackWalker.getInstance().walk(all -> all.anyMatch(f -> f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
+    }
+
+    private Object cancel(JobID job) throws Exception {
+        LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(services.getDispatcherLeaderRetriever(), TIMEOUT);
+        DispatcherGateway gateway = ((RpcService) rpcField().get(this))
+                .connect(leader.getLeaderAddress(), DispatcherId.fromUuid(leader.getLeaderSessionID()), DispatcherGateway.class)
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return Cluster.ask(gateway, "cancelJob", job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private interface Around {
+        Object call(Method method, Object[] args, Callable<Object> flink) throws Exception;
+    }
+
+    private static <T> T wrap(Class<T> type, Object inner, Around around) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) ->
+                around.call(method, args, () -> {
+                    try {
+                        return method.invoke(inner, args);
+                    } catch (InvocationTargetException e) {
+                        if (e.getCause() instanceof Error) {
+                            throw (Error) e.getCause();
+                        }
+                        throw (Exception) e.getCause();
+                    }
+                })));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.waterwheel.launcher;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.flink.api.common.JobStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows in the state storage that a job lives, and cancels it when it finds the marker there. It needs no agent. */
+final class Heartbeat {
+    private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    /** Flink waits for the end of a job in the main thread of its scheduler. */
+    private static final Duration END_LIMIT = Duration.ofSeconds(5);
+
+    /** The runs whose first job has finished, by their directories. A program can start further jobs after that. */
+    private static final Set<String> FINISHED = ConcurrentHashMap.newKeySet();
+
+    private final Fence fence;
+    private final Callable<?> cancel;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile String state = "running";
+    private boolean failing;
+
+    Heartbeat(Fence fence, Callable<?> cancel) {
+        this.fence = fence;
+        this.cancel = cancel;
+        Fence.THREADS.submit(() -> {
+            do {
+                beat();
+            } while (!ended.await(fence.setup.beatMillis, TimeUnit.MILLISECONDS));
+            return null;
+        });
+    }
+
+    private void beat() {
+        try {
+            try {
+                write(fence.pass(LIMIT), LIMIT);
+            } catch (Fenced e) {
+                cancel.call();
+            }
+            failing = false;
+        } catch (Exception e) {
+            if (!failing) {
+                LOG.warn("The job's heartbeat failed", e);
+            }
+            failing = true;
+        }
+    }
+
+    /** Repeats the probes of witnesses, which shows them that they share this storage and not a copy of it. */
+    private void write(List<String> records, Duration limit) throws IOException {
+        TermFiles files = fence.setup.files();
+        Fence.within(limit, () -> TermFiles.write(files.alive(), Answer.JSON.writeValueAsString(Map.of(
+                "run", fence.setup.run(), "beat", UUID.randomUUID().toString(), "every", fence.setup.beatMillis, "probes", files.probes(records),
+                "state", FINISHED.contains(fence.setup.directory) ? "finished" : state))));
+    }
+
+    /** Records the end of the job. Returns whether Flink may delete checkpoints, as it does for that status. */
+    boolean end(JobStatus status) {
+        ended.countDown();
+        boolean finished = status == JobStatus.FINISHED && !fence.stoppedByAgent();
+        if (finished) {
+            FINISHED.add(fence.setup.directory);
+        }
+        try {
+            if (status.isGloballyTerminalState()) { // else another JobManager may go on with it
+                state = status == JobStatus.FINISHED ? "stopped" : "ended";
+                write(List.of(), END_LIMIT);
+            }
+            fence.pass(END_LIMIT);
+        } catch (IOException e) {
+            LOG.info("The job's checkpoints are kept: {}", e.getMessage());
+            return false;
+        }
+        return !finished; // a failover continues from the last one, and so repeats nothing
+    }
+}

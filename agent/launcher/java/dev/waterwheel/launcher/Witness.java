@@ -1,0 +1,62 @@
+package dev.waterwheel.launcher;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * Answers what the state storage shows of a term in another cluster. Arguments: the job's directory, that term, the term of this
+ * run, and "watch" or "fence". To fence is to end all earlier terms with a marker, before anything is read.
+ */
+public final class Witness {
+    private Witness() {}
+
+    public static void main(String[] args) throws Exception {
+        Path job = new Path(args[0]);
+        int term = Integer.parseInt(args[1]);
+        TermFiles files = new TermFiles(job, term);
+        boolean fence = args[3].equals("fence");
+        int own = Integer.parseInt(args[2]);
+        Path written = TermFiles.write(fence ? new TermFiles(job, own - 1).marker() : files.probe(own), "");
+        if (!fence) {
+            for (String probe : files.probes(files.names())) {
+                if (!probe.equals(written.getName())) {
+                    written.getFileSystem().delete(new Path(written.getParent(), probe), false);
+                }
+            }
+        }
+        String text = TermFiles.read(files.alive());
+        JsonNode beat = parse(text);
+        Map<String, Object> answer = new HashMap<>();
+        if (text != null) {
+            answer.put("beat", Jar.hash(text));
+            answer.put("run", beat.path("run").asInt());
+            answer.put("every", beat.path("every").asLong());
+            answer.put("state", beat.path("state").asText());
+            answer.put("echo", beat.path("probes").toString().contains('"' + written.getName() + '"'));
+            answer.put("age", writtenAt(written) - writtenAt(files.alive())); // both by the storage's clock
+        }
+        LastRun last = LastRun.of(job, term);
+        answer.put("lastRun", last.number);
+        answer.put("origin", last.origin);
+        boolean ended = beat.path("run").asInt() > last.number || beat.path("run").asInt() == last.number && beat.path("state").asText().equals("ended");
+        answer.put("stopping", fence && !ended && last.stopping());
+        Answer.give(answer);
+    }
+
+    /** Where files are written in place, a reader can see half of one. */
+    private static JsonNode parse(String text) {
+        try {
+            return Answer.JSON.readTree(text == null ? "" : text);
+        } catch (JsonProcessingException e) {
+            return Answer.JSON.missingNode();
+        }
+    }
+
+    private static long writtenAt(Path file) throws IOException {
+        return file.getFileSystem().getFileStatus(file).getModificationTime();
+    }
+}

@@ -1,0 +1,59 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Fencing is what is known of the fence in a job's JobManager.
+type Fencing struct {
+	Run   flink.Run   `json:",omitzero"` // that told Fence
+	Fence flink.Fence `json:",omitzero"`
+	Ended int32       `json:",omitzero"` // the term that a failover has ended: no run of it can start any more
+}
+
+// askOfFence names the run to ask whether it has a fence, and the one whose fence may cancel it.
+func (m Memory) askOfFence() (unknown, cancelable flink.Run) {
+	c := m.Current
+	if live(c) && c.Phase == PhaseProven && m.Fencing.Run != c.Run {
+		unknown = c.Run
+	}
+	if live(c) && c.CancelSince.IsZero() {
+		cancelable = c.Run
+	}
+	return unknown, cancelable
+}
+
+func (p *ledger) noteFence(c *RunRecord, j flink.JobObserved) {
+	if j.Fence.Known() {
+		p.m.Fencing.Run, p.m.Fencing.Fence = c.Run, j.Fence
+	}
+}
+
+// fence is what the status says. Until a new run has told, that of the run before stands.
+func (p *facts) fence() flink.Fence {
+	f := p.m.Fencing.Fence
+	if c := p.m.Current; c != nil && c.Elsewhere != "" && f.Known() {
+		f.Limits = append(slices.Clip(f.Limits), flink.LimitElsewhere)
+	}
+	return f
+}
+
+// endFenced records that a run's fence has ended its job. That is no failure of the job.
+func (p *ledger) endFenced(c *RunRecord) {
+	p.end(c, EndCanceled, &flink.Cause{Message: takenOver})
+	p.m.Fencing.Ended = c.Run.Term
+}
+
+func (p *facts) fenced() bool { return p.m.Fencing.Ended > 0 && p.m.Fencing.Ended >= p.order.Term }
+
+// restFenced keeps a job stopped until the hub gives it another term.
+func restFenced(p *pass, _ *RunRecord) *Plan {
+	if !p.fenced() || p.suspend() {
+		return nil
+	}
+	p.staysDown()
+	return p.say(Fenced, flink.Failed, fmt.Sprintf(stoppedByFence, p.order.Name), said{stalled: string(Fenced), requeue: lookAgain})
+}

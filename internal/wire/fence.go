@@ -1,0 +1,49 @@
+package wire
+
+import (
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+// maxLimits is more than a run can have.
+const maxLimits = 20
+
+func fenceToProto(f flink.Fence) *flinkv1.Fence {
+	if f.Equal(flink.Fence{}) {
+		return nil
+	}
+	p := flinkv1.Fence_builder{On: f.On, RepeatingSinks: list(f.Repeating)}
+	for _, l := range f.Limits {
+		p.Limits = append(p.Limits, string(l))
+	}
+	return p.Build()
+}
+
+func fenceFromProto(p *flinkv1.Fence) flink.Fence {
+	sinks, limits := p.GetRepeatingSinks(), p.GetLimits()
+	f := flink.Fence{On: p.GetOn(), Repeating: list(sinks[:min(len(sinks), flink.MaxRepeating)])}
+	for _, l := range limits[:min(len(limits), maxLimits)] {
+		f.Limits = append(f.Limits, flink.Limit(l))
+	}
+	return f
+}
+
+func signToProto(s flink.LifeSign) *flinkv1.Sign {
+	if s == (flink.LifeSign{}) {
+		return nil
+	}
+	return flinkv1.Sign_builder{
+		Request: s.Request, State: s.State, Every: durationpb.New(s.Every), Age: durationpb.New(s.Age), Watched: durationpb.New(s.Watched), Interrupted: s.Interrupted,
+		Storage: s.Storage, Marked: s.Marked, Stopping: s.Stopping, Run: s.Run, Origin: s.Origin,
+	}.Build()
+}
+
+func signFromProto(p *flinkv1.Sign) flink.LifeSign {
+	return flink.LifeSign{
+		Request: p.GetRequest(), State: p.GetState(), Every: p.GetEvery().AsDuration(), Age: p.GetAge().AsDuration(),
+		Watched: p.GetWatched().AsDuration(), Interrupted: p.GetInterrupted(), Storage: p.GetStorage(), Marked: p.GetMarked(),
+		Stopping: p.GetStopping(), Run: p.GetRun(), Origin: p.GetOrigin(),
+	}
+}
