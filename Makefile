@@ -128,23 +128,26 @@ STATUS := KafkaStatus|KafkaMetrics|KafkaScaling|Alerts
 CLUSTER := Kubectl|Outage|JobManager|Why
 INSTALL := Helm|Certificates|Pod
 REPLICAS := Replicas
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|FlinkVersion)'
+FENCE := Fence
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
 scenarios.host-kafka := -tags e2e -run '^Test($(KAFKA))' -skip '^Test($(STATUS))'
 scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
 scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
+scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
 scenarios.versions := -tags e2e -short -run '^TestFlinkVersion'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka$$'
-scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS))'
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))' -skip '^Test($(MOVES))'
 scenarios.kind-moves := -tags e2e,kind -run '^Test($(MOVES))'
 scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
-PARTS := packages console postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas
+scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
+PARTS := packages console postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence
 PART ?= $(PARTS)
 
 .PHONY: test-long
@@ -257,7 +260,7 @@ bench: ## benchmarks of packages
 	go test -run '^$$' -bench . -benchmem ./...
 
 .PHONY: bench-jobs
-bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a Kafka job's output at an edit, a move, a lost JobManager; on kind, or FLAGS='-host -rounds 1'
+bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a Kafka job's output at an edit, a move, a lost JobManager or cluster; on kind, or FLAGS='-host -rounds 1'
 	go test -tags e2e -v -count=1 -timeout 3h ./e2e/bench/jobs $(FLAGS)
 
 .PHONY: bench-hub

@@ -38,7 +38,7 @@ func TestOutageOfARestartedNode(t *testing.T) {
 	job.CheckLedger(t)
 }
 
-// While the node is frozen, each row is written once. When it wakes, its run may commit rows before the agent stops it.
+// When the node wakes, the fence keeps its run from committing.
 func TestFailoverFromAFrozenNode(t *testing.T) {
 	env := setup(t)
 	job := env.NewJob("frozen").Start(t)

@@ -49,6 +49,7 @@ func TestACutOffClusterSparesItsSuccessor(t *testing.T) {
 	env := setup(t)
 	job := env.NewJob("successor")
 	job.Spec.Extra = "  snapshots: {every: 1m, keep: 1}"
+	job.Spec.JavaOptions = append(job.Spec.JavaOptions, "-Dwaterwheel.fence=off") // so the job goes on in the first cluster
 	before := job.Start(t).WaitCheckpoint(t)
 	heal := env.Partition(t, env.Clusters[0])
 	job.CheckUndisturbed(t, before, silence)
@@ -60,5 +61,8 @@ func TestACutOffClusterSparesItsSuccessor(t *testing.T) {
 	job.CheckFromSavepoint(t)
 	heal()
 	job.WaitProcesses(t, env.Clusters[0], 0)
-	job.CheckLedger(t)
+	job.Suspend(t)
+	if report := job.Ledger(t); report.Repeats == 0 || report.Gaps+report.Violations > 0 {
+		t.Errorf("without a fence, rows are repeated and none is missing; got %s", report)
+	}
 }

@@ -23,6 +23,7 @@ func TestFlinkVersion(t *testing.T) {
 	t.Run("sql", TestSQLEditsOfEachKindOfQuery)
 	t.Run("connectors", TestConnectorsLoad)
 	t.Run("kafka", TestKafka)
+	t.Run("fence", TestFenceWithKafka)
 }
 
 func testLauncherCompiles(t *testing.T) {

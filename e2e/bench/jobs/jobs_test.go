@@ -62,8 +62,7 @@ func TestGaps(t *testing.T) {
 
 func measure(t *testing.T, s setting, results *table) {
 	env, broker := setup(t, s)
-	job := broker.NewJob(t, env, "in", "out")
-	job.Spec.Sizing, job.Spec.JavaOptions = sizing, nil
+	job := newJob(t, env, broker, "out")
 	if s.stateMiB > 0 {
 		addBallast(t, broker, job, s.stateMiB)
 	}
