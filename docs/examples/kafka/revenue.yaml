@@ -22,7 +22,7 @@ spec:
     CREATE TABLE revenue (product STRING, sold BIGINT, cents BIGINT) WITH (
       'connector' = 'kafka', 'topic' = 'revenue', 'format' = 'json',
       'properties.bootstrap.servers' = '$(DEV_KAFKA)',
-      'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = 'revenue',
+      'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = 'revenue-$(WATERWHEEL_TERM)-tx',
       'properties.transaction.timeout.ms' = '900000');
 
     INSERT INTO revenue
