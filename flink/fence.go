@@ -64,7 +64,7 @@ const (
 )
 
 var limitSentences = map[Limit]string{
-	LimitOlderRun:          "An older agent started the job's Flink, so it has no fence until it is restarted.",
+	LimitOlderRun:          "An older agent started the job's Flink, so it has no fence. A restart brings one; in a shared Flink, a new name in spec.shareWith.",
 	LimitFlinkBuild:        "The fence does not fit this build of Flink, so the job runs without it. The JobManager's log has the cause.",
 	LimitSwitchedOff:       "The fence is switched off by -Dwaterwheel.fence=off.",
 	LimitNoStorage:         "The job has no state storage, so it has no fence.",
@@ -121,6 +121,7 @@ type LifeSign struct {
 	Watched     time.Duration `json:",omitzero"` // without a new one and without an error, by the witness's clock
 	Interrupted bool          `json:",omitzero"` // the storage failed at some time, perhaps for the other term too
 	Storage     string        `json:",omitzero"` // empty: not known
+	SamePrefix  bool          `json:",omitzero"` // the program gives a Kafka sink the same prefix in both terms
 
 	Marked   bool   `json:",omitzero"` // the term has its marker
 	Stopping bool   `json:",omitzero"` // it announced a stop whose savepoint can still come, and commit

@@ -57,15 +57,16 @@ func (c *Client) stop(ctx context.Context, endpoint, jobID, triggerID string, bo
 // marker that ends all earlier terms. A shared Flink of an older agent cannot do either, and sees nothing.
 func (c *Client) Witness(ctx context.Context, endpoint, directory string, watched, own int32, fence bool) (failover.Look, error) {
 	var a struct {
-		Beat     string `json:"beat"`
-		Run      int32  `json:"run"`
-		Every    int64  `json:"every"`
-		State    string `json:"state"`
-		Echo     bool   `json:"echo"`
-		Age      int64  `json:"age"`
-		LastRun  int32  `json:"lastRun"`
-		Origin   string `json:"origin"`
-		Stopping bool   `json:"stopping"`
+		Beat       string `json:"beat"`
+		Run        int32  `json:"run"`
+		Every      int64  `json:"every"`
+		State      string `json:"state"`
+		Echo       bool   `json:"echo"`
+		Age        int64  `json:"age"`
+		LastRun    int32  `json:"lastRun"`
+		Origin     string `json:"origin"`
+		Stopping   bool   `json:"stopping"`
+		SamePrefix bool   `json:"samePrefix"`
 	}
 	how := "watch"
 	if fence {
@@ -79,7 +80,7 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 	}
 	l := failover.Look{
 		Beat: a.Beat, BeatRun: a.Run, Every: time.Duration(a.Every) * time.Millisecond, Age: time.Duration(a.Age) * time.Millisecond,
-		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping,
+		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping, SamePrefix: a.SamePrefix,
 	}
 	// Programs can write to the storage, and these two reach the hub as they are.
 	switch a.State {

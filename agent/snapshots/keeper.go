@@ -132,7 +132,7 @@ func (k *Keeper) job(uid string) *job {
 // stands by. It says when to look again.
 func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen flink.Observed) time.Time {
 	if m.Next != nil {
-		return k.survey(ctx, o, m.Next.Run, seen)
+		return k.survey(ctx, o, m, seen)
 	}
 	j, when, now := k.job(o.UID), situationOf(o, m), time.Now()
 	j.watch = failover.Watch{}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -29,8 +30,8 @@ type Witness interface {
 }
 
 // survey reads what another cluster leaves of a job that may continue here. The run that stands by does that.
-func (k *Keeper) survey(ctx context.Context, o flink.Order, run flink.Run, seen flink.Observed) time.Time {
-	j, now := k.job(o.UID), time.Now()
+func (k *Keeper) survey(ctx context.Context, o flink.Order, m plan.Memory, seen flink.Observed) time.Time {
+	j, run, now := k.job(o.UID), m.Next.Run, time.Now()
 	i := slices.IndexFunc(o.Requests, func(r flink.Request) bool {
 		return r.Verb == flink.StandBy && r.Below != "" && now.Before(r.NotAfter) && !slices.Contains(j.copied, r.ID)
 	})
@@ -39,6 +40,9 @@ func (k *Keeper) survey(ctx context.Context, o flink.Order, run flink.Run, seen 
 		return now.Add(never)
 	}
 	r := o.Requests[i]
+	if checked := m.Trial != nil && m.Trial.ID == r.ID && m.Trial.Passed; r.Watch > 0 && !checked {
+		return now.Add(never) // a marker stops a job that may still work, and only the check knows the program's Kafka prefixes
+	}
 	if j.surveyed != r.ID {
 		j.surveyed, j.nextAt, j.failures, j.stored, j.more = r.ID, now, 0, nil, 0
 	}

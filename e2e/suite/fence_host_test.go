@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"bytes"
 	"context"
 	"math/rand/v2"
 	"os"
@@ -47,7 +48,14 @@ func TestFenceAbortsOpenTransactions(t *testing.T) {
 	if f := p.job.Flink(t); f.Checkpoints > 0 {
 		t.Fatalf("the first term has a checkpoint: %+v", f)
 	}
+	record := stored(t, p.env, "fences/t1.sinks")[0]
+	prefixes, err := os.ReadFile(record)
+	framework.Must(t, err)
+	framework.Must(t, os.WriteFile(record, bytes.Replace(prefixes, []byte("-1-tx"), []byte("-2-tx"), 1), 0o600)) // as if it were fixed
+
 	p.env.Crash(t, p.env.Clusters[0])
+	p.job.WaitWhy(t, "The prefix of its Kafka transactions lacks the term")
+	framework.Must(t, os.WriteFile(record, prefixes, 0o600))
 	waitFailedOver(t, p.job, p.env.Clusters[1])
 	t.Log(p.out.Check(t, p.in))
 }

@@ -42,6 +42,8 @@ func Decide(c Case) (now bool, held string) {
 		return false, "Its job has finished there."
 	case s.Storage == flink.StorageCopy:
 		return false, CopySentence
+	case s.SamePrefix:
+		return false, flink.LimitKafkaPrefix.Sentence()
 	}
 	return silent >= needed, ""
 }

@@ -9,16 +9,17 @@ import (
 
 // Look is what a JobManager read of another term at one time.
 type Look struct {
-	Beat     string // differs for each heartbeat; empty: there is none
-	BeatRun  int32  // that wrote it
-	State    string
-	Every    time.Duration
-	Age      time.Duration
-	Echo     bool  // it repeats the probe of this witness
-	LastRun  int32 // whose job began
-	Origin   string
-	Marked   bool
-	Stopping bool
+	Beat       string // differs for each heartbeat; empty: there is none
+	BeatRun    int32  // that wrote it
+	State      string
+	Every      time.Duration
+	Age        time.Duration
+	Echo       bool  // it repeats the probe of this witness
+	LastRun    int32 // whose job began
+	Origin     string
+	Marked     bool
+	Stopping   bool
+	SamePrefix bool
 }
 
 // beatsToEcho is how many heartbeats may lack the probe. The first may have been under way when it was written.
@@ -52,6 +53,7 @@ func (w Watch) Saw(l Look, now time.Time) Watch {
 	s.State, s.Every, s.Watched = l.State, l.Every, now.Sub(w.since).Round(time.Millisecond)
 	s.Age = max(l.Age, s.Watched)
 	s.Marked, s.Stopping, s.Run, s.Origin = l.Marked, l.Stopping, l.LastRun, l.Origin
+	s.SamePrefix = l.SamePrefix
 	if l.LastRun > l.BeatRun { // an older agent has started a run since
 		s.State = ""
 	}

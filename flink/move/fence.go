@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -28,6 +29,14 @@ func (m Move) waitForFence(f Facts) Move {
 		return m.askAgain(f, fmt.Sprintf("the other cluster has not fenced the job within %s: %s", PrepareWithin, orNothing(f.Target.Message)))
 	}
 	return m
+}
+
+// origin is what the source's last run started from. A program can write that record, so it counts only within the job's own state.
+func (m Move) origin(s flink.LifeSign) string {
+	if strings.HasPrefix(s.Origin, m.Below+"/") && !strings.Contains(s.Origin, "/../") {
+		return s.Origin
+	}
+	return m.Snapshot
 }
 
 // mayLeave reports whether a failover may go on from another snapshot than the one that it chose behind the fence. The lost cluster

@@ -86,7 +86,7 @@ func (m Move) newest(have flink.Inventory, f Facts) (path string, at time.Time, 
 	best, ok := byTerm[m.Term]
 	switch {
 	case sign.Origin != "" && best.Writer("").Run < sign.Run: // its last run has given up what the one before saved later
-		return sign.Origin, time.Time{}, true
+		return m.origin(sign), time.Time{}, true
 	case ok:
 		return best.Path, best.At, true
 	}

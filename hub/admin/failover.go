@@ -20,7 +20,7 @@ func showAutoFailover(job store.Job, row store.StatusRow, p *flinkv1.JobStatus) 
 		return
 	case job.FailoverWaits != "" && p.GetFreshness() == Stale:
 		kind, message = flink.ConditionFailoverWaits, fmt.Sprintf(
-			"Cluster %s is silent, and the automatic failover waits for a person. %s If the cluster is down: `waterwheel failover %[1]s --to CLUSTER --confirm-it-is-down`",
+			"Cluster %s is silent, and the automatic failover waits for a person. %s An operator of the hub sees the plan for all its jobs with `waterwheel failover %[1]s`",
 			p.GetCluster(), job.FailoverWaits)
 	case (fence.Known() || row.Status.State == flink.Running && row.Features&feed.Fences == 0) && len(fence.Sentences()) > 0:
 		kind, message = flink.ConditionAutoFailoverRefused, "Automatic failover is refused. "+strings.Join(fence.Sentences(), " ")

@@ -111,6 +111,8 @@ func (f *Fleet) step(ctx context.Context, view *store.View, j store.Job, c store
 		f.hold(ctx, j, "")
 	case limit != "":
 		f.holdIf(ctx, j, away >= after, limit)
+	case j.Move != nil && j.Move.Kind == move.Rescue && j.Move.Canceled && time.Since(j.Move.Since) < away:
+		f.hold(ctx, j, "Its failover was canceled.")
 	case j.Moving() && j.Move.From == c.UID && (j.Move.Phase == move.Preparing || j.Move.Phase == move.Releasing):
 		if away >= after && !j.Move.Canceled { // it cannot end without that cluster
 			_, err := f.Watches.CancelMove(ctx, "hub", j.Tenant, j.Name)

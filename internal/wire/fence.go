@@ -36,7 +36,7 @@ func signToProto(s flink.LifeSign) *flinkv1.Sign {
 	}
 	return flinkv1.Sign_builder{
 		Request: s.Request, State: s.State, Every: durationpb.New(s.Every), Age: durationpb.New(s.Age), Watched: durationpb.New(s.Watched), Interrupted: s.Interrupted,
-		Storage: s.Storage, Marked: s.Marked, Stopping: s.Stopping, Run: s.Run, Origin: s.Origin,
+		Storage: s.Storage, Marked: s.Marked, Stopping: s.Stopping, Run: s.Run, Origin: s.Origin, SamePrefix: s.SamePrefix,
 	}.Build()
 }
 
@@ -44,6 +44,6 @@ func signFromProto(p *flinkv1.Sign) flink.LifeSign {
 	return flink.LifeSign{
 		Request: p.GetRequest(), State: p.GetState(), Every: p.GetEvery().AsDuration(), Age: p.GetAge().AsDuration(),
 		Watched: p.GetWatched().AsDuration(), Interrupted: p.GetInterrupted(), Storage: p.GetStorage(), Marked: p.GetMarked(),
-		Stopping: p.GetStopping(), Run: p.GetRun(), Origin: p.GetOrigin(),
+		Stopping: p.GetStopping(), Run: p.GetRun(), Origin: p.GetOrigin(), SamePrefix: p.GetSamePrefix(),
 	}
 }

@@ -5864,6 +5864,7 @@ type Sign struct {
 	xxx_hidden_Stopping    bool                   `protobuf:"varint,9,opt,name=stopping"`
 	xxx_hidden_Run         int32                  `protobuf:"varint,10,opt,name=run"`
 	xxx_hidden_Origin      string                 `protobuf:"bytes,11,opt,name=origin"`
+	xxx_hidden_SamePrefix  bool                   `protobuf:"varint,12,opt,name=same_prefix,json=samePrefix"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -5970,6 +5971,13 @@ func (x *Sign) GetOrigin() string {
 	return ""
 }
 
+func (x *Sign) GetSamePrefix() bool {
+	if x != nil {
+		return x.xxx_hidden_SamePrefix
+	}
+	return false
+}
+
 func (x *Sign) SetRequest(v string) {
 	x.xxx_hidden_Request = v
 }
@@ -6012,6 +6020,10 @@ func (x *Sign) SetRun(v int32) {
 
 func (x *Sign) SetOrigin(v string) {
 	x.xxx_hidden_Origin = v
+}
+
+func (x *Sign) SetSamePrefix(v bool) {
+	x.xxx_hidden_SamePrefix = v
 }
 
 func (x *Sign) HasEvery() bool {
@@ -6071,6 +6083,8 @@ type Sign_builder struct {
 	// The last run of the term whose job began, and the snapshot that it started from.
 	Run    int32
 	Origin string
+	// The program gives a Kafka sink the same prefix in both terms.
+	SamePrefix bool
 }
 
 func (b0 Sign_builder) Build() *Sign {
@@ -6088,6 +6102,7 @@ func (b0 Sign_builder) Build() *Sign {
 	x.xxx_hidden_Stopping = b.Stopping
 	x.xxx_hidden_Run = b.Run
 	x.xxx_hidden_Origin = b.Origin
+	x.xxx_hidden_SamePrefix = b.SamePrefix
 	return m0
 }
 
@@ -7598,7 +7613,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\atrouble\x18\x04 \x01(\tR\atrouble\x12\x16\n" +
 	"\x06copied\x18\x05 \x03(\tR\x06copied\x12=\n" +
 	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\x12-\n" +
-	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\xe3\x02\n" +
+	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\x84\x03\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
@@ -7611,7 +7626,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bstopping\x18\t \x01(\bR\bstopping\x12\x10\n" +
 	"\x03run\x18\n" +
 	" \x01(\x05R\x03run\x12\x16\n" +
-	"\x06origin\x18\v \x01(\tR\x06origin\"|\n" +
+	"\x06origin\x18\v \x01(\tR\x06origin\x12\x1f\n" +
+	"\vsame_prefix\x18\f \x01(\bR\n" +
+	"samePrefix\"|\n" +
 	"\x0eSnapshotResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\arefused\x18\x02 \x01(\tR\arefused\x12\x14\n" +

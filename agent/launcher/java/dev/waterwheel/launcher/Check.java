@@ -6,6 +6,7 @@ import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.program.PackagedProgram;
 import org.apache.flink.client.program.PackagedProgramUtils;
 import org.apache.flink.client.program.ProgramInvocationException;
+import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -47,6 +48,7 @@ public final class Check {
             if (snapshot != null && !args[0].equals(SQL)) {
                 graph.setJobName(Answer.JSON.writeValueAsString(State.compare(snapshot, graph, program.getUserCodeClassLoader())));
             }
+            FenceSetup.noteChecked(graph, env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY));
             compileOperators(graph, program.getUserCodeClassLoader());
             env.executeAsync(graph);
         }

@@ -3,6 +3,8 @@ package dev.waterwheel.launcher;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.api.dag.Pipeline;
@@ -17,6 +19,7 @@ final class FenceSetup {
     private static final String KEY = "waterwheel.fence";
     private static final Pattern RUN = Pattern.compile(".*/t([0-9]{1,9})/r([0-9]{1,10})/checkpoints");
     private static final long FASTEST_BEAT = 2_000, SLOWEST_BEAT = 10_000;
+    private static final Map<String, List<String>> CHECKED = new ConcurrentHashMap<>();
 
     /** Of the run's checkpoints, as the agent named it; empty: the job has no state storage. */
     public String directory = "";
@@ -35,6 +38,9 @@ final class FenceSetup {
     /** Of the transactions of its Kafka sinks. */
     public List<String> prefixes = new ArrayList<>();
 
+    /** The ids of its transactions are used again, so their numbers are not those of checkpoints. */
+    public boolean pooled;
+
     /** Gives a job its setup. If that fails, the job runs without a fence, and its status says so. */
     static void attach(Pipeline pipeline, Configuration given, String directory, ClassLoader classes) {
         if (!(pipeline instanceof StreamGraph)) {
@@ -51,6 +57,25 @@ final class FenceSetup {
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(FenceSetup.class).warn("The fence does not fit this job, which runs without it", e);
         }
+    }
+
+    /** Keeps the Kafka prefixes of a program that is only checked, for {@link #checkedPrefixes}. */
+    static void noteChecked(StreamGraph graph, String directory) {
+        Matcher run = RUN.matcher(String.valueOf(directory));
+        FenceSetup setup = new FenceSetup();
+        try {
+            Sinks.read(graph, setup);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            return; // its start will report that
+        }
+        if (run.matches() && !setup.prefixes.isEmpty()) {
+            CHECKED.put(new Path(directory).getParent().getParent().getParent().getName(), setup.prefixes);
+        }
+    }
+
+    /** Those of the last check of the job with a directory. */
+    static List<String> checkedPrefixes(Path job) {
+        return CHECKED.getOrDefault(job.getName(), List.of());
     }
 
     private void read(StreamGraph graph, Configuration config, String checkpoints) {

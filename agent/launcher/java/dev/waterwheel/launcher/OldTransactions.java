@@ -85,7 +85,8 @@ final class OldTransactions {
             if (term == 0 || term < wrote || term >= setup.term()) {
                 continue;
             }
-            long number = origin == null || wrote > 0 && term > wrote ? -1 : origin.getCheckpointID();
+            // Each Flink that can pool ids commits what it restores before it takes a checkpoint.
+            long number = origin == null || setup.pooled || wrote > 0 && term > wrote ? -1 : origin.getCheckpointID();
             for (String prefix : Answer.JSON.readValue(TermFiles.read(new TermFiles(setup.job(), term).sinks()), String[].class)) {
                 spared.merge(prefix, number, Math::max);
             }

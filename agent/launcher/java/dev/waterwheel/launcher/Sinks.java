@@ -37,7 +37,9 @@ final class Sinks {
             } else if (prefix instanceof String && value(sink, "kafkaProducerConfig") instanceof Properties) {
                 setup.prefixes.add((String) prefix);
                 clients.add((Properties) value(sink, "kafkaProducerConfig"));
-                if (!hasTerm((String) prefix, setup.term(), value(sink, "transactionNamingStrategy")) && !setup.limits.contains("KafkaPrefix")) {
+                boolean pooled = String.valueOf(value(sink, "transactionNamingStrategy")).equals("POOLING");
+                setup.pooled |= pooled;
+                if (!hasTerm((String) prefix, setup.term(), pooled) && !setup.limits.contains("KafkaPrefix")) {
                     setup.limits.add("KafkaPrefix");
                 }
             }
@@ -45,9 +47,12 @@ final class Sinks {
         return clients;
     }
 
-    /** With POOLING, Flink aborts each transaction whose id begins with the prefix: that of term 1 must not begin that of term 12. */
-    private static boolean hasTerm(String prefix, int term, Object naming) {
-        return prefix.matches("(.*[^0-9])?" + term + (String.valueOf(naming).equals("POOLING") ? "[^0-9].*" : "([^0-9].*)?"));
+    /**
+     * A number behind a letter, as in clicks-v1, is more likely a version. With POOLING, Flink aborts each transaction whose id
+     * begins with the prefix: that of term 1 must not begin that of term 12.
+     */
+    private static boolean hasTerm(String prefix, int term, boolean pooled) {
+        return prefix.matches("(.*[^0-9A-Za-z])?(t|term)?" + term + (pooled ? "[^0-9].*" : "([^0-9].*)?"));
     }
 
     /** Null: the node is no sink. */

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
@@ -38,6 +39,12 @@ public final class Witness {
             answer.put("state", beat.path("state").asText());
             answer.put("echo", beat.path("probes").toString().contains('"' + written.getName() + '"'));
             answer.put("age", writtenAt(written) - writtenAt(files.alive())); // both by the storage's clock
+        }
+        List<String> prefixes = FenceSetup.checkedPrefixes(job);
+        for (JsonNode old : parse(prefixes.isEmpty() ? null : TermFiles.read(files.sinks()))) {
+            if (prefixes.contains(old.asText())) {
+                answer.put("samePrefix", true);
+            }
         }
         LastRun last = LastRun.of(job, term);
         answer.put("lastRun", last.number);
