@@ -81,6 +81,9 @@ func (f *Fleet) rescued(j store.Job, p place.Planned, fence flink.Fence, to stri
 	if why := f.cannotFence(j, to); why != "" && fence.On {
 		limits = append(limits, "Cluster "+p.To+" cannot fence the job: "+why+".")
 	}
+	if f.sign(j).SamePrefix && !slices.Contains(fence.Limits, flink.LimitKafkaPrefix) {
+		limits = append(limits, flink.LimitKafkaPrefix.Sentence())
+	}
 	if out = append(out, limits...); p.Fenced && len(limits) == 0 && j.RunningSpec().Stateful() {
 		out = append(out, "Its sinks have transactions, so nothing is written twice.")
 	}

@@ -229,6 +229,7 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 		d.kind = move.Rescue // nobody is left to be asked
 	}
 	j.Moves = allMoves(*j)
+	sign := s.store.Sign(*j, t.Now())
 	if j.Watched() && j.Trial.To == d.to.UID && d.kind == move.Rescue && j.Trial.Arrival == j.LastTerm && j.Trial.Term == a.Term {
 		d.term = j.Trial.Arrival // the run that stands by belongs to it
 	}
@@ -237,6 +238,9 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 	}
 	j.FailoverWaits = ""
 	m := s.departs(t, j, a, d)
+	if beat := t.Now().Add(-sign.Age); d.kind == move.Rescue && sign.State != "" && beat.After(m.StopsAt) {
+		m.StopsAt = beat // it has worked for longer than its agent could report
+	}
 	j.Move = &m
 	t.Note("to " + d.to.Name)
 	return s.carryOut(t, j, a)
