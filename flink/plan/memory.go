@@ -35,8 +35,6 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
-	Fencing Fencing `json:",omitzero"`
-
 	StartedFrom int32 // the restart whose named snapshot a run has started from
 
 	Said Said // what was said last, for the times in conditions and transitions
@@ -54,6 +52,7 @@ type Starts struct {
 // Warnings are what a person is told until a later run makes it untrue.
 type Warnings struct {
 	Instability Instability `json:",omitzero"`
+	Fencing     Fencing     `json:",omitzero"`
 
 	Old  *OldState `json:",omitempty"` // nil: the job was never given to a later major version of Flink
 	Loss *Loss     `json:",omitempty"` // nil: no output is known to be missing

@@ -124,6 +124,14 @@ var verbs = map[string]func(s *script, rest string) error{
 	"cancel": func(s *script, _ string) error {
 		return s.withJob(func(s *script, r *run) { r.job.become(flink.JobCanceled, s.w.now) })
 	},
+	"marker": func(s *script, state string) error { // of a failover ends the job, in a state
+		return s.withJob(func(s *script, r *run) {
+			r.job.become(state, s.w.now)
+			r.job.cause = &flink.Cause{Class: flink.FencedClass, At: s.w.now}
+			s.w.failTriggers(r, "the job has ended")
+		})
+	},
+	"next-term": func(s *script, _ string) error { s.w.order.Term++; return nil },
 	"main": func(s *script, rest string) error { // running, finished, none; failed and why
 		state, why, _ := strings.Cut(rest, " ")
 		for _, r := range s.w.runs {
@@ -575,6 +583,8 @@ func (s *script) setFault(rest string) error {
 		f.tmExits = true
 	case "stop-fails":
 		f.stopFails = true
+	case "stop-fails-saved":
+		f.stopSaved = true
 	case "stuck":
 		f.stuck = true
 		return s.withJob(func(s *script, r *run) {

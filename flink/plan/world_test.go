@@ -72,6 +72,7 @@ type faults struct {
 	saveNever  *flink.Cause   // all savepoints fail, while set
 	saveStuck  bool           // savepoints stay in progress
 	stopFails  bool           // a task is lost once the savepoint of the next stop is written
+	stopSaved  bool           // a task is lost after the savepoint of a stop has committed, and the fence ends the job
 	unreadable string         // listing the state storage fails, while set
 	undead     string         // EndRun ends nothing of this run, while set, or of "all"
 	crashes    string         // last words of every JobManager that starts in Kubernetes, while set
@@ -354,6 +355,12 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 		}
 		j.latest = flink.Snapshot{Path: path, Kind: flink.KindSavepoint, CompletedAt: w.now}
 		w.commit(r, j)
+		if w.fault.stopSaved {
+			t.location, t.failure = "", &flink.Cause{Class: "org.apache.flink.util.FlinkException", Message: "a task was lost"}
+			j.become(flink.JobFailed, w.now)
+			j.cause = &flink.Cause{Class: flink.SavedClass, At: w.now}
+			return
+		}
 		w.finish(r, j)
 	}
 }

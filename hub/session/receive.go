@@ -308,6 +308,7 @@ func trim(st *flink.Status) {
 	}
 	st.Settled = st.Settled[max(0, len(st.Settled)-flink.MaxSettled):]
 	trimInventory(&st.Inventory)
+	trimFence(&st.Fence, &st.Inventory.Sign)
 	st.Overrides = st.Overrides[:min(len(st.Overrides), maxOverrides)]
 	for i := range st.Overrides {
 		o := &st.Overrides[i]
@@ -321,6 +322,17 @@ func trim(st *flink.Status) {
 		for k := range d.Changes {
 			shorten(&d.Changes[k].Field, &d.Changes[k].Before, &d.Changes[k].After)
 		}
+	}
+}
+
+// trimFence cuts texts only: package wire has cut the lists.
+func trimFence(f *flink.Fence, s *flink.LifeSign) {
+	shorten(&s.Request, &s.State, &s.Storage, &s.Origin)
+	for i := range f.Limits {
+		shorten((*string)(&f.Limits[i]))
+	}
+	for i := range f.Repeating {
+		shorten(&f.Repeating[i])
 	}
 }
 
