@@ -198,7 +198,7 @@ func TestSubmitThatAnswersWithAnotherIDIsAnError(t *testing.T) {
 func TestStopSendsItsTriggerIDAndMayBeAskedAgain(t *testing.T) { // §4 triggers
 	for _, version := range versions {
 		for _, recording := range []string{"stop-trigger", "stop-trigger-again"} {
-			w := newWorld(t, version).recorded(recording)
+			w := newWorld(t, version).tool(`{}`).recorded(recording)
 			if err := client().Stop(t.Context(), w.URL, job1, trig, "file:///flink/sp"); err != nil {
 				t.Errorf("%s %s: %v", version, recording, err)
 			}
@@ -207,11 +207,11 @@ func TestStopSendsItsTriggerIDAndMayBeAskedAgain(t *testing.T) { // §4 triggers
 				t.Errorf("(-want +got)\n%s", diff)
 			}
 		}
-		w := newWorld(t, version).recorded("savepoint-bad-triggerid", "POST /jobs/ID/stop")
+		w := newWorld(t, version).tool(`{}`).recorded("savepoint-bad-triggerid", "POST /jobs/ID/stop")
 		if err := client().Stop(t.Context(), w.URL, job1, trig, "x"); err == nil || !strings.Contains(err.Error(), "http 400") {
 			t.Errorf("%s: got %v", version, err)
 		}
-		w = newWorld(t, version).says("POST /jobs/ID/stop", 202, `{"request-id":"`+job3+`"}`)
+		w = newWorld(t, version).tool(`{}`).says("POST /jobs/ID/stop", 202, `{"request-id":"`+job3+`"}`)
 		if err := client().Stop(t.Context(), w.URL, job1, trig, "x"); err == nil {
 			t.Errorf("%s: another trigger's id was taken", version)
 		}
@@ -221,7 +221,7 @@ func TestStopSendsItsTriggerIDAndMayBeAskedAgain(t *testing.T) { // §4 triggers
 // TestAStopAsksForSavepointsThatTheStateBackendCanWrite: ForSt writes native ones only, and the program may have chosen it.
 func TestAStopAsksForSavepointsThatTheStateBackendCanWrite(t *testing.T) {
 	for backend, want := range map[string]any{"ForStStateBackend": "NATIVE", "EmbeddedRocksDBStateBackend": nil, "HashMapStateBackend": nil} {
-		w := newWorld(t, "2.3.0").recorded("stop-trigger").says("GET /jobs/ID/checkpoints/config", 200, `{"state_backend":"`+backend+`"}`)
+		w := newWorld(t, "2.3.0").tool(`{}`).recorded("stop-trigger").says("GET /jobs/ID/checkpoints/config", 200, `{"state_backend":"`+backend+`"}`)
 		if err := client().Stop(t.Context(), w.URL, job1, trig, "file:///flink/sp"); err != nil {
 			t.Errorf("%s: %v", backend, err)
 		}

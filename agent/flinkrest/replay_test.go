@@ -112,6 +112,14 @@ func (w *world) says(key string, status int, body string) *world {
 	return w
 }
 
+const toolCall = "POST /jars/job.jar/plan"
+
+// tool has each tool of the launcher answer with some JSON.
+func (w *world) tool(answer string) *world {
+	name, _ := json.Marshal(answer)
+	return w.says(toolCall, http.StatusOK, `{"plan":{"name":`+string(name)+`}}`)
+}
+
 func (w *world) hangs(key string) *world {
 	w.answers[key] = answer{hang: true}
 	return w
