@@ -119,7 +119,7 @@ type LifeSign struct {
 	Every       time.Duration `json:",omitzero"` // between two heartbeats
 	Age         time.Duration `json:",omitzero"` // of the last one, by the storage's clock
 	Watched     time.Duration `json:",omitzero"` // without a new one and without an error, by the witness's clock
-	Interrupted bool          `json:",omitzero"` // the storage failed at some time, perhaps for the other term too
+	Interrupted bool          `json:",omitzero"` // the storage failed since the last one, perhaps for the other term too
 	Storage     string        `json:",omitzero"` // empty: not known
 	SamePrefix  bool          `json:",omitzero"` // the program gives a Kafka sink the same prefix in both terms
 

@@ -116,6 +116,9 @@ func TestCombinations(t *testing.T) {
 	t.Parallel()
 	for _, c := range combinations {
 		t.Run(c.name, func(t *testing.T) { play(t, nil, c.steps).check(t) })
+		t.Run(c.name+", with fences", func(t *testing.T) {
+			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, c.steps).check(t)
+		})
 	}
 }
 

@@ -24,7 +24,8 @@ type fleet struct {
 	*sim.World
 	t         *testing.T
 	storage   *sim.Storage
-	disturbed int // starts, stops and ends of runs before the restore
+	equip     func(*sim.Member) // changes the clusters that join; nil: nothing
+	disturbed int               // starts, stops and ends of runs before the restore
 
 	mu      sync.Mutex // guards what follows
 	working map[flink.Run]string
@@ -91,7 +92,9 @@ func (f *fleet) join(name string, tenants ...string) *sim.Member {
 	f.t.Helper()
 	m, err := f.Join(f.t.Context(), name, func(m *sim.Member) {
 		m.Place.Tools, m.Place.Storage, m.Link.Beat = true, f.storage, 5*time.Millisecond
-		m.Tenants = tenants
+		if m.Tenants = tenants; f.equip != nil {
+			f.equip(m)
+		}
 	})
 	f.must(err)
 	sleep(5 * time.Second)

@@ -29,6 +29,7 @@ type job struct {
 	state     string // terminal state; empty: alive
 	restored  File
 	tasks     tasks
+	fence
 
 	number      int64 // of its last snapshot
 	checkpoints []File
@@ -87,6 +88,9 @@ func (j *job) advance(now time.Time) {
 		if s := j.pending(); s != nil && s.due.Before(at) {
 			at, do = s.due, j.save
 		}
+		if j.on && j.beatAt.Before(at) {
+			at, do = j.beatAt, j.heartbeat
+		}
 		if at.After(now) {
 			return
 		}
@@ -107,6 +111,10 @@ func (j *job) write(s flink.Snapshot, intermediate bool) File {
 }
 
 func (j *job) checkpoint(at time.Time) {
+	if !j.passes(at) {
+		return
+	}
+	j.leaves(footprint{origin: j.footprint().origin})
 	l, id := j.launch, j.number+1
 	path := fmt.Sprintf("%s/%s/chk-%d", config.DirsOf(l.Spec, l.Tenant, l.Run, "").Checkpoints, l.Run.JobID(), id)
 	j.write(flink.Snapshot{Path: path, Kind: flink.KindCheckpoint, ID: id, CompletedAt: at}, false)
@@ -130,6 +138,9 @@ func (j *job) trigger(id, directory string, stops bool) {
 	j.savepoints = append(j.savepoints, &savepoint{flink.Trigger{ID: id}, directory, time.Now().Add(saveTakes), stops})
 	if !j.working() || time.Now().Before(j.tasks.upAt) {
 		j.abortSavepoints()
+	} else if stops && j.on {
+		j.leaves(footprint{origin: j.footprint().origin, stopping: true})
+		j.passes(time.Now())
 	}
 }
 
@@ -156,8 +167,12 @@ func (j *job) save(at time.Time) {
 	f := j.write(flink.Snapshot{Path: fmt.Sprintf("%s/savepoint-%d", s.directory, j.number+1), Kind: flink.KindSavepoint, CompletedAt: at}, !s.stops)
 	s.Completed, s.Location = true, f.Path
 	if s.stops {
-		j.keep(0)
+		if !j.on || j.records().marker < j.launch.Run.Term {
+			j.keep(0)
+		}
+		j.leaves(footprint{origin: j.footprint().origin})
 		j.end(flink.JobFinished, at)
+		j.beat(flink.BeatStopped, 0, at)
 	}
 }
 
@@ -175,6 +190,10 @@ func (j *job) fail(at time.Time) {
 		j.end(flink.JobFailed, at)
 		return
 	}
+	if !j.passes(at) {
+		return
+	}
+	j.leaves(footprint{origin: j.footprint().origin})
 	j.tasks.restarts++
 	if n := len(j.checkpoints); n > 0 {
 		j.restored = j.checkpoints[n-1]
@@ -184,6 +203,14 @@ func (j *job) fail(at time.Time) {
 }
 
 func (j *job) end(state string, at time.Time) {
+	if j.working() {
+		j.beat(flink.BeatEnded, 0, at)
+	}
+	j.vanish(state, at)
+}
+
+// vanish is an end of which the JobManager writes nothing.
+func (j *job) vanish(state string, at time.Time) {
 	if j.working() {
 		j.state = state
 		j.abortSavepoints()

@@ -14,25 +14,39 @@ import (
 )
 
 var (
-	seedRange = flag.String("seeds", "1-40", "seeds of TestMix: N, or FIRST-LAST")
-	shrinks   = flag.Bool("shrink", false, "leave out the steps that a seed of TestMix does not need to fail")
-	showSteps = flag.Bool("steps", false, "print the steps of scenarios that pass too")
+	seedRange   = flag.String("seeds", "1-40", "seeds of TestMix: N, or FIRST-LAST")
+	fencedSeeds = flag.String("fenced-seeds", "1-12", "the same for TestFencedMix")
+	shrinks     = flag.Bool("shrink", false, "leave out the steps that a seed of TestMix does not need to fail")
+	showSteps   = flag.Bool("steps", false, "print the steps of scenarios that pass too")
 )
 
 // TestMix does all verbs and faults in random order, and checks each rule of the oracle.
 func TestMix(t *testing.T) {
 	t.Parallel()
-	first, last := parseSeeds(t, *seedRange)
+	playMixes(t, "seeds", *seedRange, flink.Failover{})
+}
+
+// TestFencedMix is TestMix with fences, and a hub that fails the job over by itself.
+func TestFencedMix(t *testing.T) {
+	t.Parallel()
+	playMixes(t, "fenced-seeds", *fencedSeeds, flink.Failover{Mode: flink.FailoverAuto, After: "30s"})
+}
+
+func playMixes(t *testing.T, option, seeds string, failover flink.Failover) {
+	t.Helper()
+	test := t.Name()
+	first, last := parseSeeds(t, seeds)
 	failed := map[rule][]uint64{}
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := newMix(seed)
+			m.failover = failover
 			r := m.play(t)
 			for _, broken := range r.broken {
 				failed[broken] = append(failed[broken], seed)
 			}
 			if len(r.broken) > 0 {
-				defer t.Logf("To repeat it: go test ./e2e/sim -run TestMix -seeds %d; -shrink leaves out needless steps", seed)
+				defer t.Logf("To repeat it: go test ./e2e/sim -run %s -%s %d; -shrink leaves out needless steps", test, option, seed)
 				if *shrinks {
 					r = m.shrink(t, r)
 				}
@@ -67,8 +81,9 @@ func (r report) check(t *testing.T) {
 
 // mix is the scenario of a seed.
 type mix struct {
-	seed  uint64
-	steps []step
+	seed     uint64
+	steps    []step
+	failover flink.Failover
 }
 
 // step has its own random numbers, so it does the same when others are left out.
@@ -101,7 +116,7 @@ func (m mix) play(t *testing.T) report {
 	t.Helper()
 	r := rand.New(rand.NewPCG(m.seed, 1))
 	return play(t, func(spec *flink.Spec) {
-		spec.Snapshots = retentions[r.IntN(len(retentions))]
+		spec.Snapshots, spec.Failover = retentions[r.IntN(len(retentions))], m.failover
 		if r.IntN(4) == 0 {
 			spec.Switch = flink.SwitchCold
 		}
@@ -135,7 +150,7 @@ func (m mix) play(t *testing.T) report {
 func (m mix) shrink(t *testing.T, r report) report {
 	t.Helper()
 	for i := range slices.Backward(m.steps) {
-		shorter := mix{m.seed, slices.Delete(slices.Clone(m.steps), i, i+1)}
+		shorter := mix{m.seed, slices.Delete(slices.Clone(m.steps), i, i+1), m.failover}
 		if got := shorter.play(t); len(got.broken) > 0 && got.broken[0] == r.broken[0] {
 			m, r = shorter, got
 		}

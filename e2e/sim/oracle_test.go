@@ -20,6 +20,7 @@ const (
 	keepsNeeded  rule = "nothing needed is deleted"
 	newestState  rule = "a job continues from its newest committed state"
 	runsOnce     rule = "a job runs twice only after a failover"
+	writesOnce   rule = "with a fence, no output is written twice"
 	staysPut     rule = "a job moves only when asked to"
 	lastGoodRuns rule = "when faults end, the last good version runs"
 	wayOut       rule = "no state is without a way out"
@@ -47,6 +48,8 @@ type oracle struct {
 	obeys     flink.Run           // started from such a path, and has saved nothing yet
 	given     map[string]bool     // parts that the user wants deleted
 	pinned    map[string][]string // the startFrom of another job, and the clusters that cannot know of it
+
+	output *output // nil: there are no fences
 
 	upgradedFrom string // the snapshot of Flink 1 that Flink 2 took over
 	wayBack      string // the same, once the status has offered it to the user
@@ -87,7 +90,16 @@ func (o *oracle) see(e sim.Event) {
 	if e.Kind != sim.Wrote || e.File.Kind == flink.KindSavepoint {
 		o.log(e.At, "      %s: %s (%s) %s %s", o.clusters[e.Place], run, version(e.Launch.Spec), e.Kind, e.File.Path)
 	}
+	if o.output != nil {
+		if why := o.output.see(e, o.named[e.File.Path] > 0); why != "" {
+			o.breaks(writesOnce, "%s", why)
+		}
+	}
 	switch e.Kind {
+	case sim.Fenced:
+		for term := range run.Term {
+			o.lostAt[term] = cmp.Or(o.lostAt[term], e.At)
+		}
 	case sim.Started:
 		o.checkStart(e)
 		o.working[run] = e
@@ -184,4 +196,26 @@ func (o *oracle) needs(e sim.Event) string {
 // version names the program of a spec.
 func version(s flink.Spec) string {
 	return strings.Join(s.Jar.Args, " ") + " " + strings.TrimPrefix(s.Jar.EntryClass, "com.example.") + " " + s.FlinkVersion
+}
+
+// output follows what the runs of one job commit. Each must go on from the last commit of any run.
+type output struct {
+	last string
+	base map[flink.Run]string
+}
+
+// see says why an event repeats output; empty: it does not. named: the user has chosen the snapshot of a start.
+func (o *output) see(e sim.Event, named bool) (why string) {
+	switch run := e.Launch.Run; {
+	case e.Kind == sim.Started && named:
+		o.base[run] = ""
+	case e.Kind == sim.Started:
+		o.base[run] = e.File.Path
+	case e.Kind == sim.Wrote && !e.File.Intermediate:
+		if o.base[run] != "" && o.base[run] != o.last {
+			why = fmt.Sprintf("%s goes on from %s, and %s is committed", run, o.base[run], o.last)
+		}
+		o.base[run], o.last = e.File.Path, e.File.Path
+	}
+	return why
 }

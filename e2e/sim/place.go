@@ -8,19 +8,25 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	sharing "github.com/waterwheel-io/waterwheel/flink/share"
 )
 
 // Place is the fake at the ports Runtime, Flink and Snapshots of one agent: Flink
 // clusters that are values. It outlives the agent, as processes would.
 type Place struct {
 	Tools   bool     // its JobManagers have the tools that read the state storage; set it before the agent starts
+	Fences  bool     // they have these tools, a fence and a witness; set it while no agent runs. Runs keep what they began with
+	Replica bool     // it reads a copy of Storage: nobody else sees what its witnesses write
+	Shares  bool     // jobs can share a Flink; set it before the agent starts
+	Memory  int64    // bytes that runs may declare; 0: any; set it before the agent starts
 	Storage *Storage // set it before the agent starts; its lock guards what follows
 
 	runs        map[flink.Run]*cluster
-	printed     []string // by each TaskManager
-	pages       []string // that Flink was asked for
-	readers     int      // of logs, now
-	needsMemory int64    // bytes below which a TaskManager runs out of heap
+	seats       map[string]*seat // by the id of a job
+	printed     []string         // by each TaskManager
+	pages       []string         // that Flink was asked for
+	readers     int              // of logs, now
+	needsMemory int64            // bytes below which a TaskManager runs out of heap
 	fault       Fault
 	acts        int // stops, cancels, ends of runs: what a user would call a disturbance
 	stale       int // jobs that were handed in with a snapshot that was not the newest
@@ -32,17 +38,23 @@ type cluster struct {
 	endpoint string
 	started  time.Time
 	ended    bool
+	fences   bool
 	job      *job // nil: none was submitted
 }
 
-func (c *cluster) kill() {
+func (p *Place) kill(c *cluster) {
 	c.ended = true
-	c.job.end(flink.JobFailed, time.Now())
+	c.job.vanish(flink.JobFailed, time.Now())
+	for _, s := range p.seats {
+		if s.Seat.Flink == c.launch.Run {
+			s.job.vanish(flink.JobFailed, time.Now())
+		}
+	}
 }
 
 // NewPlace makes an empty place with a state storage of its own.
 func NewPlace() *Place {
-	return &Place{Storage: NewStorage(), runs: map[flink.Run]*cluster{}}
+	return &Place{Storage: NewStorage(), runs: map[flink.Run]*cluster{}, seats: map[string]*seat{}}
 }
 
 // See shows the checkpoints of another place, as state storage that both use.
@@ -58,8 +70,8 @@ func (p *Place) See(other *Place) {
 func (p *Place) Working(uid string) int {
 	defer p.Storage.lock()()
 	n := 0
-	for r, c := range p.runs {
-		if r.UID == uid && c.job.working() {
+	for _, j := range p.Storage.jobs {
+		if j.place == p && j.launch.Run.UID == uid {
 			n++
 		}
 	}
@@ -146,15 +158,27 @@ func (p *Place) Kill(uid string) bool {
 	if newest.IsZero() {
 		return false
 	}
-	p.runs[newest].kill()
+	p.kill(p.runs[newest])
 	return true
+}
+
+// KillAll ends all processes, as a loss of power would.
+func (p *Place) KillAll() {
+	defer p.Storage.lock()()
+	for _, c := range p.runs {
+		p.kill(c)
+	}
 }
 
 // Observe implements reconcile.Runtime.
 func (p *Place) Observe(_ context.Context, uid string) ([]flink.RunObserved, flink.Room, error) {
 	defer p.Storage.lock()()
 	var seen []flink.RunObserved
+	room := flink.Room{MemoryTotal: p.Memory}
 	for r, c := range p.runs {
+		if p.Memory > 0 && !c.ended {
+			room.MemoryUsed += c.launch.Spec.MemoryBytes()
+		}
 		if r.UID != uid {
 			continue
 		}
@@ -175,14 +199,16 @@ func (p *Place) Observe(_ context.Context, uid string) ([]flink.RunObserved, fli
 		}
 		return 1
 	})
-	return seen, flink.Room{}, nil
+	return seen, room, nil
 }
 
 // Ensure implements reconcile.Runtime.
 func (p *Place) Ensure(_ context.Context, l flink.Launch) error {
 	defer p.Storage.lock()()
 	if c := p.runs[l.Run]; c == nil || c.ended {
-		p.runs[l.Run] = &cluster{launch: l, endpoint: "fake://" + l.Run.Name(), started: time.Now()}
+		p.runs[l.Run] = &cluster{launch: l, endpoint: "fake://" + l.Run.Name(), started: time.Now(), fences: p.Fences}
+	} else if sharing.Is(l.Run.UID) {
+		c.launch = l // it grows and shrinks
 	}
 	return nil
 }
@@ -198,7 +224,7 @@ func (p *Place) Collect(_ context.Context, uid string, keep []flink.Run) error {
 func (p *Place) End(_ context.Context, r flink.Run) error {
 	defer p.Storage.lock()()
 	if c := p.runs[r]; c != nil && !c.ended {
-		c.kill()
+		p.kill(c)
 		p.acts++
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 // The entry classes that the fake Flink knows. Any other behaves like Works.
 const (
 	Works            = "com.example.Main"
+	Prints           = "com.example.Prints"           // works, and has a sink without transactions
 	Throws           = "com.example.Throws"           // in main()
 	DropsState       = "com.example.DropsState"       // lacks an operator, which a check finds
 	ChangesType      = "com.example.ChangesType"      // passes the check and cannot restore

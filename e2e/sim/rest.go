@@ -25,10 +25,20 @@ func (r REST) call(endpoint string, f func(*cluster) error) error {
 	return errors.New("connection refused")
 }
 
+// callStorage is call for work in the state storage.
+func (r REST) callStorage(endpoint string, f func(*cluster) error) error {
+	return r.call(endpoint, func(c *cluster) error {
+		if r.place.Storage.down {
+			return errStorageDown
+		}
+		return f(c)
+	})
+}
+
 // callJob runs f on a job of the cluster behind an endpoint.
 func (r REST) callJob(endpoint, jobID string, f func(*job)) error {
 	return r.call(endpoint, func(c *cluster) error {
-		if c.job == nil || c.launch.Run.JobID() != jobID {
+		if c = r.place.of(c, jobID); c.job == nil || c.launch.Run.JobID() != jobID {
 			return fmt.Errorf("job %s not found", jobID)
 		}
 		f(c.job)
@@ -44,8 +54,9 @@ func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) (ou
 			Reachable: true, JobsListed: true, FlinkVersion: c.launch.Spec.FlinkVersion + ".0",
 			TaskManagers: tms, SlotsTotal: tms * max(c.launch.Spec.TaskManager.Slots, 1),
 		}
-		if c.job != nil {
+		if c = r.place.of(c, q.JobID); c.job != nil {
 			out.Job, out.Trigger = c.job.observe(), c.job.triggered(q.TriggerID)
+			c.job.tellFence(q, out.Job)
 			out.TriggerGone = q.TriggerID != "" && out.Trigger == nil
 		}
 		return nil
@@ -90,6 +101,8 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 // Submit implements reconcile.Flink. A snapshot that cannot be restored fails the job, as it does in Flink.
 func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) error {
 	return r.call(endpoint, func(c *cluster) error {
+		fences := c.fences
+		c = r.place.of(c, s.JobID)
 		if err := cmp.Or(r.place.fault.Main, runMain(c.launch.Spec)); err != nil || c.job != nil {
 			return err
 		}
@@ -102,13 +115,19 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 				break
 			}
 		}
-		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number}
+		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number, fence: fence{on: fences, beatAt: now}}
 		j.launch.Spec.AllowNonRestoredState = s.AllowNonRestoredState
 		c.job, storage.jobs = j, append(storage.jobs, j)
 		j.emit(Started, now, from)
 		if cause := RestoreError(j.launch.Spec, from); path != "" && cause != nil {
 			cause.At, j.tasks.cause = now, cause
 			j.end(flink.JobFailed, now)
+			return nil
+		}
+		if j.on && path != "" && !storage.down {
+			j.leaves(footprint{origin: path})
+		}
+		if !j.passes(now) {
 			return nil
 		}
 		j.restored = from

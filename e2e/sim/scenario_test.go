@@ -47,7 +47,7 @@ type scenario struct {
 	awaySince    map[string]time.Time // the last time
 }
 
-// play starts a job, lets it settle, runs steps, and checks how things end.
+// play starts a job, lets it settle, runs steps, and checks how things end. Clusters have fences if the job says spec.failover.mode.
 func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r report) {
 	t.Helper()
 	dir := memoryDir(t)
@@ -88,10 +88,20 @@ var longPath = regexp.MustCompile(`(file:/state/default|checkpoints)/[0-9a-f]{32
 func (r report) String() string { return longPath.ReplaceAllString(strings.Join(r.lines, "\n"), "") }
 
 func (s *scenario) begin(first func(*flink.Spec)) {
+	spec := wire.SpecFromProto(sim.Manifest(jobName, "north", 1).GetSpec())
+	spec.Checkpointing.Interval, spec.Settle, spec.TaskManager.Memory = "10s", settle.String(), "1Gi"
+	s.setProgram(&spec, sim.Works)
+	if first != nil {
+		first(&spec)
+	}
+	fences := spec.Failover.Mode != ""
+	if fences {
+		s.oracle.output = &output{base: map[flink.Run]string{}}
+	}
 	s.storage.Watch(s.oracle.see)
 	for i, name := range clusterNames {
 		_, err := s.world.Join(s.t.Context(), name, func(m *sim.Member) {
-			m.Place.Tools, m.Place.Storage = true, s.storage
+			m.Place.Tools, m.Place.Fences, m.Place.Storage = true, fences, s.storage
 			m.Link.Beat = time.Millisecond + time.Duration(37+46*i)
 			m.Jitter = func() float64 { return float64(i+1) / 7 }
 			s.oracle.with(func() { s.oracle.clusters[m.Place] = name })
@@ -99,12 +109,6 @@ func (s *scenario) begin(first func(*flink.Spec)) {
 		s.must(err)
 	}
 	time.Sleep(time.Second)
-	spec := wire.SpecFromProto(sim.Manifest(jobName, "north", 1).GetSpec())
-	spec.Checkpointing.Interval, spec.Settle, spec.TaskManager.Memory = "10s", settle.String(), "1Gi"
-	s.setProgram(&spec, sim.Works)
-	if first != nil {
-		first(&spec)
-	}
 	spec = flink.Default(spec)
 	s.log("The job has switch: %s, upgradeMode: %s, settle: %s.", spec.Switch, spec.UpgradeMode, spec.Settle)
 	if out, code := s.apply(spec); code != 0 {

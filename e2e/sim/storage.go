@@ -27,6 +27,7 @@ const (
 	Started EventKind = "starts from" // File has only a path if it is missing, and is zero for a start without state
 	Wrote   EventKind = "writes"
 	Deleted EventKind = "deletes" // by order of an agent; what Flink discards by itself is no event
+	Fenced  EventKind = "ends all earlier terms"
 	Ended   EventKind = "ends"
 	Settled EventKind = "has settled" // its agent saw it work without a failure for longer than spec.settle
 )
@@ -46,10 +47,21 @@ type Storage struct {
 	files map[string]File // by normalised path
 	jobs  []*job          // that may still write
 	watch func(Event)
+
+	records map[string]*records // by the uid of a job
+	down    bool
 }
 
 // NewStorage makes an empty storage.
-func NewStorage() *Storage { return &Storage{files: map[string]File{}, watch: func(Event) {}} }
+func NewStorage() *Storage {
+	return &Storage{files: map[string]File{}, watch: func(Event) {}, records: map[string]*records{}}
+}
+
+// SetDown has the storage fail all fences and tools, or work again. Agents still know the snapshots, as in Kubernetes.
+func (s *Storage) SetDown(down bool) {
+	defer s.lock()()
+	s.down = down
+}
 
 // lock takes the lock and lets the jobs catch up with the clock; call the result to unlock. So no job needs a goroutine.
 func (s *Storage) lock() func() {

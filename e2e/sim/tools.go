@@ -40,7 +40,7 @@ func (f File) Part() string {
 
 // Stored implements snapshots.Flink: the newest checkpoint of each run, and all savepoints, newest first.
 func (t Tools) Stored(_ context.Context, endpoint, directory string) (stored []flink.Stored, more int32, err error) {
-	err = t.call(endpoint, func(*cluster) error {
+	err = t.callStorage(endpoint, func(*cluster) error {
 		for _, f := range t.place.Storage.below(directory) {
 			if name := f.Part(); !slices.ContainsFunc(stored, func(s flink.Stored) bool { return s.Name == name }) {
 				stored = append(stored, flink.Stored{Name: name, Path: f.Path, Kind: f.Kind, At: f.CompletedAt, Number: f.Number})

@@ -22,6 +22,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/disk"
 	"github.com/waterwheel-io/waterwheel/agent/reconcile"
+	"github.com/waterwheel-io/waterwheel/agent/share"
 	"github.com/waterwheel-io/waterwheel/agent/site"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub"
@@ -81,6 +82,9 @@ func (m *Member) Config() *agent.Config { return &m.cfg }
 
 // flink is the fake Flink at a place, with the tools of its JobManagers where they are needed.
 func (m *Member) flink() reconcile.Flink {
+	if m.Place.Fences {
+		return Witnesses{Tools{REST{m.Place}}}
+	}
 	if m.Place.Tools {
 		return Tools{REST{m.Place}}
 	}
@@ -299,6 +303,13 @@ func (w *World) StartAgent(ctx context.Context, m *Member) error {
 	deps := agent.Deps{
 		Version: "world", Logger: w.Log.With("agent", m.Name), Dial: m.Link.Dial, Jitter: m.Jitter,
 		Runtime: m.Place, Flink: m.flink(), Snapshots: m.Place,
+	}
+	if m.Place.Shares {
+		sharing, err := share.New(ctx, m.Place, REST{m.Place}, deps.Logger)
+		if err != nil {
+			return err
+		}
+		deps.Runtime = sharing
 	}
 	if m.Host != nil {
 		deps.Host = func(string) (site.Host, error) { return *m.Host, nil }

@@ -15,7 +15,7 @@ type Case struct {
 	After    time.Duration  // spec.failover.after
 	Away     time.Duration  // since the hub last heard of the agent
 	Failing  bool           // by its last report
-	Troubled bool           // an earlier witness failed since then, perhaps at the storage
+	Troubled bool           // an earlier witness failed since the last heartbeat, perhaps at the storage
 	Sign     flink.LifeSign // zero: there is no recent one
 }
 
@@ -27,10 +27,11 @@ func WatchAfter(after time.Duration) time.Duration { return min(after/4, 30*time
 func Decide(c Case) (now bool, held string) {
 	s := c.Sign
 	silent, needed := s.Age, c.After
-	if s.Interrupted || c.Troubled {
+	outage := s.Interrupted || c.Troubled // a job fails without its storage, and cannot write that
+	if outage {
 		silent = s.Watched
 	}
-	if c.Failing || s.State == flink.BeatEnded {
+	if outage || c.Failing || s.State == flink.BeatEnded {
 		needed += restartWithin
 	}
 	switch {

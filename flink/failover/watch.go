@@ -45,6 +45,9 @@ func (w Watch) For(request string) Watch {
 // Saw is the watch after a look.
 func (w Watch) Saw(l Look, now time.Time) Watch {
 	changed := w.beat != "" && l.Beat != w.beat
+	if changed && !w.since.IsZero() { // the job has written since the storage is back
+		w.Sign.Interrupted = false
+	}
 	if changed || w.since.IsZero() {
 		w.since = now
 	}

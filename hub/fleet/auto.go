@@ -104,10 +104,13 @@ func (f *Fleet) step(ctx context.Context, view *store.View, j store.Job, c store
 	if row.Term != a.Term {
 		row = store.StatusRow{}
 	}
+	wanted := j.Spec.Failover.Auto() && !j.AwaitsTarget() && meantToRun(j, row.Status)
 	switch limit := f.limit(j, row.Status); {
 	case j.Watched() && (j.Moving() || j.Trial.Term != a.Term || f.silence(j.Trial.To) > awayAfter):
 		f.standDown(ctx, j, "the job or the watching cluster has changed")
-	case !j.Spec.Failover.Auto() || j.AwaitsTarget() || !meantToRun(j, row.Status): // a person's watch ends by itself
+	case !wanted && j.Watched() && j.Trial.By == "hub": // a person's watch ends by itself
+		f.standDown(ctx, j, "the job needs no automatic failover")
+	case !wanted:
 		f.hold(ctx, j, "")
 	case limit != "":
 		f.holdIf(ctx, j, away >= after, limit)
@@ -121,9 +124,9 @@ func (f *Fleet) step(ctx context.Context, view *store.View, j store.Job, c store
 	case j.Moving():
 		f.holdIf(ctx, j, away >= after, "The job was moving to that cluster.")
 	case j.Watched():
-		f.decide(ctx, view, j, failover.Case{
-			After: after, Away: away, Failing: row.Status.State == flink.Failing, Troubled: len(f.failedSince(j, c.UID)) > 0, Sign: f.sign(j),
-		})
+		sign := f.sign(j)
+		troubled := slices.ContainsFunc(f.failedSince(j, c.UID), func(h store.Home) bool { return time.Since(h.At) < sign.Age })
+		f.decide(ctx, view, j, failover.Case{After: after, Away: away, Failing: row.Status.State == flink.Failing, Troubled: troubled, Sign: sign})
 	default:
 		return true
 	}
