@@ -137,3 +137,16 @@ func TestSavepointIsTheCompleteOne(t *testing.T) {
 		t.Errorf("found %+v", s)
 	}
 }
+
+func TestNewestSkipsVoidCheckpoints(t *testing.T) {
+	run := flink.Run{UID: "u1", Term: 1, Run: 2}
+	for record, want := range map[string]int64{"_void-9-12": 9, "_void-10-12": 10, "_void-9-11": 11, "_void-0-12": 0, "_void-9": 11, "_stopping-11": 11} {
+		dir := t.TempDir()
+		for _, name := range []string{"chk-9/_metadata", "chk-10/_metadata", "chk-11/_metadata", record} {
+			put(t, filepath.Join(dir, run.JobID(), name), whole)
+		}
+		if got, err := (process.Snapshots{}).Newest(t.Context(), run, "file://"+dir); err != nil || got.ID != want {
+			t.Errorf("%s: checkpoint %d, %v; want %d", record, got.ID, err, want)
+		}
+	}
+}

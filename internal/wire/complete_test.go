@@ -19,7 +19,7 @@ func filled(t *testing.T, v reflect.Value) {
 		}
 	case reflect.String:
 		v.SetString("x")
-	case reflect.Int32:
+	case reflect.Int32, reflect.Int64:
 		v.SetInt(7)
 	case reflect.Bool:
 		v.SetBool(true)

@@ -1,0 +1,63 @@
+package flinkrest_test
+
+import (
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
+)
+
+// lacks makes the JobManager one of an older agent.
+func (w *world) lacks(tool string) *world {
+	return w.says(toolCall, http.StatusInternalServerError, errorsBody("java.lang.ClassNotFoundException: dev.waterwheel.launcher."+tool+"\n"))
+}
+
+func TestNoStopIsTriggeredThatTheFenceDoesNotExpect(t *testing.T) {
+	w := newWorld(t, "2.3.0").recorded("stop-trigger").says(toolCall, http.StatusServiceUnavailable, "")
+	if err := client().Stop(t.Context(), w.URL, job1, trig, "x"); err == nil || w.count("POST /jobs/ID/stop") > 0 {
+		t.Errorf("%v after %q", err, w.asked)
+	}
+	if err := client().Stop(t.Context(), w.lacks("ExpectStop").URL, job1, trig, "x"); err != nil {
+		t.Errorf("a run of an older agent: %v", err)
+	}
+}
+
+func TestAFenceTellsOfItself(t *testing.T) {
+	look := func(w *world, state string, q flink.RESTQuery) *flink.JobObserved {
+		w.recorded("overview").says("GET /jobs/overview", 200, `{"jobs":[{"jid":"`+job1+`","state":"`+state+`"}]}`)
+		q.JobID = job1
+		return client().Observe(t.Context(), w.URL, q).Job
+	}
+	j := look(newWorld(t, "2.3.0").tool(`{"on":true,"limits":["KafkaPrefix"],"repeating":["a"]}`), flink.JobRunning, flink.RESTQuery{Fence: true})
+	if !j.Fence.Equal(flink.Fence{On: true, Limits: []flink.Limit{flink.LimitKafkaPrefix}, Repeating: []string{"a"}}) {
+		t.Errorf("fence %+v", j.Fence)
+	}
+	j = look(newWorld(t, "2.3.0").lacks("FenceState"), flink.JobRunning, flink.RESTQuery{Fence: true})
+	if j.Fence.On || !slices.Equal(j.Fence.Limits, []flink.Limit{flink.LimitOlderRun}) {
+		t.Errorf("fence of an older run: %+v", j.Fence)
+	}
+	for answer, want := range map[string]bool{`{"on":true,"takenOver":true}`: true, `{"on":true}`: false} {
+		if j = look(newWorld(t, "2.3.0").tool(answer), flink.JobCanceled, flink.RESTQuery{Canceler: true}); j.Cause.IsFence() != want {
+			t.Errorf("%s: canceled by %v", answer, j.Cause)
+		}
+	}
+}
+
+func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
+	for answer, want := range map[string]failover.Look{
+		`{"beat":"b","run":2,"every":2000,"state":"running","age":1500,"lastRun":3,"origin":"s3://b/sp","stopping":true}`: {
+			Beat: "b", BeatRun: 2, Every: 2 * time.Second, State: flink.BeatRunning, Age: 1500 * time.Millisecond, LastRun: 3, Origin: "s3://b/sp", Stopping: true, Marked: true,
+		},
+		`{"state":"any text","origin":"any text"}`: {Marked: true},
+	} {
+		if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").tool(answer).URL, "s3://b/j", 1, 2, true); err != nil || got != want {
+			t.Errorf("%s: %+v, %v", answer, got, err)
+		}
+	}
+	if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").lacks("Witness").URL, "s3://b/j", 1, 2, true); err != nil || got.Marked {
+		t.Errorf("a shared Flink of an older agent: %+v, %v", got, err)
+	}
+}
