@@ -15,6 +15,12 @@ func (m Move) goesOnUnlisted(f Facts) bool {
 	return (m.Chosen != "" || !f.Stateful) && m.Sign(f.Target).Request != ""
 }
 
+// fenced reports whether the lost cluster obeys a marker that the target has written.
+func (m Move) fenced(f Facts) bool {
+	sign := m.Sign(f.Target)
+	return sign.Marked && sign.State != "" && m.Storage != flink.StorageCopy
+}
+
 // waitForFence says why the job cannot start yet without the risk that output is written twice.
 func (m Move) waitForFence(f Facts) Move {
 	have, sign := f.Target.Inventory, m.Sign(f.Target)

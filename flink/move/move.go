@@ -67,7 +67,7 @@ type Move struct {
 	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
 	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read, so no task started from it
 	Until                        time.Time   `json:",omitzero"`  // of a Trial that is a watch: its run stands by until then at most
-	Storage                      string      `json:",omitempty"` // of a Trial: see flink.LifeSign
+	Storage                      string      `json:",omitempty"` // what is known of the target's, see flink.LifeSign
 	Spec                         *flink.Spec `json:",omitempty"` // that the job has at the end where it is not; nil: the same
 	Asked                        int32       `json:",omitzero"`  // how often the target was asked again whether it can run the job
 	Why                          string      `json:",omitempty"` // it did not come to its end, or does not go on

@@ -39,8 +39,7 @@ func (m Move) found(f Facts) Move {
 		if path == m.Unusable && path != "" {
 			return m.askAgain(f, m.UnusableWhy)
 		}
-		sign := m.Sign(f.Target)
-		m.Snapshot, m.SnapshotAt, m.Ready, m.Final = path, at, true, sign.Marked && sign.State != ""
+		m.Snapshot, m.SnapshotAt, m.Ready, m.Final = path, at, true, m.fenced(f)
 		return m.to(Starting, f, "")
 	case told && c.Passed && m.Below == "":
 		return m.askAgain(f, "the lost cluster never reported where it keeps the job's state")

@@ -3,6 +3,7 @@ package fleet
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -110,6 +111,8 @@ func (f *Fleet) step(ctx context.Context, view *store.View, j store.Job, c store
 		f.standDown(ctx, j, "the job or the watching cluster has changed")
 	case !wanted && j.Watched() && j.Trial.By == "hub": // a person's watch ends by itself
 		f.standDown(ctx, j, "the job needs no automatic failover")
+	case j.Watched() && j.Trial.By == "hub" && j.Trial.Ready && j.Trial.Storage == flink.StorageCopy:
+		f.standDown(ctx, j, "the watching cluster reads a copy of the state storage")
 	case !wanted:
 		f.hold(ctx, j, "")
 	case limit != "":
@@ -169,7 +172,10 @@ func (f *Fleet) decide(ctx context.Context, view *store.View, j store.Job, c fai
 	case now && f.tooMany(view, j.Tenant, c.Away):
 		f.hold(ctx, j, manySilent)
 	case now:
-		f.did(j, f.Watches.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, failover.Words(c.Sign)))
+		err := f.Watches.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, failover.Words(c.Sign))
+		if _, refused := errors.AsType[*flink.Invalid](err); !f.did(j, err) && refused { // such as by a cordon since the watch began
+			f.standDown(ctx, j, "the watching cluster may no longer take the job")
+		}
 	case c.Sign.Request != "":
 		f.hold(ctx, j, held)
 	}

@@ -91,11 +91,10 @@ func (f *Fleet) signOfLife(j store.Job, at store.Cluster, st flink.Status) (word
 
 // cannotFence says why a cluster could not stop a job in another one; empty: it can.
 func (f *Fleet) cannotFence(j store.Job, clusterUID string) string {
-	found := j.Watched() && j.Trial.To == clusterUID && j.Trial.Storage == flink.StorageCopy
 	switch {
 	case !f.Live(clusterUID).Fences:
 		return "its agent is too old for that"
-	case found || slices.ContainsFunc(j.Homes, func(h store.Home) bool { return h.ClusterUID == clusterUID && h.Copy }):
+	case j.CopyIn(clusterUID):
 		return "it reads a copy of the job's state storage"
 	}
 	return ""

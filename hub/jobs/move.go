@@ -233,6 +233,11 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 	if j.Watched() && j.Trial.To == d.to.UID && d.kind == move.Rescue && j.Trial.Arrival == j.LastTerm && j.Trial.Term == a.Term {
 		d.term = j.Trial.Arrival // the run that stands by belongs to it
 	}
+	if j.Watched() {
+		j.Homes = homesAfter(j.Homes, *j.Trial, t.Now())
+		j.Trial = new(*j.Trial)
+		j.Trial.Canceled = true
+	}
 	if j.Trial != nil && j.Trial.To == d.to.UID {
 		j.Trial = nil // its run there can take the job over
 	}

@@ -32,7 +32,10 @@ func (s *Service) carryOut(t *store.Txn, j *store.Job, a flink.Assignment) error
 	case move.Preparing:
 		if fences, _ := s.offers(m.To, j.UID, feed.Fences); m.Kind == move.Rescue {
 			m = new(*m)
-			m.Fences, j.Move = fences && m.Below != "", m
+			m.Fences, m.Storage, j.Move = fences && m.Below != "", "", m
+			if j.CopyIn(m.To) {
+				m.Storage = flink.StorageCopy
+			}
 		}
 		s.put(t, *j)
 		return s.tell(t, standby(t, *j, *m), target)

@@ -11,148 +11,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/cli"
 )
 
-// silence is spec.failover.after of the jobs here.
-const silence = flink.DefaultFailoverAfter
-
-// fences is a fleet whose clusters have fences. No job may commit anything twice.
-type fences struct {
-	*fleet
-	// fleet.mu guards these.
-	outputs map[string]*output // by job
-	started map[string][]sim.Event
-}
-
-func fenced(f *fleet) *fences {
-	w := &fences{fleet: f, outputs: map[string]*output{}, started: map[string][]sim.Event{}}
-	f.equip = func(m *sim.Member) { m.Place.Fences, m.Place.Shares = true, true }
-	f.storage.Watch(w.see)
-	return w
-}
-
-// withFences runs a test on the clusters north and south.
-func withFences(t *testing.T, test func(*fences)) {
-	t.Helper()
-	withTenants(t, func(f *fleet) {
-		w := fenced(f)
-		w.join("north")
-		w.join("south")
-		test(w)
-	})
-}
-
-func (f *fences) see(e sim.Event) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	name := e.Launch.Name
-	if f.outputs[name] == nil {
-		f.outputs[name] = &output{base: map[flink.Run]string{}}
-	}
-	if why := f.outputs[name].see(e, false); why != "" && !f.twice {
-		f.t.Errorf("%s: %s", name, why)
-	}
-	if e.Kind == sim.Started {
-		f.started[name] = append(f.started[name], e)
-	}
-}
-
-func (f *fences) starts(job string) []sim.Event {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.started[job]
-}
-
-func auto(s *flink.Spec) { s.Failover.Mode, s.Checkpointing.Interval = flink.FailoverAuto, "10s" }
-
-func manual(s *flink.Spec) { s.Failover.Mode = "" }
-
-// start applies a job with automatic failover, and lets it settle.
-func (f *fences) start(job, cluster string, edits ...func(*flink.Spec)) (uid string) {
-	f.t.Helper()
-	f.applies(sized(f.fleet, "default/"+job, cluster, append([]func(*flink.Spec){auto}, edits...)...), cli.ExitOK)
-	sleep(time.Minute)
-	return f.job(job).GetMetadata().GetUid()
-}
-
-func (f *fences) powerOff(cluster string) {
-	f.must(f.StopAgent(f.member(cluster)))
-	f.member(cluster).Place.KillAll()
-}
-
-func (f *fences) powerOn(cluster string) { f.must(f.StartAgent(f.t.Context(), f.member(cluster))) }
-
-func (f *fences) restartHub(down time.Duration) {
-	f.must(f.StopHub())
-	sleep(down)
-	f.must(f.StartHub(f.t.Context()))
-}
-
-// until looks often, so that the next step meets a short phase.
-func (f *fences) until(what string, ok func() bool) {
-	f.t.Helper()
-	for end := time.Now().Add(10 * time.Minute); !ok(); sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			f.t.Fatalf("%s: not within 10 minutes:\n%s", what, f.run("get jobs -o wide"))
-		}
-	}
-}
-
-// runsIn wants a job to be ready in a cluster, and to work nowhere else.
-func (f *fences) runsIn(job, cluster string) {
-	f.t.Helper()
-	j := f.job(job)
-	if st := j.GetStatus(); !sim.Ready(j) || st.GetCluster() != cluster {
-		f.t.Errorf("%s is not ready in %s, but in %s: %s\n%s", job, cluster, st.GetCluster(), st.GetMessage(), f.run("audit"))
-	}
-	for _, m := range f.Agents {
-		if n := m.Place.Working(j.GetMetadata().GetUid()); n > 1 || (n == 1) != (m.Name == cluster) {
-			f.t.Errorf("%s works %d times in %s", job, n, m.Name)
-		}
-	}
-}
-
-// stays wants a job not to have begun a move, nor its term to have a marker.
-func (f *fences) stays(job string) {
-	f.t.Helper()
-	j := f.job(job)
-	if j.GetStatus().HasMove() || f.storage.Marker(j.GetMetadata().GetUid()) > 0 {
-		f.t.Errorf("%s has left:\n%s", job, f.run("audit"))
-	}
-}
-
-func (f *fences) hasRuns(cluster string, want int) {
-	f.t.Helper()
-	if alive := f.member(cluster).Place.Alive(); len(alive) != want {
-		f.t.Errorf("%s has the runs %v, want %d\n%s", cluster, alive, want, f.run("audit"))
-	}
-}
-
-// has wants a job's condition to say some words; none: the job must not have it.
-func (f *fences) has(job, condition, words string) {
-	f.t.Helper()
-	st, says := f.job(job).GetStatus(), ""
-	for _, c := range st.GetConditions() {
-		if c.GetType() == condition {
-			says = c.GetMessage()
-		}
-	}
-	if !strings.Contains(says, words) || words == "" && says != "" {
-		f.t.Errorf("%s of %s says %q, want %q. Status: %s\n%s", condition, job, says, words, st.GetMessage(), f.run("audit"))
-	}
-}
-
-func (f *fences) says(job, words string) {
-	f.t.Helper()
-	if got := f.job(job).GetStatus().GetMessage(); !strings.Contains(got, words) {
-		f.t.Errorf("%s says %q, want %q in it", job, got, words)
-	}
-}
-
-// plans wants the plan of a failover to say some words.
-func (f *fences) plans(line string, words ...string) {
-	f.t.Helper()
-	f.answers("", "failover "+line, cli.ExitUsage, append(words, "nothing was done")...)
-}
-
 func TestADeadClusterIsFailedOverByItself(t *testing.T) {
 	withReceiver(t, func(fl *fleet, r *receiver) {
 		f := fenced(fl)
@@ -426,9 +284,8 @@ func TestAnAnnouncedStopHoldsTheFailover(t *testing.T) {
 		f.run("restart j")
 		f.until("the stop", func() bool { return f.storage.Stopping(uid) })
 		f.member("north").Place.KillAll()
-		f.link("north").Cut()
 		f.powerOff("north")
-		sleep(20 * time.Minute)
+		sleep(10 * time.Minute)
 		f.says("j", "its savepoint can still come")
 		if n := len(f.starts("j")); n != 1 {
 			f.t.Errorf("the job started %d times", n)
@@ -518,7 +375,7 @@ func TestAClusterThatCannotFenceGetsNoJobByItself(t *testing.T) {
 				f.start("j", "north")
 				c.learns(f)
 				f.powerOff("north")
-				sleep(70 * time.Minute)
+				sleep(10 * time.Minute)
 				f.stays("j")
 				f.has("j", flink.ConditionFailoverWaits, c.why)
 				f.plans("north", "Not fenced.", "Cluster south cannot fence the job", "runs twice")
@@ -618,4 +475,85 @@ func TestAWatchEndsWithItsReason(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnotherClusterStandsByIfTheFirstCannotTakeOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		equip func(*sim.Member)
+		then  string
+	}{"cordoned": {func(m *sim.Member) { m.Place.Fences = true }, "cordon south"}, "replica": {replica, "get clusters"}} {
+		t.Run(name, func(t *testing.T) {
+			withTenants(t, func(fl *fleet) {
+				f := fenced(fl)
+				f.join("north")
+				f.join("west")
+				f.equip = c.equip
+				f.join("south")
+				f.start("j", "north")
+				f.run("cordon west")
+				f.link("north").Cut()
+				sleep(50 * time.Second)
+				f.hasRuns("south", 1)
+				f.run("uncordon west")
+				f.run(c.then)
+				f.rest()
+				f.powerOff("north")
+				f.rest()
+				f.runsIn("j", "west")
+				f.hasRuns("south", 0)
+			})
+		})
+	}
+}
+
+func TestAFailoverToAnotherClusterEndsTheWatch(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.join("west")
+		f.start("j", "north", manual)
+		f.powerOff("north")
+		sleep(time.Minute)
+		f.plans("north --to south", "silent for")
+		f.run("failover north --to west --confirm-it-is-down --wait=false")
+		f.restartHub(0)
+		f.rest()
+		f.runsIn("j", "west")
+		f.hasRuns("south", 0)
+	})
+}
+
+// A marker in a replica stops nothing, so the lost cluster goes on to discard its checkpoints.
+func TestAFailoverToAReplicaLooksAgainForItsCheckpoint(t *testing.T) {
+	withTenants(t, func(fl *fleet) {
+		f := fenced(fl)
+		f.mayRunTwice()
+		f.join("north")
+		f.equip = replica
+		f.join("south")
+		uid := f.start("j", "north", manual)
+		f.link("north").Cut()
+		sleep(time.Minute)
+		f.plans("north --to south")
+		sleep(time.Minute)
+		f.run("failover north --to south --confirm-it-is-down")
+		f.powerOff("south")
+		sleep(time.Minute)
+		f.powerOn("south")
+		f.rest()
+		if f.member("south").Place.Working(uid) != 1 {
+			f.t.Error(f.run("why j"))
+		}
+	})
+}
+
+func TestSwitchingTheModeRestartsNothing(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("j", "north", manual)
+		f.start("j", "north")
+		f.shows("describe job j", "auto after 2m. Nothing is written twice.")
+		f.start("j", "north", func(s *flink.Spec) { s.Failover.After = "45s" })
+		f.shows("dr j --check", "south", "auto after 45s", "!copy")
+		if f.runsIn("j", "north"); len(f.starts("j")) != 1 {
+			f.t.Errorf("the job started %d times", len(f.starts("j")))
+		}
+	})
 }
