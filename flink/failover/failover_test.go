@@ -17,7 +17,7 @@ const (
 // watched plays one look every 2 s. A letter is the heartbeat that it reads, a capital one repeats the probe, and "!" fails.
 func watched(looks string) flink.LifeSign {
 	w, now := failover.Watch{}.For("1"), time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
-	for _, look := range strings.Split(looks, "") {
+	for look := range strings.SplitSeq(looks, "") {
 		if now = now.Add(2 * second); look == "!" {
 			w = w.For("1").Failed()
 			continue
