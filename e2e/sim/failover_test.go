@@ -2,7 +2,6 @@ package sim_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -199,7 +198,8 @@ func TestManySilentClustersWaitForAPerson(t *testing.T) {
 		}
 		r.got("waits", "failover.waiting job/j", "failover.waiting job/k")
 
-		f.run(strings.Replace(f.advice(f.job("j").GetStatus().GetMessage(), "failover"), "CLUSTER", "south", 1))
+		f.says("j", "`waterwheel failover north")
+		f.run("failover north --confirm-it-is-down")
 		f.runsIn("j", "south")
 		f.powerOn("west")
 		f.rest()
