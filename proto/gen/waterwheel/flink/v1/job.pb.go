@@ -6072,7 +6072,7 @@ type Sign_builder struct {
 	Age *durationpb.Duration
 	// For how long the run has seen no new heartbeat, and no error.
 	Watched *durationpb.Duration
-	// The storage failed at some time.
+	// The storage failed since the last heartbeat.
 	Interrupted bool
 	// same or copy: whether both terms use one storage. Empty: not known.
 	Storage string

@@ -57,7 +57,7 @@ final class TermFiles {
     }
 
     List<String> probes(List<String> names) {
-        return names.stream().filter(name -> name.startsWith(term + ".probe-")).collect(Collectors.toList());
+        return names.stream().filter(name -> name.matches(term + "\\.probe-[0-9]{1,9}")).collect(Collectors.toList());
     }
 
     static boolean fenced(List<String> names, int term) {

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,18 +14,21 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
  * run, and "watch" or "fence". To fence is to end all earlier terms with a marker, before anything is read.
  */
 public final class Witness {
+    private static final Duration LIMIT = Duration.ofSeconds(25);
+
     private Witness() {}
 
+    /** A look is tried several times, since an error delays an automatic failover by minutes. */
     public static void main(String[] args) throws Exception {
-        Path job = new Path(args[0]);
-        int term = Integer.parseInt(args[1]);
+        Answer.give(Fence.within(LIMIT, () -> look(new Path(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]), args[3].equals("fence"))));
+    }
+
+    private static Map<String, Object> look(Path job, int term, int own, boolean fence) throws IOException {
         TermFiles files = new TermFiles(job, term);
-        boolean fence = args[3].equals("fence");
-        int own = Integer.parseInt(args[2]);
         Path written = TermFiles.write(fence ? new TermFiles(job, own - 1).marker() : files.probe(own), "");
         if (!fence) {
             for (String probe : files.probes(files.names())) {
-                if (!probe.equals(written.getName())) {
+                if (Integer.parseInt(probe.substring(probe.lastIndexOf('-') + 1)) < own) { // an earlier witness may be cut off, and still look
                     written.getFileSystem().delete(new Path(written.getParent(), probe), false);
                 }
             }
@@ -51,7 +55,7 @@ public final class Witness {
         answer.put("origin", last.origin);
         boolean ended = beat.path("run").asInt() > last.number || beat.path("run").asInt() == last.number && beat.path("state").asText().equals("ended");
         answer.put("stopping", fence && !ended && last.stopping());
-        Answer.give(answer);
+        return answer;
     }
 
     /** Where files are written in place, a reader can see half of one. */
