@@ -3,7 +3,6 @@
 package jobs
 
 import (
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/agent/flinkrest"
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
@@ -23,7 +23,7 @@ func TestFailover(t *testing.T) {
 	for range *rounds {
 		t.Run("killed", func(t *testing.T) {
 			env, broker := setup(t, setting{cpuLimitFactor: 20})
-			job := newJob(t, env, broker, "out")
+			job := newJob(t, env, broker)
 			job.Spec.Extra += fmt.Sprintf("  failover: {mode: auto, after: %s}\n", failoverAfter)
 			producer, consumer := broker.Produce(t, "in", 100), broker.Consume(t, "out")
 			applied := time.Now()
@@ -50,46 +50,49 @@ func TestFailover(t *testing.T) {
 		median(gaps), failoverAfter, (median(gaps)-failoverAfter.Seconds())/median(starts), median(starts))
 }
 
-func newJob(t *testing.T, env *framework.Env, broker *kafka.Broker, out string) *framework.Job {
-	job := broker.NewJob(t, env, "in", out)
+func newJob(t *testing.T, env *framework.Env, broker *kafka.Broker) *framework.Job {
+	job := broker.NewJob(t, env, "in", "out")
 	job.Spec.Sizing, job.Spec.JavaOptions = sizing, nil
 	return job
 }
 
-const warmUp, measured = 30, 100 // checkpoints
+const warmUp, measured = 20, 60 // checkpoints
 
-// TestCostOfTheFence runs one job with the fence and one without it side by side. Flink logs how long each checkpoint took until
-// its last task had answered, and from then until its commit, which is where the fence stands.
+// TestCostOfTheFence compares the time in the fence's gate with that of whole checkpoints, from their start to their commit.
+// Two jobs side by side, one without a fence, differ by more than that anyway.
 func TestCostOfTheFence(t *testing.T) {
 	env, broker := setup(t, setting{cpuLimitFactor: 20})
-	with, without := newJob(t, env, broker, "out"), newJob(t, env, broker, "ballast")
-	without.Spec.JavaOptions = []string{"-Dwaterwheel.fence=off"}
+	job := newJob(t, env, broker)
 	broker.Produce(t, "in", 100)
-	with.Start(t)
-	without.Start(t)
-	with.Wait(t, "fenced", func(o framework.Object) bool { return o.Status.Fence.On })
-	without.Wait(t, "unfenced", func(o framework.Object) bool { return slices.Contains(o.Status.Fence.Limits, "SwitchedOff") })
-	without.WaitFlink(t, "enough checkpoints", func(f framework.FlinkJob) bool { return f.Checkpoints > warmUp+measured })
+	job.Start(t)
+	first, last := waitGates(t, env, job, warmUp), waitGates(t, env, job, warmUp+measured)
 
-	_, fenced := checkpointTimes(t, env, with)
-	snapshot, plain := checkpointTimes(t, env, without)
-	fmt.Printf("\nthe fence adds %.2f ms to a checkpoint of %.1f ms: %.1f %%\n\n", fenced-plain, snapshot+plain, 100*(fenced-plain)/(snapshot+plain))
+	lines := completed.FindAllStringSubmatch(env.Run(t, "logs", job.Name, "--jobmanager", "--tail", "2000"), -1)
+	if len(lines) < measured {
+		t.Fatalf("the log has %d checkpoints, want %d", len(lines), measured)
+	}
+	var whole float64
+	for _, line := range lines[len(lines)-measured:] {
+		for _, part := range line[1:] {
+			ms, _ := strconv.ParseFloat(part, 64) // digits
+			whole += ms / measured
+		}
+	}
+	gate := (last.GateNanos - first.GateNanos) / float64(last.Gates-first.Gates) / 1e6
+	fmt.Printf("\nthe fence adds %.2f ms to a checkpoint of %.1f ms: %.1f %%\n\n", gate, whole-gate, 100*gate/(whole-gate))
 }
 
 var completed = regexp.MustCompile(`checkpointDuration=(\d+) ms, finalizationTime=(\d+) ms`)
 
-// checkpointTimes are the means of a job's last checkpoints, in milliseconds.
-func checkpointTimes(t *testing.T, env *framework.Env, job *framework.Job) (snapshot, finalization float64) {
-	var lines [][]string
-	framework.Eventually(t, "the log of "+job.Name, func(ctx context.Context) error {
-		log, err := env.Client.Run(ctx, "", "logs", job.Name, "--tail", "2000")
-		lines = completed.FindAllStringSubmatch(log, -1)
-		return framework.Unless(len(lines) >= measured, err, "it has %d checkpoints", len(lines))
-	})
-	for _, line := range lines[len(lines)-measured:] {
-		a, _ := strconv.ParseFloat(line[1], 64) // digits
-		b, _ := strconv.ParseFloat(line[2], 64)
-		snapshot, finalization = snapshot+a/measured, finalization+b/measured
-	}
-	return snapshot, finalization
+type gateTimes struct {
+	Gates     int
+	GateNanos float64
+}
+
+// waitGates waits until so many checkpoints have passed the gate.
+func waitGates(t *testing.T, env *framework.Env, job *framework.Job, want int) (times gateTimes) {
+	job.WaitFlink(t, "enough checkpoints", func(f framework.FlinkJob) bool { return f.Checkpoints >= want })
+	client := flinkrest.New(flinkrest.Config{HTTP: env.FlinkClient(job.Spec.Cluster)})
+	framework.Must(t, client.Tool(t.Context(), job.Status.Links.FlinkUI, "FenceState", []string{job.Status.Flink.JobID}, &times))
+	return times
 }

@@ -62,7 +62,7 @@ func TestGaps(t *testing.T) {
 
 func measure(t *testing.T, s setting, results *table) {
 	env, broker := setup(t, s)
-	job := newJob(t, env, broker, "out")
+	job := newJob(t, env, broker)
 	if s.stateMiB > 0 {
 		addBallast(t, broker, job, s.stateMiB)
 	}

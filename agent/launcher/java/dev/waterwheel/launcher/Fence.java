@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +41,9 @@ final class Fence {
 
     final FenceSetup setup;
     private final JobID job;
+
+    /** What the gate has added to each checkpoint. Written under the lock of Flink's coordinator. */
+    final LongSummaryStatistics gateNanos = new LongSummaryStatistics();
 
     volatile LongSupplier nextNumber;
     volatile boolean takenOver;
@@ -104,7 +108,9 @@ final class Fence {
 
     void beforeCommit(CompletedCheckpoint checkpoint) throws IOException {
         if (own(checkpoint)) { // Flink also adds the snapshot that the job starts from, and restores it next
+            long began = System.nanoTime();
             pass(GATE_LIMIT);
+            gateNanos.accept(System.nanoTime() - began);
         }
     }
 

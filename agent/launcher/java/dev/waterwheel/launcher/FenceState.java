@@ -23,6 +23,6 @@ public final class FenceState {
         }
         limits.addAll(fence.setup.limits);
         Answer.give(Map.of("on", on, "limits", limits, "repeating", fence.setup.repeating, "takenOver", fence.takenOver,
-                "savedAs", Objects.toString(fence.savedAs, "")));
+                "savedAs", Objects.toString(fence.savedAs, ""), "gates", fence.gateNanos.getCount(), "gateNanos", fence.gateNanos.getSum()));
     }
 }
