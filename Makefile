@@ -15,6 +15,7 @@ VERSION ?= 2.3.0
 MODULES := . e2e/bench/peers e2e/offline/node
 BUF := go tool -modfile=.ci/tools/buf.mod buf
 GOFUMPT := go tool -modfile=.ci/tools/dev.mod gofumpt
+MVN := MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' mvn -B -ntp -f agent/launcher/pom.xml
 LINT := go tool -modfile=.ci/tools/lint.mod golangci-lint
 # COUNTED shortens what `go build -v` says to a line for every 50 packages. A line with a space is an error or a download.
 COUNTED := { n=0; while read -r p; do if [[ $$p == *" "* ]]; then echo "$$p"; elif ((++n % 50 == 0)); then echo "$$SECONDS s  compiled $$n packages, last $$p"; fi; done; }
@@ -93,10 +94,14 @@ api-baseline: ## save the current API for compatibility checks
 	$(BUF) build -o proto/waterwheel.binpb
 
 .PHONY: fmt
-fmt: $(WEB)/node_modules/.package-lock.json ## format Go, proto and the console
+fmt: fmt-java $(WEB)/node_modules/.package-lock.json ## format Go, Java, proto and the console
 	git ls-files '*.go' ':!proto/gen' | xargs $(GOFUMPT) -w
 	$(BUF) format -w
 	cd $(WEB) && node_modules/.bin/biome check --write
+
+.PHONY: fmt-java
+fmt-java: need-maven
+	@$(MVN) -q spotless:apply
 
 ##@ Test
 
@@ -111,8 +116,8 @@ SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-tests-kafka-node ## linters, all packages, seven short tests on real Flink; needs no root and no Docker
-	@$(STEPS) modules test-unit test-flink $(CHECKS)
+test: need-flink-tests-maven-kafka-node ## linters, all packages, seven short tests on real Flink; needs no root and no Docker
+	@$(STEPS) modules test-unit test-java test-flink $(CHECKS)
 
 .PHONY: e2e
 e2e: need-docker-flink-tests ## tests against a real API server, and Helm with real Flink on kind; needs Docker
@@ -181,6 +186,11 @@ test-unit: ## the tests of all packages
 	$(GOTEST_RACE) -short $$(go list ./... | grep -E '$(RACED)')
 	exit $${failed:-0}
 
+.PHONY: test-java
+test-java: need-flink-maven ## the tests of launcher and SQL runner; VERSION=1.20, FLAGS='-Dtest=OrderTest'
+	@flink=$$(go run ./e2e/fetch -maven $(VERSION))
+	$(MVN) $$flink $(FLAGS) test
+
 .PHONY: test-unshortened
 test-unshortened:
 	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale|e2e/sim)')
@@ -220,7 +230,7 @@ fuzz: ## each fuzz target, one after another; TIME=10m for each, PKG=./flink/sql
 		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(TIME),1m) "./$${file%/*}" </dev/null
 	done
 
-CHECKS := check-tidy check-generated check-console lint
+CHECKS := check-tidy check-generated check-console check-java lint
 
 .PHONY: check modules $(CHECKS)
 check: ## formatting, linters, tidy modules, generated code, API compatibility
@@ -245,6 +255,9 @@ check-console: console-types
 	node_modules/.bin/tsc
 	node_modules/.bin/biome ci --error-on-warnings
 	node build.mjs --check
+
+check-java: need-maven
+	@$(MVN) -q spotless:check checkstyle:check
 
 lint:
 	@$(LINT) run --build-tags apiserver,e2e,long,postgres

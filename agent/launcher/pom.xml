@@ -1,0 +1,197 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  For IDEs, tests, the formatter and the linter; see CONTRIBUTING.md. It builds no jar: `make generate` does.
+  The class path is the lib directory of a real Flink, which `make test-java` downloads.
+-->
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <groupId>dev.waterwheel</groupId>
+    <artifactId>launcher</artifactId>
+    <version>0</version>
+
+    <properties>
+        <flink.version>2.3.0</flink.version>
+        <flink.lib>${user.home}/.cache/waterwheel/flink/${flink.version}/lib</flink.lib>
+        <maven.compiler.release>11</maven.compiler.release>
+        <maven.compiler.proc>none</maven.compiler.proc>
+        <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+        <!-- The same parts of Java as flink/config/jvm.go opens. -->
+        <flink.opens>
+            --add-exports=java.rmi/sun.rmi.registry=ALL-UNNAMED
+            --add-exports=java.base/sun.net.util=ALL-UNNAMED
+            --add-exports=java.management/sun.management=ALL-UNNAMED
+            --add-exports=java.security.jgss/sun.security.krb5=ALL-UNNAMED
+            --add-opens=java.base/java.lang=ALL-UNNAMED
+            --add-opens=java.base/java.net=ALL-UNNAMED
+            --add-opens=java.base/java.io=ALL-UNNAMED
+            --add-opens=java.base/java.nio=ALL-UNNAMED
+            --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
+            --add-opens=java.base/java.lang.reflect=ALL-UNNAMED
+            --add-opens=java.base/java.text=ALL-UNNAMED
+            --add-opens=java.base/java.time=ALL-UNNAMED
+            --add-opens=java.base/java.util=ALL-UNNAMED
+            --add-opens=java.base/java.util.concurrent=ALL-UNNAMED
+            --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED
+            --add-opens=java.base/java.util.concurrent.locks=ALL-UNNAMED
+        </flink.opens>
+        <!-- Neither formatted nor linted. Add no file to this list. -->
+        <unchecked>
+            **/launcher/Again.java, **/launcher/Answer.java, **/launcher/Check.java, **/launcher/CheckSetup.java, **/launcher/CheckState.java,
+            **/launcher/Cluster.java, **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
+            **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Export.java, **/launcher/Fence.java, **/launcher/FenceSetup.java,
+            **/launcher/FenceState.java, **/launcher/Fenced.java, **/launcher/FencedSession.java, **/launcher/Fetching.java, **/launcher/Hadoop.java,
+            **/launcher/Heartbeat.java, **/launcher/Jar.java, **/launcher/JarCache.java, **/launcher/JarMissing.java, **/launcher/JarUnreachable.java,
+            **/launcher/Jars.java, **/launcher/JavaText.java, **/launcher/JobManager.java, **/launcher/Jobs.java, **/launcher/KafkaCommits.java,
+            **/launcher/KafkaLogins.java, **/launcher/KafkaSinks.java, **/launcher/KeptFiles.java, **/launcher/LastRun.java,
+            **/launcher/Launcher.java, **/launcher/Main.java, **/launcher/MainRecord.java, **/launcher/Newest.java, **/launcher/OldTransactions.java,
+            **/launcher/Program.java, **/launcher/PyFlink.java, **/launcher/Python.java, **/launcher/PythonException.java,
+            **/launcher/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java, **/launcher/Shared.java, **/launcher/Sinks.java,
+            **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/State.java, **/launcher/Storage.java, **/launcher/Stored.java,
+            **/launcher/Submitter.java, **/launcher/TermFiles.java, **/launcher/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
+            **/launcher/Witness.java,
+            **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java, **/sql/Lineage.java,
+            **/sql/Matching.java, **/sql/Murmur3.java, **/sql/Operators.java, **/sql/Order.java, **/sql/Plan.java, **/sql/PlanStore.java,
+            **/sql/PlannedJob.java, **/sql/RebuiltPlan.java, **/sql/Reflect.java, **/sql/Report.java, **/sql/Session.java, **/sql/Snapshot.java,
+            **/sql/Sql.java, **/sql/StandIn.java, **/sql/Start.java, **/sql/Statement.java, **/sql/StatementException.java, **/sql/Tables.java,
+            **/sql/Uids.java, **/sql/Variables.java
+        </unchecked>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>org.apache.flink</groupId>
+            <artifactId>flink-dist</artifactId>
+            <version>${flink.version}</version>
+            <scope>system</scope>
+            <systemPath>${flink.lib}/flink-dist-${flink.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.flink</groupId>
+            <artifactId>flink-table-api-java-uber</artifactId>
+            <version>${flink.version}</version>
+            <scope>system</scope>
+            <systemPath>${flink.lib}/flink-table-api-java-uber-${flink.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.flink</groupId>
+            <artifactId>flink-table-runtime</artifactId>
+            <version>${flink.version}</version>
+            <scope>system</scope>
+            <systemPath>${flink.lib}/flink-table-runtime-${flink.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.flink</groupId>
+            <artifactId>flink-connector-files</artifactId>
+            <version>${flink.version}</version>
+            <scope>system</scope>
+            <systemPath>${flink.lib}/flink-connector-files-${flink.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+            <version>5.14.5</version>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <!-- Classes that were compiled against one Flink never run on another. -->
+        <directory>target/${flink.version}</directory>
+        <sourceDirectory>java</sourceDirectory>
+        <testSourceDirectory>test</testSourceDirectory>
+        <resources>
+            <resource>
+                <directory>java</directory>
+                <excludes><exclude>**/*.java</exclude></excludes>
+            </resource>
+            <resource>
+                <directory>sql/java</directory>
+                <excludes><exclude>**/*.java</exclude></excludes>
+            </resource>
+        </resources>
+        <testResources>
+            <testResource>
+                <directory>test</directory>
+                <excludes><exclude>**/*.java</exclude></excludes>
+            </testResource>
+        </testResources>
+        <plugins>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <version>3.6.2</version>
+                <executions>
+                    <execution>
+                        <goals><goal>add-source</goal></goals>
+                        <configuration>
+                            <sources><source>sql/java</source></sources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-resources-plugin</artifactId>
+                <version>3.3.1</version>
+            </plugin>
+            <plugin>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <version>3.14.1</version>
+            </plugin>
+            <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <version>3.5.4</version>
+                <configuration>
+                    <argLine>${flink.opens} -Dfile.encoding=UTF-8 -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+                    <!-- Only the variable CLASSPATH, which is used without a manifest, expands the star. -->
+                    <useManifestOnlyJar>false</useManifestOnlyJar>
+                    <additionalClasspathElements>
+                        <element>${flink.lib}/*</element>
+                    </additionalClasspathElements>
+                    <failIfNoTests>true</failIfNoTests>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>com.diffplug.spotless</groupId>
+                <artifactId>spotless-maven-plugin</artifactId>
+                <version>3.11.0</version>
+                <configuration>
+                    <java>
+                        <includes>
+                            <include>java/**/*.java</include>
+                            <include>sql/java/**/*.java</include>
+                            <include>test/**/*.java</include>
+                        </includes>
+                        <excludes><exclude>${unchecked}</exclude></excludes>
+                        <palantirJavaFormat>
+                            <version>2.103.0</version>
+                        </palantirJavaFormat>
+                    </java>
+                </configuration>
+            </plugin>
+            <plugin>
+                <artifactId>maven-checkstyle-plugin</artifactId>
+                <version>3.6.0</version>
+                <configuration>
+                    <configLocation>checkstyle.xml</configLocation>
+                    <sourceDirectories>
+                        <directory>java</directory>
+                        <directory>sql/java</directory>
+                        <directory>test</directory>
+                    </sourceDirectories>
+                    <excludes>${unchecked}</excludes>
+                    <includeResources>false</includeResources>
+                    <includeTestResources>false</includeTestResources>
+                </configuration>
+                <dependencies>
+                    <dependency>
+                        <groupId>com.puppycrawl.tools</groupId>
+                        <artifactId>checkstyle</artifactId>
+                        <version>12.3.1</version>
+                    </dependency>
+                </dependencies>
+            </plugin>
+        </plugins>
+    </build>
+</project>
