@@ -27,7 +27,7 @@ func (r *Runtime) sealOf(ctx context.Context, anchor *corev1.ConfigMap) (string,
 			parts = append(parts, key, anchor.Data[key])
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(anchor.BinaryData)) { // an older agent's anchor has none
+	for _, key := range slices.Sorted(maps.Keys(anchor.BinaryData)) { // the jars, in the anchors of some older agents
 		parts = append(parts, key, string(anchor.BinaryData[key]))
 	}
 	return keys.Seal(master, parts...)

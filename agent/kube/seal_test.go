@@ -38,7 +38,7 @@ func TestAnAnchorIsReadOnlyAsThisAgentWroteIt(t *testing.T) {
 		"other settings":    func(cm *corev1.ConfigMap) { cm.Data["config.yaml"] += " " },
 		"another namespace": func(cm *corev1.ConfigMap) { cm.Namespace = "other" },
 		"more data":         func(cm *corev1.ConfigMap) { cm.Data["a"] = "b" },
-		"another launcher":  func(cm *corev1.ConfigMap) { cm.BinaryData["launcher.jar"] = []byte("evil") },
+		"a launcher":        func(cm *corev1.ConfigMap) { cm.BinaryData = map[string][]byte{"launcher.jar": []byte("evil")} },
 		"no seal":           func(cm *corev1.ConfigMap) { delete(cm.Data, keySeal) },
 	} {
 		forged := anchor.DeepCopy()

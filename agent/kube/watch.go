@@ -65,7 +65,7 @@ func newSpace(client kubernetes.Interface, namespace string, changed func(before
 		selector string
 		keep     cache.TransformFunc
 	}{
-		{&s.anchors, core, "configmaps", &corev1.ConfigMap{}, selectOurs, withoutManagers},
+		{&s.anchors, core, "configmaps", &corev1.ConfigMap{}, selectOurs, withoutJars},
 		{&s.ha, core, "configmaps", &corev1.ConfigMap{}, selectHA, keysAlone},
 		{&s.deployments, apps, "deployments", &appsv1.Deployment{}, selectOurs, withoutManagers},
 		{&s.services, core, "services", &corev1.Service{}, selectOurs, withoutManagers},
@@ -226,6 +226,14 @@ func withoutManagers(o any) (any, error) {
 		m.SetManagedFields(nil)
 	}
 	return o, nil
+}
+
+// withoutJars keeps the jars of all runs out of the agent's memory. Those in an older agent's anchor stay: its seal covers them.
+func withoutJars(o any) (any, error) {
+	if cm, ok := o.(*corev1.ConfigMap); ok && len(cm.Data) == 0 {
+		cm.BinaryData = nil
+	}
+	return withoutManagers(o)
 }
 
 // keysAlone leaves of Flink's ConfigMaps the names of what they hold, and whether Flink wrote it.

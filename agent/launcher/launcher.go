@@ -4,7 +4,7 @@ import (
 	_ "embed"
 )
 
-// FileName is the name of the jar's file beside a run and among the data of its anchor.
+// FileName is the name of the jar's file beside a run and in its ConfigMap of jars.
 const FileName = "launcher.jar"
 
 // Package is the Java package of the jar's classes.
@@ -17,7 +17,7 @@ const WarmUpJob = "0000000000000000000000000000face"
 // the launcher only with some jar.
 var NoProgram = append([]byte("PK\x05\x06"), make([]byte, 18)...)
 
-// NoProgramName is its name among the data of an anchor.
+// NoProgramName is its name in a run's ConfigMap of jars.
 const NoProgramName = "no-program.jar"
 
 // Jar is the compiled jar.

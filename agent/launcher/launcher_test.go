@@ -40,10 +40,3 @@ func isNew(t *testing.T, jar []byte, java string) {
 		t.Errorf("the jar of %s is older than its sources: run `make generate` and commit it\nmanifest:\n%swant: %s", java, manifest, want)
 	}
 }
-
-// An anchor holds the jar, and Kubernetes allows an object 1 MiB.
-func TestTheJarsAreSmall(t *testing.T) {
-	if size, most := len(Jar)+len(sql.Jar), 224<<10; size > most {
-		t.Errorf("the jars have %d bytes, at most %d fit beside a run's objects", size, most)
-	}
-}

@@ -49,7 +49,7 @@ func (r *rendering) mirrorVariables() []corev1.EnvVar {
 	return env
 }
 
-// ownJar is the agent's own jar that stands for the program, and its name among the anchor's data; empty: none does.
+// ownJar is the agent's own jar that stands for the program, and its name among the data of Jars; empty: none does.
 func (r *rendering) ownJar() (content []byte, name string) {
 	switch {
 	case r.launch.Spec.SQL != "", r.shared(): // its jobs may have statements too, and their jars are on their class paths
@@ -87,12 +87,4 @@ func (r *rendering) jarLoader() corev1.Container {
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeLauncher, MountPath: launcherDir, ReadOnly: true})
 	}
 	return c
-}
-
-// launcherVolume has what the JobManager needs to run the program.
-func (r *rendering) launcherVolume() corev1.Volume {
-	if _, own := r.ownJar(); own != "" {
-		return r.anchorVolume(volumeLauncher, launcher.FileName, own)
-	}
-	return r.anchorVolume(volumeLauncher, launcher.FileName)
 }

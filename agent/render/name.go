@@ -49,6 +49,7 @@ func (n names) jobManager() string  { return string(n) + "-jm" }
 func (n names) taskManager() string { return string(n) + "-tm" }
 func (n names) rest() string        { return string(n) + "-rest" }
 func (n names) rpc() string         { return string(n) + "-rpc" }
+func (n names) jars() string        { return string(n) + "-jars" }
 
 // names derives the names of a run's objects.
 type names string
@@ -61,6 +62,9 @@ func TaskManagerName(run flink.Run) string { return names(Name(run)).taskManager
 
 // RESTName is the name of the run's REST Service, and of the Secret of its keys.
 func RESTName(run flink.Run) string { return names(Name(run)).rest() }
+
+// JarsName is the name of the ConfigMap with the agent's jars for the run.
+func JarsName(run flink.Run) string { return names(Name(run)).jars() }
 
 // JobServiceName is the name of the Service that leads to a job's current run.
 func JobServiceName(job string) string { return job + "-rest" }

@@ -111,7 +111,7 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 		// starts would live on for the whole grace, take work, and lose it.
 		ShareProcessNamespace: new(true),
 		Volumes: []corev1.Volume{
-			r.anchorVolume(volumeConf, keyConfig, keyLog4j, keyPlugins),
+			configMapVolume(volumeConf, string(r.names), keyConfig, keyLog4j, keyPlugins),
 			{Name: volumeTmp, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}}},
 		},
 	}
@@ -124,10 +124,10 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 	return p
 }
 
-// anchorVolume holds some of the anchor's data as files.
-func (r *rendering) anchorVolume(name string, keys ...string) corev1.Volume {
+// configMapVolume holds some of a ConfigMap's data as files.
+func configMapVolume(name, configMap string, keys ...string) corev1.Volume {
 	source := corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: string(r.names)}, DefaultMode: new(int32(0o444)),
+		LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, DefaultMode: new(int32(0o444)),
 	}
 	for _, key := range keys {
 		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})

@@ -23,6 +23,7 @@ const (
 	keyLog4j   = "log4j.properties"
 	keyLaunch  = "launch.json"
 	keyObjects = "objects.json"
+	keyJars    = "jars" // the name of the ConfigMap that has them
 )
 
 // ConfigOf is the Flink configuration in a run's anchor.

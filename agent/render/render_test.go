@@ -198,9 +198,6 @@ func documents(t *testing.T, l flink.Launch, p render.Place) string {
 		if cm, ok := obj.(*corev1.ConfigMap); ok {
 			delete(cm.Data, "objects.json") // the documents below, once more
 			cm.Data["enable-plugins.sh"] = "script"
-			for key := range cm.BinaryData {
-				cm.BinaryData[key] = []byte("jar")
-			}
 		}
 		body, err := render.Apply(obj)
 		if err != nil {

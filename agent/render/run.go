@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
@@ -83,16 +82,12 @@ func (r *rendering) objects() (Objects, error) {
 	o := Objects{
 		ConfigMap: &corev1.ConfigMap{
 			TypeMeta: typeMeta("v1", "ConfigMap"), ObjectMeta: r.meta(string(r.names), ""),
-			Data:       map[string]string{keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script},
-			BinaryData: map[string][]byte{launcher.FileName: launcher.Jar},
+			Data: map[string]string{keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script, keyJars: r.names.jars()},
 		},
 		REST:     r.restService(),
 		Policies: r.policies(),
 	}
 	addFileTexts(o.ConfigMap.Data, r.launch.Spec.AllFiles())
-	if own, name := r.ownJar(); name != "" {
-		o.ConfigMap.BinaryData[name] = own
-	}
 	if !r.ha {
 		o.RPC = r.rpcService()
 	}

@@ -15,12 +15,14 @@ import (
 )
 
 func TestAJobOfStatementsGetsTheirRunnerAsItsJar(t *testing.T) {
-	o, err := render.Run(launch(func(l *flink.Launch) { l.Spec.Jar, l.Spec.SQL = flink.Jar{}, "INSERT INTO t SELECT 1" }), place(nil))
+	l := launch(func(l *flink.Launch) { l.Spec.Jar, l.Spec.SQL = flink.Jar{}, "INSERT INTO t SELECT 1" })
+	o, err := render.Run(l, place(nil))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !bytes.Equal(o.ConfigMap.BinaryData[sql.FileName], sql.Jar) {
-		t.Error("the run's ConfigMap has no runner")
+	jars := render.Jars(l, place(nil), o.ConfigMap)
+	if !bytes.Equal(jars.BinaryData[sql.FileName], sql.Jar) {
+		t.Error("the run's jars have no runner")
 	}
 	pod := o.JobManager.Spec.Template.Spec
 	loader := pod.InitContainers[0]
@@ -30,7 +32,7 @@ func TestAJobOfStatementsGetsTheirRunnerAsItsJar(t *testing.T) {
 		t.Fatalf("%s is in no volume of %+v", from, loader.VolumeMounts)
 	}
 	volume := slices.IndexFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == loader.VolumeMounts[mounted].Name })
-	if volume < 0 || !slices.ContainsFunc(pod.Volumes[volume].ConfigMap.Items, func(k corev1.KeyToPath) bool { return k.Key == sql.FileName }) {
+	if volume < 0 || pod.Volumes[volume].ConfigMap.Name != jars.Name || !slices.ContainsFunc(pod.Volumes[volume].ConfigMap.Items, func(k corev1.KeyToPath) bool { return k.Key == sql.FileName }) {
 		t.Errorf("the volume does not hold %s: %+v", sql.FileName, pod.Volumes)
 	}
 }

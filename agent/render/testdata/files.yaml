@@ -1,7 +1,5 @@
 ---
 apiVersion: v1
-binaryData:
-  launcher.jar: amFy
 data:
   config.yaml: |
     parallelism.default: 2
@@ -77,6 +75,7 @@ data:
   enable-plugins.sh: script
   file-0: |
     {"max": 3}
+  jars: j0123456789abcdef0123456789abcdef-t2-r3-jars
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rules","$(WATERWHEEL_FILES)/rules/eu.json"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"s3.config.file":"$(WATERWHEEL_FILES)/site.conf"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false,"Files":[{"Path":"rules/eu.json","Content":"{\"max\":
     3}\n"},{"Path":"trust.jks","Content":"","Secret":{"Name":"truststore","Key":"trust.jks"}},{"Path":"site.conf","Content":"","ConfigMap":{"Name":"site","Key":"conf"}}],"JavaOptions":["-Djavax.net.ssl.trustStore=$(WATERWHEEL_FILES)/trust.jks"]},"Generation":7,"Restart":1}'
   log4j.properties: |
@@ -609,7 +608,7 @@ spec:
           items:
           - key: launcher.jar
             path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
         name: launcher
       - name: rest-keys
         secret:

@@ -1,7 +1,5 @@
 ---
 apiVersion: v1
-binaryData:
-  launcher.jar: amFy
 data:
   config.yaml: |
     parallelism.default: 2
@@ -73,6 +71,7 @@ data:
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
   enable-plugins.sh: script
+  jars: j0123456789abcdef0123456789abcdef-t2-r3-jars
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"1.20","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -574,7 +573,7 @@ spec:
           items:
           - key: launcher.jar
             path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
         name: launcher
       - name: rest-keys
         secret:

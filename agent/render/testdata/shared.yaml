@@ -1,8 +1,5 @@
 ---
 apiVersion: v1
-binaryData:
-  launcher.jar: amFy
-  sql.jar: amFy
 data:
   config.yaml: |
     parallelism.default: 4
@@ -67,6 +64,7 @@ data:
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/shared-0123456789abcdef01234567/t1/r1/ended
   enable-plugins.sh: script
+  jars: jshared-0123456789abcdef01234567-t1-r1-jars
   launch.json: '{"Run":{"UID":"shared-0123456789abcdef01234567","Term":1,"Run":1},"Tenant":"team-a","Name":"small","Spec":{"Cluster":"","State":"","FlinkVersion":"2.3","Image":"","Jar":{"URI":"","EntryClass":"","Args":null},"Parallelism":4,"UpgradeMode":"stateless","Switch":"","StateStorage":{"Root":""},"Checkpointing":{"Interval":""},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"heartbeat.timeout":"60
     s"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":0,"Restart":0}'
   log4j.properties: |
@@ -611,7 +609,7 @@ spec:
             path: launcher.jar
           - key: sql.jar
             path: sql.jar
-          name: jshared-0123456789abcdef01234567-t1-r1
+          name: jshared-0123456789abcdef01234567-t1-r1-jars
         name: launcher
       - name: rest-keys
         secret:
