@@ -37,7 +37,8 @@ func TestEndLeavesTheRecordOfCheckpointsUntilItIsCollected(t *testing.T) {
 	if err := a.End(t.Context(), old.Run); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.maps(old.Run); !slices.Equal(got, []string{render.CheckpointConfigMap(old.Run)}) {
+	ownedByAnchor := func(name string) bool { return name == render.JarsName(old.Run) }
+	if got := slices.DeleteFunc(c.maps(old.Run), ownedByAnchor); !slices.Equal(got, []string{render.CheckpointConfigMap(old.Run)}) {
 		t.Errorf("left of the ended run: %v", got)
 	}
 	c.eventually("what the anchor and its Deployments owned goes", func() string {
@@ -87,7 +88,7 @@ func TestEndLeavesTheRecordOfCheckpointsUntilItIsCollected(t *testing.T) {
 	})
 	collect() // the job is forgotten, its run lives
 	for _, l := range []flink.Launch{next, alien} {
-		if got := c.maps(l.Run); len(got) != 3 {
+		if got := c.maps(l.Run); len(got) != 4 {
 			t.Errorf("run %s has %v", l.Run.Name(), got)
 		}
 		if o, _ := a.look(l.Run); len(o.Drift) != 0 || !o.Alive() {
