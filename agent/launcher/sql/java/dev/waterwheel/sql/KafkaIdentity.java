@@ -1,0 +1,70 @@
+package dev.waterwheel.sql;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells whether two addresses lead to the same data. The id of the cluster does not prove that alone: common images of Kafka give
+ * each cluster the same one. It is stored as JSON, so fields are only added.
+ */
+final class KafkaIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaIdentity.class);
+
+    public String cluster;
+
+    /** The id of each topic of the table, by its name. A topic that is missing, hidden from the login or without id is left out. */
+    public Map<String, String> topics = new TreeMap<>();
+
+    /** Null: not known within the limit. It finds Kafka's client through the thread's class loader, and never throws. */
+    static KafkaIdentity ask(Map<String, String> tableOptions, Duration limit) {
+        Future<KafkaIdentity> answer =
+                Background.start(Thread.currentThread().getContextClassLoader(), () -> read(tableOptions, limit));
+        try {
+            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // Only the class: a message can repeat a part of the login.
+            LOG.info(
+                    "Kafka did not tell its identity: {}",
+                    Background.rootCause(e).getClass().getName());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            answer.cancel(true);
+        }
+        return null;
+    }
+
+    private static KafkaIdentity read(Map<String, String> tableOptions, Duration limit) throws Exception {
+        try (KafkaAdmin kafka = new KafkaAdmin(tableOptions, limit)) {
+            KafkaIdentity identity = new KafkaIdentity();
+            identity.cluster = kafka.clusterId();
+            for (Map.Entry<String, Future<?>> topic :
+                    kafka.describe(kafka.topicsOf(tableOptions)).entrySet()) {
+                String id = idOrNull(topic.getValue());
+                if (id != null) {
+                    identity.topics.put(topic.getKey(), id);
+                }
+            }
+            return identity.cluster == null ? null : identity;
+        }
+    }
+
+    private static String idOrNull(Future<?> description) throws ExecutionException, InterruptedException {
+        try {
+            return KafkaAdmin.topicId(description);
+        } catch (ExecutionException e) {
+            if (KafkaAdmin.is(e, "UnknownTopicOrPartitionException")
+                    || KafkaAdmin.is(e, "TopicAuthorizationException")) {
+                return null;
+            }
+            throw e;
+        }
+    }
+}
