@@ -23,6 +23,10 @@ type SQLStart struct {
 	AllowLoss bool       `json:"allowLoss,omitempty"`
 	Again     bool       `json:"again,omitempty"` // see Submission
 	Term      int32      `json:"term,omitempty"`  // the value of EnvTerm, if the statements use it: an older runner refuses the field
+	// WriterSettings are the options of the planner in the writer's flinkConfiguration; nil: they are the same now.
+	WriterSettings map[string]string `json:"writerSettings,omitzero"`
+	// WriterEnv are the plain values of the variables that the writer's statements use, and that differ now.
+	WriterEnv map[string]string `json:"writerEnv,omitempty"`
 }
 
 // WithStart is the program of a job with SQL for one start or check.

@@ -56,6 +56,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.startFrom.snapshot", before.StartFrom.Snapshot, after.StartFrom.Snapshot)
 	add(&d, "spec.switch", before.Switch, after.Switch)
 	add(&d, "spec.allowNonRestoredState", before.AllowNonRestoredState, after.AllowNonRestoredState)
+	add(&d, "spec.stateChange", before.StateChange, after.StateChange)
 	add(&d, "spec.allowMajorUpgrade", before.AllowMajorUpgrade, after.AllowMajorUpgrade)
 	add(&d, "spec.rollback", before.Rollback, after.Rollback)
 	add(&d, "spec.check", before.Check, after.Check)

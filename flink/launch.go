@@ -29,11 +29,15 @@ type Program struct {
 	Fetched     bool  // its JobManager fetches jars first, which may take long
 	Unchecked   bool  // a check must not run it
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
+	// StateChange and AllowLoss are what its spec allows to happen to the job's state.
+	StateChange StateChange
+	AllowLoss   bool
 }
 
 // ProgramOf is the program of a spec.
 func ProgramOf(s Spec) Program {
 	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
+	p.StateChange, p.AllowLoss = s.StateChange, s.AllowNonRestoredState
 	if s.SQL != "" {
 		p.Args = []string{readScript(s.SQL).Argument()}
 	}
@@ -93,6 +97,8 @@ const (
 type Refusal struct {
 	Kind  RefusalKind
 	Cause Cause
+	// Change is set if the program refused to start because of the job's state.
+	Change RefusedChange `json:",omitzero"`
 }
 
 // Error is the refusal in one line.

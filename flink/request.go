@@ -33,4 +33,6 @@ type Check struct {
 	Passed  bool
 	Message string
 	Report  string `json:",omitzero"` // see Graph
+	// RefusedChange is set if it failed because of the job's state.
+	RefusedChange RefusedChange `json:",omitzero"`
 }

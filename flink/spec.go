@@ -69,6 +69,8 @@ type Spec struct {
 	// AllowNonRestoredState has a run start although its snapshot has state of operators that the program lacks. That
 	// state is left behind, and is in no later snapshot.
 	AllowNonRestoredState bool
+	// StateChange allows one change that was refused because of the job's state.
+	StateChange StateChange `json:",omitzero"`
 	// AllowMajorUpgrade allows a change of FlinkVersion from 1.x to 2.x that keeps the job's state. Flink does not promise that
 	// 2.x can read it.
 	AllowMajorUpgrade bool `json:",omitzero"`
@@ -258,6 +260,7 @@ func SpecEqual(a, b Spec) bool {
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
+		a.StateChange == b.StateChange &&
 		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
 		a.Priority == b.Priority && a.Failover == b.Failover && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }
@@ -276,6 +279,7 @@ func sameRun(a, b Spec, equal func(a, b Spec) bool) bool {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Failover, s.Autoscale, s.Healing = Placement{}, 0, Failover{}, Autoscale{}, Healing{}
+		s.StateChange = StateChange{}
 		s.Connectors = connector.Canonical(s.Connectors)
 	}
 	return equal(a, b)

@@ -99,6 +99,8 @@ type Status struct {
 	Overrides []Override    `json:",omitzero"` // that apply now
 	Outage    time.Duration `json:",omitzero"` // for how long the last change kept the job from working; 0: not known
 	Fence     Fence         `json:",omitzero"` // of the last run that told
+	// RefusedChange is set while the order is refused because of the job's state.
+	RefusedChange RefusedChange `json:",omitzero"`
 }
 
 // FlinkStatus is Flink's own view of the current run.
@@ -155,7 +157,7 @@ func (s Status) Equal(o Status) bool {
 		return false
 	}
 	return s.ObservedGeneration == o.ObservedGeneration && s.RecordedGeneration == o.RecordedGeneration &&
-		s.RecordedRestart == o.RecordedRestart &&
+		s.RecordedRestart == o.RecordedRestart && s.RefusedChange == o.RefusedChange &&
 		s.State == o.State && s.Term == o.Term && s.Run == o.Run && s.Flink == o.Flink &&
 		s.Snapshot == o.Snapshot && s.Restored == o.Restored && s.Situation == o.Situation &&
 		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check == o.Check && s.Outage == o.Outage && s.Links.FlinkUI == o.Links.FlinkUI &&

@@ -5,12 +5,27 @@ type Graph struct {
 	Vertices []Vertex
 	Lost     []LostState `json:",omitempty"` // state that it would have to take, and has no operator for
 	Unread   string      `json:",omitempty"` // why the state could not be compared with it
-	Report   string      `json:",omitempty"` // of SQL: a line for each statement, with what becomes of its state
+	Report   string      `json:",omitempty"` // a line for each statement or operator, with what becomes of its state
+	// Change is the change that Lost is about; zero: nothing is lost, or an older launcher answered.
+	Change RefusedChange `json:",omitzero"`
+	// Accepted is what of the spec allows Change: StateEmpty, StateKeep or "allowNonRestoredState"; empty: nothing does.
+	Accepted string `json:",omitempty"`
 }
 
-// LostState is the state of one operator that a program lacks.
+// Refuses reports whether the program of a spec must not start with the state that it was compared with.
+func (g *Graph) Refuses(s Spec) bool {
+	switch {
+	case g == nil || len(g.Lost) == 0:
+		return false
+	case g.Change.ID != "":
+		return g.Accepted == ""
+	}
+	return !s.AllowNonRestoredState
+}
+
+// LostState is the state of one operator that a program cannot take.
 type LostState struct {
-	Name  string // of the operator; empty: a snapshot of Flink 1 does not say
+	Name  string // of the operator, and the reason; empty: a snapshot of Flink 1 does not say
 	UID   string // that its program gave it; empty: none, or not known
 	Bytes int64
 }

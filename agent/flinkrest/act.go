@@ -41,7 +41,7 @@ func bodyOf(class string, p flink.Program) programBody {
 	if p.Seat != nil {
 		b.jar, b.Settings, p.Args = p.Seat.Jar, p.Seat.Settings, p.Seat.Args(p.Args)
 	}
-	b.Args = append([]string{p.EntryClass}, p.Args...)
+	b.Args, b.Settings = append([]string{p.EntryClass}, p.Args...), withConsent(b.Settings, p)
 	return b
 }
 
@@ -73,11 +73,12 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	if p.Seat == nil { // else it has long been warm, and has no slots to spare
 		c.warmUp(ctx, endpoint, p.Parallelism)
 	}
-	graph := flink.Graph{Vertices: answer.vertices()}
+	var graph flink.Graph
 	if snapshot != "" {
-		graph.Lost, graph.Unread = c.lost(ctx, answer.Plan.Name)
+		graph = c.compared(ctx, answer.Plan.Name)
 	}
-	if p.EntryClass == flink.SQLRunner {
+	graph.Vertices = answer.vertices()
+	if snapshot != "" || p.EntryClass == flink.SQLRunner { // else the name is the program's own
 		graph.Report = report(answer.Plan.Name)
 	}
 	if p.Unchecked {

@@ -20,24 +20,28 @@ type lostAnswer struct {
 		UID   string `json:"uid"`
 		Bytes int64  `json:"bytes"`
 	} `json:"lost"`
-	Unknown string `json:"unknown"`
+	Unknown string       `json:"unknown"`
+	Change  changeAnswer `json:"change"`
 }
 
-// lost reads which state a program could not take, or why that is not known. Then the restore tells.
-func (c *Client) lost(ctx context.Context, text string) (lost []flink.LostState, unread string) {
+// compared reads which state a program could not take, or why that is not known. Then the restore tells.
+func (c *Client) compared(ctx context.Context, text string) flink.Graph {
 	var a lostAnswer
 	if err := json.Unmarshal([]byte(text), &a); err != nil || a.Unknown != "" {
 		c.log.InfoContext(ctx, "the state of the job was not compared with the new program", "why", a.Unknown, "err", err)
-		return nil, failure.OneLine(a.Unknown)
+		return flink.Graph{Unread: failure.OneLine(a.Unknown)}
 	}
-	var all []flink.LostState
+	var graph flink.Graph
 	for _, l := range a.Lost[:min(len(a.Lost), maxLost)] {
-		all = append(all, flink.LostState{Name: failure.OneLine(l.Name), UID: failure.OneLine(l.UID), Bytes: l.Bytes})
+		graph.Lost = append(graph.Lost, flink.LostState{Name: failure.OneLine(l.Name), UID: failure.OneLine(l.UID), Bytes: l.Bytes})
 	}
-	return all, ""
+	if len(graph.Lost) > 0 && flink.IsChangeID(a.Change.ID) {
+		graph.Change, graph.Accepted = a.Change.refused(), failure.OneLine(a.Change.Accepted)
+	}
+	return graph
 }
 
-// report reads what the runner of SQL says of each statement. That of an older agent says nothing.
+// report reads what a check says of each statement or operator. An older launcher says nothing.
 func report(text string) string {
 	var a struct {
 		Statements []string `json:"statements"`

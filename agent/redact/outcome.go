@@ -23,7 +23,8 @@ func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed,
 	}
 	m := g.masking(ctx, run.UID, seen.Runs[i])
 	if r := out.Refusal; r != nil {
-		out.Refusal = &flink.Refusal{Kind: r.Kind, Cause: *m.cause(&r.Cause)}
+		out.Refusal = &flink.Refusal{Kind: r.Kind, Cause: *m.cause(&r.Cause), Change: r.Change}
+		out.Refusal.Change.Operators = m.text(r.Change.Operators)
 		out.Err = out.Refusal.Error()
 	} else {
 		out.Err = m.err(out.Err)
@@ -36,7 +37,7 @@ func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed,
 				graph.Lost[i].Name = m.mask(graph.Lost[i].Name)
 			}
 		}
-		graph.Report = m.mask(graph.Report)
+		graph.Report, graph.Change.Operators = m.mask(graph.Report), m.mask(graph.Change.Operators)
 		out.Graph = &graph
 	}
 	return out

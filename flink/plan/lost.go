@@ -12,10 +12,10 @@ import (
 const lostNamed = 3
 
 // stateToTake is the snapshot whose state a successor has to take, as far as that is known before the old run is stopped.
-// Empty: none, or the user gave up what the program cannot take. SQL is compared also then, to show what that is.
+// Empty: none. It is compared also if the user gave up what the program cannot take, to show what that is.
 func (p *facts) stateToTake() string {
-	switch spec := p.order.Spec; {
-	case spec.AllowNonRestoredState && spec.SQL == "", p.fresh():
+	switch {
+	case p.fresh():
 		return ""
 	case p.namesStart():
 		return p.namedPath()
@@ -29,7 +29,7 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if n.Graph != nil && p.trial != nil {
 		p.trial.Report = n.Graph.Report
 	}
-	if n.Graph == nil || len(n.Graph.Lost) == 0 || p.stateToTake() == "" || p.order.Spec.AllowNonRestoredState {
+	if !n.Graph.Refuses(p.order.Spec) || p.stateToTake() == "" {
 		return nil
 	}
 	p.refuse(nil, "StateLost", "%s", lostText(n))
@@ -60,7 +60,10 @@ func lostWords(lost []flink.LostState) string {
 		case name == "":
 			name = "an operator without a name"
 		}
-		names = append(names, fmt.Sprintf("%s (%s)", name, flink.SizeText(l.Bytes)))
+		if l.Bytes > 0 {
+			name += " (" + flink.SizeText(l.Bytes) + ")"
+		}
+		names = append(names, name)
 	}
 	words := strings.Join(names, "; ")
 	if more := len(lost) - lostNamed; more > 0 {

@@ -1,27 +1,61 @@
 package plan
 
 import (
+	"maps"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // SQLWriter is the SQL that wrote the snapshot from which other SQL starts. Runs of older agents saved no plan beside their
-// state, so the runner makes one from this.
+// state, or one that lacks facts, so the runner makes one from this.
 type SQLWriter struct {
 	Snapshot string
 	SQL      string
+	Settings map[string]string `json:",omitzero"`  // see flink.Spec.PlannerSettings; nil: not known
+	Env      map[string]string `json:",omitempty"` // see flink.Spec.SQLVariables
+}
+
+func newSQLWriter(snapshot string, s flink.Spec) *SQLWriter {
+	w := &SQLWriter{Snapshot: snapshot, SQL: s.SQL, Settings: s.PlannerSettings()}
+	if env := s.SQLVariables(); len(env) > 0 {
+		w.Env = env
+	}
+	return w
+}
+
+// otherSettings are all of the writer's settings if a spec has others; nil: it has not.
+func (w *SQLWriter) otherSettings(s flink.Spec) map[string]string {
+	if maps.Equal(w.Settings, s.PlannerSettings()) {
+		return nil
+	}
+	return w.Settings
+}
+
+// otherEnv are those of the writer's variables that a spec does not give the same value.
+func (w *SQLWriter) otherEnv(s flink.Spec) map[string]string {
+	other, now := maps.Clone(w.Env), s.PlainVariables()
+	maps.DeleteFunc(other, func(name, was string) bool {
+		is, set := now[name]
+		return set && is == was
+	})
+	return other
+}
+
+// plansAs reports whether the runner plans the same for the writer and for a spec.
+func (w *SQLWriter) plansAs(s flink.Spec) bool {
+	return w.SQL == s.SQL && w.otherSettings(s) == nil && len(w.otherEnv(s)) == 0
 }
 
 // writerOf is the SQL that wrote a snapshot; nil: it is the run's own, or not known.
 func (p *facts) writerOf(snapshot string, r *RunRecord) *SQLWriter {
 	w := p.m.Writer
 	if c := p.m.Current; c != nil && c.Run == p.m.Snapshot.Run {
-		w = &SQLWriter{Snapshot: p.m.Snapshot.Path, SQL: c.Spec.SQL}
+		w = newSQLWriter(p.m.Snapshot.Path, c.Spec)
 	} else if uid, _, _ := flink.PartOf(snapshot); c == nil && p.m.Stable != nil && uid == p.order.UID {
-		w = &SQLWriter{Snapshot: snapshot, SQL: p.m.Stable.Spec.SQL} // the job comes from another cluster, with an edit
+		w = newSQLWriter(snapshot, p.m.Stable.Spec) // the job comes from another cluster, with an edit
 	}
-	if w == nil || w.Snapshot != snapshot || w.SQL == "" || w.SQL == r.Spec.SQL {
+	if w == nil || w.Snapshot != snapshot || w.SQL == "" || w.plansAs(r.Spec) {
 		return nil
 	}
 	return w
@@ -37,6 +71,7 @@ func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
 	texts := r.Spec.SQL
 	if w := p.writerOf(snapshot, r); w != nil {
 		start.Writer, texts = flink.SQLSteps(w.SQL), texts+w.SQL
+		start.WriterSettings, start.WriterEnv = w.otherSettings(r.Spec), w.otherEnv(r.Spec)
 	}
 	if strings.Contains(texts, flink.TermVariable) {
 		start.Term = r.Run.Term

@@ -43,3 +43,29 @@ func TestSQLThatMovesWithAnEditIsToldWhatWroteItsState(t *testing.T) {
 		t.Errorf("the snapshot of another job has the writer %+v", w)
 	}
 }
+
+func TestSQLIsToldWhatElseItsWriterRanWith(t *testing.T) {
+	const zone = "table.local-time-zone"
+	spec := func(settings map[string]string, firm string) flink.Spec {
+		return flink.Spec{
+			SQL: "INSERT INTO t SELECT '$(FIRM)'", FlinkConfiguration: settings,
+			Env: []flink.Variable{{Name: "FIRM", Value: firm}, {Name: "UNUSED", Value: firm}},
+		}
+	}
+	for name, c := range map[string]struct {
+		writer, next flink.Spec
+		end          string
+	}{
+		"another option of Flink": {spec(nil, "a"), spec(map[string]string{"pipeline.name": "x"}, "a"), `{"snapshot":"s3://b/stop"}`},
+		"a first setting":         {spec(nil, "a"), spec(map[string]string{zone: "UTC"}, "a"), `],"writerSettings":{}}`},
+		"a removed setting":       {spec(map[string]string{zone: "UTC"}, "a"), spec(nil, "a"), `],"writerSettings":{"table.local-time-zone":"UTC"}}`},
+		"another variable":        {spec(nil, "a"), spec(nil, "b"), `],"writerEnv":{"FIRM":"a"}}`},
+	} {
+		var p ledger
+		p.m.Current = &RunRecord{Run: flink.Run{Term: 1, Run: 1}, Spec: c.writer}
+		p.m.Snapshot = flink.Snapshot{Run: p.m.Current.Run, Path: "s3://b/stop"}
+		if start := p.programOf(&RunRecord{Spec: c.next}, "s3://b/stop").Args[1]; !strings.HasSuffix(start, c.end) {
+			t.Errorf("%s: the runner is told %s, want it to end with %s", name, start, c.end)
+		}
+	}
+}

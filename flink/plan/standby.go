@@ -63,7 +63,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 			checkingProgram, n.Run, toTakeOver, p.atWork(n))
 	case n.Graph != nil && n.Graph.Unread != "":
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))
-	case n.Graph != nil && len(n.Graph.Lost) > 0 && !n.Spec.AllowNonRestoredState:
+	case n.Graph.Refuses(n.Spec):
 		return p.cannotStandBy(r, lostText(n))
 	}
 	p.standsBy(r, true, "")

@@ -167,6 +167,9 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	if s.GetAllowNonRestoredState() {
 		p.field("Unmatched state", "dropped (allowNonRestoredState)")
 	}
+	if c := s.GetStateChange(); c != nil {
+		p.field("State change", "%s is allowed with state: %s", c.GetId(), c.GetState())
+	}
 }
 
 func (p *sheet) status(s *flinkv1.JobStatus) {

@@ -128,6 +128,9 @@ func rules() map[string]manifest.Rule {
 		"JobSpec.allowNonRestoredState": {Default: "false"},
 		"JobSpec.allowMajorUpgrade":     {Default: "false"},
 
+		"StateChange.id":    {Required: true},
+		"StateChange.state": {Required: true, Values: []string{flink.StateEmpty, flink.StateKeep}},
+
 		"Library.uri":            {Required: true},
 		"Checkpointing.interval": {Default: plain.Checkpointing.Interval, Range: "100ms to 24h"},
 		"Resources.cpu":          {Default: plain.JobManager.CPU, Also: number},

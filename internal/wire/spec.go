@@ -28,6 +28,8 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		AllowMajorUpgrade:     s.AllowMajorUpgrade,
 		Check:                 s.Check,
 
+		StateChange: StateChangeToProto(s.StateChange),
+
 		Rollback: s.Rollback,
 		Settle:   s.Settle,
 
@@ -113,6 +115,8 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 
 		Autoscale: autoscaleFromProto(p.GetAutoscale()),
 		Healing:   flink.Healing{Mode: p.GetHealing().GetMode(), Rules: RulesFromProto(p.GetHealing().GetRules())},
+
+		StateChange: StateChangeFromProto(p.GetStateChange()),
 
 		Rollback: p.GetRollback(),
 		Settle:   p.GetSettle(),

@@ -65,12 +65,15 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 		p.Inventory = InventoryToProto(s.Inventory)
 	}
 	if c := s.Check; c != (flink.Check{}) {
-		p.Check = flinkv1.SpecCheck_builder{Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report}.Build()
+		p.Check = flinkv1.SpecCheck_builder{
+			Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report, RefusedChange: RefusedChangeToProto(c.RefusedChange),
+		}.Build()
 	}
 	for _, d := range s.Decisions {
 		p.Decisions = append(p.Decisions, decisionToProto(d))
 	}
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
+	p.RefusedChange = RefusedChangeToProto(s.RefusedChange)
 	p.SettledGenerations = slices.Clone(s.Settled)
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
@@ -102,7 +105,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		Inventory: inventoryFromProto(p.GetInventory()),
 		Check: flink.Check{
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
-			Report: p.GetCheck().GetReport(),
+			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
 		},
 		Outage: p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
 	}
@@ -133,6 +136,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		s.Decisions = append(s.Decisions, decisionFromProto(d))
 	}
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
+	s.RefusedChange = RefusedChangeFromProto(p.GetRefusedChange())
 	return s
 }
 

@@ -445,6 +445,7 @@ type JobSpec struct {
 	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
 	xxx_hidden_Connectors            []string               `protobuf:"bytes,35,rep,name=connectors"`
 	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
+	xxx_hidden_StateChange           *StateChange           `protobuf:"bytes,37,opt,name=state_change,json=stateChange"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
 	XXX_presence                     [2]uint32
 	unknownFields                    protoimpl.UnknownFields
@@ -732,6 +733,13 @@ func (x *JobSpec) GetFailover() *Failover {
 	return nil
 }
 
+func (x *JobSpec) GetStateChange() *StateChange {
+	if x != nil {
+		return x.xxx_hidden_StateChange
+	}
+	return nil
+}
+
 func (x *JobSpec) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -814,7 +822,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 36)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 37)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -875,6 +883,10 @@ func (x *JobSpec) SetConnectors(v []string) {
 
 func (x *JobSpec) SetFailover(v *Failover) {
 	x.xxx_hidden_Failover = v
+}
+
+func (x *JobSpec) SetStateChange(v *StateChange) {
+	x.xxx_hidden_StateChange = v
 }
 
 func (x *JobSpec) HasJar() bool {
@@ -968,6 +980,13 @@ func (x *JobSpec) HasFailover() bool {
 	return x.xxx_hidden_Failover != nil
 }
 
+func (x *JobSpec) HasStateChange() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_StateChange != nil
+}
+
 func (x *JobSpec) ClearJar() {
 	x.xxx_hidden_Jar = nil
 }
@@ -1019,6 +1038,10 @@ func (x *JobSpec) ClearPodTemplate() {
 
 func (x *JobSpec) ClearFailover() {
 	x.xxx_hidden_Failover = nil
+}
+
+func (x *JobSpec) ClearStateChange() {
+	x.xxx_hidden_StateChange = nil
 }
 
 type JobSpec_builder struct {
@@ -1098,6 +1121,8 @@ type JobSpec_builder struct {
 	Connectors []string
 	// What happens when the job's cluster is lost.
 	Failover *Failover
+	// Allows one change that was refused because of the job's state. The refusal shows what to write here.
+	StateChange *StateChange
 }
 
 func (b0 JobSpec_builder) Build() *JobSpec {
@@ -1125,7 +1150,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 36)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 37)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1143,6 +1168,82 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_Connectors = b.Connectors
 	x.xxx_hidden_Failover = b.Failover
+	x.xxx_hidden_StateChange = b.StateChange
+	return m0
+}
+
+// StateChange says what becomes of the state in one refused change. It has no effect on any other change.
+type StateChange struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id    string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_State string                 `protobuf:"bytes,2,opt,name=state"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *StateChange) Reset() {
+	*x = StateChange{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StateChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StateChange) ProtoMessage() {}
+
+func (x *StateChange) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *StateChange) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *StateChange) GetState() string {
+	if x != nil {
+		return x.xxx_hidden_State
+	}
+	return ""
+}
+
+func (x *StateChange) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *StateChange) SetState(v string) {
+	x.xxx_hidden_State = v
+}
+
+type StateChange_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The id in the refusal: 12 hexadecimal digits.
+	Id string
+	// empty: the operators that the refusal names start without state. keep: they keep their state, although results can be
+	// wrong then.
+	State string
+}
+
+func (b0 StateChange_builder) Build() *StateChange {
+	m0 := &StateChange{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_State = b.State
 	return m0
 }
 
@@ -1157,7 +1258,7 @@ type Failover struct {
 
 func (x *Failover) Reset() {
 	*x = Failover{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1169,7 +1270,7 @@ func (x *Failover) String() string {
 func (*Failover) ProtoMessage() {}
 
 func (x *Failover) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[3]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1234,7 +1335,7 @@ type Variable struct {
 
 func (x *Variable) Reset() {
 	*x = Variable{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1246,7 +1347,7 @@ func (x *Variable) String() string {
 func (*Variable) ProtoMessage() {}
 
 func (x *Variable) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[4]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1359,7 +1460,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1371,7 +1472,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[5]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1496,7 +1597,7 @@ type KeyOf struct {
 
 func (x *KeyOf) Reset() {
 	*x = KeyOf{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1508,7 +1609,7 @@ func (x *KeyOf) String() string {
 func (*KeyOf) ProtoMessage() {}
 
 func (x *KeyOf) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[6]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1571,7 +1672,7 @@ type Autoscale struct {
 
 func (x *Autoscale) Reset() {
 	*x = Autoscale{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1583,7 +1684,7 @@ func (x *Autoscale) String() string {
 func (*Autoscale) ProtoMessage() {}
 
 func (x *Autoscale) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[7]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1692,7 +1793,7 @@ type ParallelismRange struct {
 
 func (x *ParallelismRange) Reset() {
 	*x = ParallelismRange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1704,7 +1805,7 @@ func (x *ParallelismRange) String() string {
 func (*ParallelismRange) ProtoMessage() {}
 
 func (x *ParallelismRange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[8]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +1865,7 @@ type MemoryLimit struct {
 
 func (x *MemoryLimit) Reset() {
 	*x = MemoryLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1776,7 +1877,7 @@ func (x *MemoryLimit) String() string {
 func (*MemoryLimit) ProtoMessage() {}
 
 func (x *MemoryLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[9]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1824,7 +1925,7 @@ type Healing struct {
 
 func (x *Healing) Reset() {
 	*x = Healing{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +1937,7 @@ func (x *Healing) String() string {
 func (*Healing) ProtoMessage() {}
 
 func (x *Healing) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[10]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1904,7 +2005,7 @@ type HealingRule struct {
 
 func (x *HealingRule) Reset() {
 	*x = HealingRule{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1916,7 +2017,7 @@ func (x *HealingRule) String() string {
 func (*HealingRule) ProtoMessage() {}
 
 func (x *HealingRule) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[11]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2047,7 +2148,7 @@ type HealingValues struct {
 
 func (x *HealingValues) Reset() {
 	*x = HealingValues{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2059,7 +2160,7 @@ func (x *HealingValues) String() string {
 func (*HealingValues) ProtoMessage() {}
 
 func (x *HealingValues) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[12]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2165,7 +2266,7 @@ type ProcessMemory struct {
 
 func (x *ProcessMemory) Reset() {
 	*x = ProcessMemory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2177,7 +2278,7 @@ func (x *ProcessMemory) String() string {
 func (*ProcessMemory) ProtoMessage() {}
 
 func (x *ProcessMemory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[13]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2327,7 @@ type HealingRules struct {
 
 func (x *HealingRules) Reset() {
 	*x = HealingRules{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2238,7 +2339,7 @@ func (x *HealingRules) String() string {
 func (*HealingRules) ProtoMessage() {}
 
 func (x *HealingRules) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[14]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2317,7 +2418,7 @@ type Placement struct {
 
 func (x *Placement) Reset() {
 	*x = Placement{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2329,7 +2430,7 @@ func (x *Placement) String() string {
 func (*Placement) ProtoMessage() {}
 
 func (x *Placement) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[15]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2405,7 +2506,7 @@ type Snapshots struct {
 
 func (x *Snapshots) Reset() {
 	*x = Snapshots{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2417,7 +2518,7 @@ func (x *Snapshots) String() string {
 func (*Snapshots) ProtoMessage() {}
 
 func (x *Snapshots) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[16]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2583,7 @@ type Jar struct {
 
 func (x *Jar) Reset() {
 	*x = Jar{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2494,7 +2595,7 @@ func (x *Jar) String() string {
 func (*Jar) ProtoMessage() {}
 
 func (x *Jar) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[17]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2598,7 +2699,7 @@ type Library struct {
 
 func (x *Library) Reset() {
 	*x = Library{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2610,7 +2711,7 @@ func (x *Library) String() string {
 func (*Library) ProtoMessage() {}
 
 func (x *Library) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[18]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2670,7 +2771,7 @@ type StateStorage struct {
 
 func (x *StateStorage) Reset() {
 	*x = StateStorage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2682,7 +2783,7 @@ func (x *StateStorage) String() string {
 func (*StateStorage) ProtoMessage() {}
 
 func (x *StateStorage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[19]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2728,7 +2829,7 @@ type Checkpointing struct {
 
 func (x *Checkpointing) Reset() {
 	*x = Checkpointing{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2740,7 +2841,7 @@ func (x *Checkpointing) String() string {
 func (*Checkpointing) ProtoMessage() {}
 
 func (x *Checkpointing) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[20]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2787,7 +2888,7 @@ type Resources struct {
 
 func (x *Resources) Reset() {
 	*x = Resources{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2799,7 +2900,7 @@ func (x *Resources) String() string {
 func (*Resources) ProtoMessage() {}
 
 func (x *Resources) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[21]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2861,7 +2962,7 @@ type TaskManager struct {
 
 func (x *TaskManager) Reset() {
 	*x = TaskManager{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2873,7 +2974,7 @@ func (x *TaskManager) String() string {
 func (*TaskManager) ProtoMessage() {}
 
 func (x *TaskManager) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[22]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2945,7 +3046,7 @@ type StartFrom struct {
 
 func (x *StartFrom) Reset() {
 	*x = StartFrom{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2957,7 +3058,7 @@ func (x *StartFrom) String() string {
 func (*StartFrom) ProtoMessage() {}
 
 func (x *StartFrom) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[23]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3031,13 +3132,14 @@ type JobStatus struct {
 	xxx_hidden_Summary              *Summary               `protobuf:"bytes,32,opt,name=summary"`
 	xxx_hidden_Fence                *Fence                 `protobuf:"bytes,33,opt,name=fence"`
 	xxx_hidden_Failover             *FailoverStatus        `protobuf:"bytes,34,opt,name=failover"`
+	xxx_hidden_RefusedChange        *RefusedChange         `protobuf:"bytes,35,opt,name=refused_change,json=refusedChange"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
 
 func (x *JobStatus) Reset() {
 	*x = JobStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3049,7 +3151,7 @@ func (x *JobStatus) String() string {
 func (*JobStatus) ProtoMessage() {}
 
 func (x *JobStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[24]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3310,6 +3412,13 @@ func (x *JobStatus) GetFailover() *FailoverStatus {
 	return nil
 }
 
+func (x *JobStatus) GetRefusedChange() *RefusedChange {
+	if x != nil {
+		return x.xxx_hidden_RefusedChange
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3446,6 +3555,10 @@ func (x *JobStatus) SetFailover(v *FailoverStatus) {
 	x.xxx_hidden_Failover = v
 }
 
+func (x *JobStatus) SetRefusedChange(v *RefusedChange) {
+	x.xxx_hidden_RefusedChange = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3558,6 +3671,13 @@ func (x *JobStatus) HasFailover() bool {
 	return x.xxx_hidden_Failover != nil
 }
 
+func (x *JobStatus) HasRefusedChange() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_RefusedChange != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3622,6 +3742,10 @@ func (x *JobStatus) ClearFailover() {
 	x.xxx_hidden_Failover = nil
 }
 
+func (x *JobStatus) ClearRefusedChange() {
+	x.xxx_hidden_RefusedChange = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3683,6 +3807,8 @@ type JobStatus_builder struct {
 	Fence *Fence
 	// What a failover would mean for the job. Set by the hub; not in the light view of lists.
 	Failover *FailoverStatus
+	// The change that is refused because of the job's state. Absent: none is, or its agent is older.
+	RefusedChange *RefusedChange
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -3723,6 +3849,126 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Summary = b.Summary
 	x.xxx_hidden_Fence = b.Fence
 	x.xxx_hidden_Failover = b.Failover
+	x.xxx_hidden_RefusedChange = b.RefusedChange
+	return m0
+}
+
+// RefusedChange is a change of a program that cannot be proven to fit the job's state, and what spec.stateChange can allow.
+type RefusedChange struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id         string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Generation int32                  `protobuf:"varint,2,opt,name=generation"`
+	xxx_hidden_Empty      bool                   `protobuf:"varint,3,opt,name=empty"`
+	xxx_hidden_Keep       bool                   `protobuf:"varint,4,opt,name=keep"`
+	xxx_hidden_Operators  string                 `protobuf:"bytes,5,opt,name=operators"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *RefusedChange) Reset() {
+	*x = RefusedChange{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RefusedChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RefusedChange) ProtoMessage() {}
+
+func (x *RefusedChange) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *RefusedChange) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *RefusedChange) GetGeneration() int32 {
+	if x != nil {
+		return x.xxx_hidden_Generation
+	}
+	return 0
+}
+
+func (x *RefusedChange) GetEmpty() bool {
+	if x != nil {
+		return x.xxx_hidden_Empty
+	}
+	return false
+}
+
+func (x *RefusedChange) GetKeep() bool {
+	if x != nil {
+		return x.xxx_hidden_Keep
+	}
+	return false
+}
+
+func (x *RefusedChange) GetOperators() string {
+	if x != nil {
+		return x.xxx_hidden_Operators
+	}
+	return ""
+}
+
+func (x *RefusedChange) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *RefusedChange) SetGeneration(v int32) {
+	x.xxx_hidden_Generation = v
+}
+
+func (x *RefusedChange) SetEmpty(v bool) {
+	x.xxx_hidden_Empty = v
+}
+
+func (x *RefusedChange) SetKeep(v bool) {
+	x.xxx_hidden_Keep = v
+}
+
+func (x *RefusedChange) SetOperators(v string) {
+	x.xxx_hidden_Operators = v
+}
+
+type RefusedChange_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// For spec.stateChange.id.
+	Id string
+	// The generation whose spec cannot take the state: an earlier one if the job cannot return to it. 0 in a SpecCheck.
+	Generation int32
+	// `state: empty` is offered.
+	Empty bool
+	// `state: keep` is offered.
+	Keep bool
+	// The operators that `state: empty` starts without state, for people.
+	Operators string
+}
+
+func (b0 RefusedChange_builder) Build() *RefusedChange {
+	m0 := &RefusedChange{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Generation = b.Generation
+	x.xxx_hidden_Empty = b.Empty
+	x.xxx_hidden_Keep = b.Keep
+	x.xxx_hidden_Operators = b.Operators
 	return m0
 }
 
@@ -3738,7 +3984,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3750,7 +3996,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[25]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3826,7 +4072,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3838,7 +4084,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3926,7 +4172,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3938,7 +4184,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4170,13 +4416,15 @@ type Remedy struct {
 	xxx_hidden_Generation  int32                  `protobuf:"varint,9,opt,name=generation"`
 	xxx_hidden_Cluster     string                 `protobuf:"bytes,10,opt,name=cluster"`
 	xxx_hidden_Replace     bool                   `protobuf:"varint,11,opt,name=replace"`
+	xxx_hidden_StateChange *StateChange           `protobuf:"bytes,12,opt,name=state_change,json=stateChange"`
+	xxx_hidden_Warning     string                 `protobuf:"bytes,13,opt,name=warning"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4188,7 +4436,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4276,6 +4524,20 @@ func (x *Remedy) GetReplace() bool {
 	return false
 }
 
+func (x *Remedy) GetStateChange() *StateChange {
+	if x != nil {
+		return x.xxx_hidden_StateChange
+	}
+	return nil
+}
+
+func (x *Remedy) GetWarning() string {
+	if x != nil {
+		return x.xxx_hidden_Warning
+	}
+	return ""
+}
+
 func (x *Remedy) SetTitle(v string) {
 	x.xxx_hidden_Title = v
 }
@@ -4320,6 +4582,25 @@ func (x *Remedy) SetReplace(v bool) {
 	x.xxx_hidden_Replace = v
 }
 
+func (x *Remedy) SetStateChange(v *StateChange) {
+	x.xxx_hidden_StateChange = v
+}
+
+func (x *Remedy) SetWarning(v string) {
+	x.xxx_hidden_Warning = v
+}
+
+func (x *Remedy) HasStateChange() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_StateChange != nil
+}
+
+func (x *Remedy) ClearStateChange() {
+	x.xxx_hidden_StateChange = nil
+}
+
 type Remedy_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4331,7 +4612,8 @@ type Remedy_builder struct {
 	// restart: RestartJob with from, empty and no_savepoint. rollback: RollBackJob with generation. resume: ResumeJob.
 	// move: MoveJob with cluster. cancel-move: MoveJob with cancel. delete: DeleteJob. edit: ApplyManifest.
 	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
-	// invite: InviteCluster for the job's cluster, with replace. Empty: there is only the command.
+	// invite: InviteCluster for the job's cluster, with replace. allow-change: AllowStateChange with state_change.
+	// Empty: there is only the command.
 	Action string
 	// The field below that the person has to fill in first: from, cluster or generation. Empty: none.
 	Input string
@@ -4341,9 +4623,12 @@ type Remedy_builder struct {
 	Empty       bool
 	NoSavepoint bool
 	// 0: the hub chooses.
-	Generation int32
-	Cluster    string
-	Replace    bool
+	Generation  int32
+	Cluster     string
+	Replace     bool
+	StateChange *StateChange
+	// With confirm: what the person agrees to. Empty: the title says it.
+	Warning string
 }
 
 func (b0 Remedy_builder) Build() *Remedy {
@@ -4361,6 +4646,8 @@ func (b0 Remedy_builder) Build() *Remedy {
 	x.xxx_hidden_Generation = b.Generation
 	x.xxx_hidden_Cluster = b.Cluster
 	x.xxx_hidden_Replace = b.Replace
+	x.xxx_hidden_StateChange = b.StateChange
+	x.xxx_hidden_Warning = b.Warning
 	return m0
 }
 
@@ -4386,7 +4673,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4398,7 +4685,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4647,7 +4934,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4659,7 +4946,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4736,7 +5023,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4748,7 +5035,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4847,7 +5134,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4859,7 +5146,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5090,7 +5377,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5102,7 +5389,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5247,7 +5534,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5259,7 +5546,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5489,7 +5776,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5501,7 +5788,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5562,19 +5849,20 @@ func (b0 MoveStep_builder) Build() *MoveStep {
 }
 
 type SpecCheck struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id"`
-	xxx_hidden_Done    bool                   `protobuf:"varint,2,opt,name=done"`
-	xxx_hidden_Passed  bool                   `protobuf:"varint,3,opt,name=passed"`
-	xxx_hidden_Message string                 `protobuf:"bytes,4,opt,name=message"`
-	xxx_hidden_Report  string                 `protobuf:"bytes,5,opt,name=report"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id            string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Done          bool                   `protobuf:"varint,2,opt,name=done"`
+	xxx_hidden_Passed        bool                   `protobuf:"varint,3,opt,name=passed"`
+	xxx_hidden_Message       string                 `protobuf:"bytes,4,opt,name=message"`
+	xxx_hidden_Report        string                 `protobuf:"bytes,5,opt,name=report"`
+	xxx_hidden_RefusedChange *RefusedChange         `protobuf:"bytes,6,opt,name=refused_change,json=refusedChange"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5586,7 +5874,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5632,6 +5920,13 @@ func (x *SpecCheck) GetReport() string {
 	return ""
 }
 
+func (x *SpecCheck) GetRefusedChange() *RefusedChange {
+	if x != nil {
+		return x.xxx_hidden_RefusedChange
+	}
+	return nil
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -5652,6 +5947,21 @@ func (x *SpecCheck) SetReport(v string) {
 	x.xxx_hidden_Report = v
 }
 
+func (x *SpecCheck) SetRefusedChange(v *RefusedChange) {
+	x.xxx_hidden_RefusedChange = v
+}
+
+func (x *SpecCheck) HasRefusedChange() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_RefusedChange != nil
+}
+
+func (x *SpecCheck) ClearRefusedChange() {
+	x.xxx_hidden_RefusedChange = nil
+}
+
 type SpecCheck_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -5660,8 +5970,10 @@ type SpecCheck_builder struct {
 	Done    bool
 	Passed  bool
 	Message string
-	// For SQL: a line for each statement, with what becomes of its state.
+	// A line for each statement of SQL, or each operator of another program, with what becomes of its state.
 	Report string
+	// Set if the check failed because of the job's state.
+	RefusedChange *RefusedChange
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -5673,6 +5985,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_Passed = b.Passed
 	x.xxx_hidden_Message = b.Message
 	x.xxx_hidden_Report = b.Report
+	x.xxx_hidden_RefusedChange = b.RefusedChange
 	return m0
 }
 
@@ -5692,7 +6005,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5704,7 +6017,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5871,7 +6184,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5883,7 +6196,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6120,7 +6433,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6132,7 +6445,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6244,7 +6557,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6256,7 +6569,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6444,7 +6757,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6456,7 +6769,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6609,7 +6922,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6621,7 +6934,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6746,7 +7059,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6758,7 +7071,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6833,7 +7146,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6845,7 +7158,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6959,7 +7272,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6971,7 +7284,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7082,7 +7395,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7094,7 +7407,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7181,7 +7494,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7193,7 +7506,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7313,7 +7626,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xf5\r\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xba\x0e\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -7358,13 +7671,17 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\n" +
 	"connectors\x18# \x03(\tR\n" +
 	"connectors\x129\n" +
-	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x1aE\n" +
+	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x12C\n" +
+	"\fstate_change\x18% \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
 	"\x0eLogLevelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"4\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"3\n" +
+	"\vStateChange\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\"4\n" +
 	"\bFailover\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\"\xa3\x01\n" +
@@ -7455,7 +7772,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06memory\x18\x02 \x01(\tR\x06memory\x12\x14\n" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xfc\f\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xc7\r\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -7494,7 +7811,16 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x16decisions_paused_until\x18\x1f \x01(\v2\x1a.google.protobuf.TimestampR\x14decisionsPausedUntil\x126\n" +
 	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\x120\n" +
 	"\x05fence\x18! \x01(\v2\x1a.waterwheel.flink.v1.FenceR\x05fence\x12?\n" +
-	"\bfailover\x18\" \x01(\v2#.waterwheel.flink.v1.FailoverStatusR\bfailover\"X\n" +
+	"\bfailover\x18\" \x01(\v2#.waterwheel.flink.v1.FailoverStatusR\bfailover\x12I\n" +
+	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\"\x87\x01\n" +
+	"\rRefusedChange\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x02 \x01(\x05R\n" +
+	"generation\x12\x14\n" +
+	"\x05empty\x18\x03 \x01(\bR\x05empty\x12\x12\n" +
+	"\x04keep\x18\x04 \x01(\bR\x04keep\x12\x1c\n" +
+	"\toperators\x18\x05 \x01(\tR\toperators\"X\n" +
 	"\x05Fence\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12'\n" +
@@ -7519,7 +7845,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bremedies\x18\v \x03(\v2\x1b.waterwheel.flink.v1.RemedyR\bremedies\x12\x1f\n" +
 	"\vlag_history\x18\f \x03(\x02R\n" +
 	"lagHistory\x12\x19\n" +
-	"\blag_unit\x18\r \x01(\tR\alagUnit\"\xa1\x02\n" +
+	"\blag_unit\x18\r \x01(\tR\alagUnit\"\x80\x03\n" +
 	"\x06Remedy\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
@@ -7534,7 +7860,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"generation\x12\x18\n" +
 	"\acluster\x18\n" +
 	" \x01(\tR\acluster\x12\x18\n" +
-	"\areplace\x18\v \x01(\bR\areplace\"\xc5\x03\n" +
+	"\areplace\x18\v \x01(\bR\areplace\x12C\n" +
+	"\fstate_change\x18\f \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x12\x18\n" +
+	"\awarning\x18\r \x01(\tR\awarning\"\xc5\x03\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x05R\x02id\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x0e\n" +
@@ -7599,13 +7927,14 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02by\x18\v \x01(\tR\x02by\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"y\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xc4\x01\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x16\n" +
-	"\x06report\x18\x05 \x01(\tR\x06report\"\xaf\x02\n" +
+	"\x06report\x18\x05 \x01(\tR\x06report\x12I\n" +
+	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\"\xaf\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
@@ -7694,161 +8023,167 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
 	(*JobSpec)(nil),               // 2: waterwheel.flink.v1.JobSpec
-	(*Failover)(nil),              // 3: waterwheel.flink.v1.Failover
-	(*Variable)(nil),              // 4: waterwheel.flink.v1.Variable
-	(*File)(nil),                  // 5: waterwheel.flink.v1.File
-	(*KeyOf)(nil),                 // 6: waterwheel.flink.v1.KeyOf
-	(*Autoscale)(nil),             // 7: waterwheel.flink.v1.Autoscale
-	(*ParallelismRange)(nil),      // 8: waterwheel.flink.v1.ParallelismRange
-	(*MemoryLimit)(nil),           // 9: waterwheel.flink.v1.MemoryLimit
-	(*Healing)(nil),               // 10: waterwheel.flink.v1.Healing
-	(*HealingRule)(nil),           // 11: waterwheel.flink.v1.HealingRule
-	(*HealingValues)(nil),         // 12: waterwheel.flink.v1.HealingValues
-	(*ProcessMemory)(nil),         // 13: waterwheel.flink.v1.ProcessMemory
-	(*HealingRules)(nil),          // 14: waterwheel.flink.v1.HealingRules
-	(*Placement)(nil),             // 15: waterwheel.flink.v1.Placement
-	(*Snapshots)(nil),             // 16: waterwheel.flink.v1.Snapshots
-	(*Jar)(nil),                   // 17: waterwheel.flink.v1.Jar
-	(*Library)(nil),               // 18: waterwheel.flink.v1.Library
-	(*StateStorage)(nil),          // 19: waterwheel.flink.v1.StateStorage
-	(*Checkpointing)(nil),         // 20: waterwheel.flink.v1.Checkpointing
-	(*Resources)(nil),             // 21: waterwheel.flink.v1.Resources
-	(*TaskManager)(nil),           // 22: waterwheel.flink.v1.TaskManager
-	(*StartFrom)(nil),             // 23: waterwheel.flink.v1.StartFrom
-	(*JobStatus)(nil),             // 24: waterwheel.flink.v1.JobStatus
-	(*Fence)(nil),                 // 25: waterwheel.flink.v1.Fence
-	(*FailoverStatus)(nil),        // 26: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 27: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 28: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 29: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 30: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 31: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 32: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 33: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 34: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 35: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 36: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 37: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 38: waterwheel.flink.v1.Sign
-	(*SnapshotResult)(nil),        // 39: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 40: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 41: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 42: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 43: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 44: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 45: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 46: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 47: waterwheel.flink.v1.Nack
-	nil,                           // 48: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 49: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 50: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 51: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 52: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 53: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 54: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 55: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 56: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 57: google.protobuf.Duration
+	(*StateChange)(nil),           // 3: waterwheel.flink.v1.StateChange
+	(*Failover)(nil),              // 4: waterwheel.flink.v1.Failover
+	(*Variable)(nil),              // 5: waterwheel.flink.v1.Variable
+	(*File)(nil),                  // 6: waterwheel.flink.v1.File
+	(*KeyOf)(nil),                 // 7: waterwheel.flink.v1.KeyOf
+	(*Autoscale)(nil),             // 8: waterwheel.flink.v1.Autoscale
+	(*ParallelismRange)(nil),      // 9: waterwheel.flink.v1.ParallelismRange
+	(*MemoryLimit)(nil),           // 10: waterwheel.flink.v1.MemoryLimit
+	(*Healing)(nil),               // 11: waterwheel.flink.v1.Healing
+	(*HealingRule)(nil),           // 12: waterwheel.flink.v1.HealingRule
+	(*HealingValues)(nil),         // 13: waterwheel.flink.v1.HealingValues
+	(*ProcessMemory)(nil),         // 14: waterwheel.flink.v1.ProcessMemory
+	(*HealingRules)(nil),          // 15: waterwheel.flink.v1.HealingRules
+	(*Placement)(nil),             // 16: waterwheel.flink.v1.Placement
+	(*Snapshots)(nil),             // 17: waterwheel.flink.v1.Snapshots
+	(*Jar)(nil),                   // 18: waterwheel.flink.v1.Jar
+	(*Library)(nil),               // 19: waterwheel.flink.v1.Library
+	(*StateStorage)(nil),          // 20: waterwheel.flink.v1.StateStorage
+	(*Checkpointing)(nil),         // 21: waterwheel.flink.v1.Checkpointing
+	(*Resources)(nil),             // 22: waterwheel.flink.v1.Resources
+	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
+	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
+	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
+	(*RefusedChange)(nil),         // 26: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 27: waterwheel.flink.v1.Fence
+	(*FailoverStatus)(nil),        // 28: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 29: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 30: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 31: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 32: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 33: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 34: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 35: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 36: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 37: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 38: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 39: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 40: waterwheel.flink.v1.Sign
+	(*SnapshotResult)(nil),        // 41: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 42: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 43: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 44: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 45: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 46: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 47: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 48: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 49: waterwheel.flink.v1.Nack
+	nil,                           // 50: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 51: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 52: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 53: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 54: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 55: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 56: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 57: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 58: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 59: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
-	24, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	48, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	55, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	55, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	49, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
-	17, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
-	19, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
-	20, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
-	21, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
-	22, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	50, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	23, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
-	16, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
-	15, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
-	7,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
-	10, // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
-	4,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	51, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	56, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
-	5,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
-	3,  // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
-	6,  // 23: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
-	6,  // 24: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	6,  // 25: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
-	6,  // 26: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	8,  // 27: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
-	9,  // 28: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
-	11, // 29: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
-	12, // 30: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
-	13, // 31: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	13, // 32: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	52, // 33: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	11, // 34: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	53, // 35: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	54, // 36: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
-	18, // 37: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	41, // 38: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	42, // 39: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	43, // 40: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	55, // 41: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	44, // 42: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	45, // 43: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	46, // 44: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	47, // 45: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	37, // 46: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	36, // 47: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	57, // 48: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	34, // 49: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	34, // 50: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	33, // 51: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	34, // 52: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	32, // 53: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	29, // 54: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	31, // 55: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	55, // 56: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	27, // 57: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	25, // 58: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	26, // 59: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	55, // 60: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	28, // 61: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	55, // 62: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	30, // 63: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	55, // 64: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	55, // 65: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	55, // 66: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	55, // 67: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	57, // 68: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	55, // 69: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	55, // 70: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	57, // 71: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	35, // 72: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	55, // 73: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	55, // 74: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	55, // 75: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	40, // 76: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	39, // 77: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	38, // 78: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	57, // 79: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	57, // 80: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	57, // 81: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	55, // 82: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	55, // 83: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	55, // 84: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	55, // 85: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	55, // 86: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	55, // 87: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	88, // [88:88] is the sub-list for method output_type
-	88, // [88:88] is the sub-list for method input_type
-	88, // [88:88] is the sub-list for extension type_name
-	88, // [88:88] is the sub-list for extension extendee
-	0,  // [0:88] is the sub-list for field type_name
+	25, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
+	50, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	57, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	57, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	51, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	18, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
+	20, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
+	21, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
+	22, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
+	23, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
+	52, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	24, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
+	17, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
+	16, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
+	8,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
+	11, // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
+	5,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
+	53, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	58, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	6,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
+	4,  // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
+	3,  // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
+	7,  // 24: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
+	7,  // 25: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	7,  // 26: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
+	7,  // 27: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	9,  // 28: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
+	10, // 29: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
+	12, // 30: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
+	13, // 31: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
+	14, // 32: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	14, // 33: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	54, // 34: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	12, // 35: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
+	55, // 36: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	56, // 37: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	19, // 38: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
+	43, // 39: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	44, // 40: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	45, // 41: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	57, // 42: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	46, // 43: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	47, // 44: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	48, // 45: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	49, // 46: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	39, // 47: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	38, // 48: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	59, // 49: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	36, // 50: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	36, // 51: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	35, // 52: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	36, // 53: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	34, // 54: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	31, // 55: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	33, // 56: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	57, // 57: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	29, // 58: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	27, // 59: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	28, // 60: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	26, // 61: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	57, // 62: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	30, // 63: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	3,  // 64: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	57, // 65: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	32, // 66: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	57, // 67: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	57, // 68: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	57, // 69: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	57, // 70: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	59, // 71: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	57, // 72: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	57, // 73: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	59, // 74: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	37, // 75: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	57, // 76: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	57, // 77: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	26, // 78: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	57, // 79: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	42, // 80: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	41, // 81: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	40, // 82: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	59, // 83: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	59, // 84: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	59, // 85: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	57, // 86: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	57, // 87: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	57, // 88: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	57, // 89: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	57, // 90: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	57, // 91: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	92, // [92:92] is the sub-list for method output_type
+	92, // [92:92] is the sub-list for method input_type
+	92, // [92:92] is the sub-list for extension type_name
+	92, // [92:92] is the sub-list for extension extendee
+	0,  // [0:92] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -7862,7 +8197,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   55,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

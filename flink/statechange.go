@@ -1,0 +1,57 @@
+package flink
+
+import (
+	"fmt"
+	"regexp"
+)
+
+// Values of StateChange.State.
+const (
+	StateEmpty = "empty"
+	StateKeep  = "keep"
+)
+
+// StateChange allows one change that was refused because of the job's state. It has no effect on a change with another id.
+type StateChange struct {
+	ID    string
+	State string
+}
+
+// String is the value as a manifest has it. The id is quoted, since YAML reads some ids as numbers.
+func (c StateChange) String() string { return fmt.Sprintf("{id: %q, state: %s}", c.ID, c.State) }
+
+// RefusedChange is a change of a program that cannot be proven to fit the job's state, and what a StateChange can allow.
+type RefusedChange struct {
+	ID         string
+	Generation int32  `json:",omitzero"` // whose spec cannot take the state; 0: the spec was only checked
+	Empty      bool   `json:",omitzero"` // StateEmpty is offered
+	Keep       bool   `json:",omitzero"` // StateKeep is offered
+	Operators  string `json:",omitzero"` // that StateEmpty starts without state, for people; empty: not known
+}
+
+// Ways are the values of spec.stateChange that allow the change.
+func (r RefusedChange) Ways() []StateChange {
+	var ways []StateChange
+	if r.Empty {
+		ways = append(ways, StateChange{ID: r.ID, State: StateEmpty})
+	}
+	if r.Keep {
+		ways = append(ways, StateChange{ID: r.ID, State: StateKeep})
+	}
+	return ways
+}
+
+var changeIDForm = regexp.MustCompile(`^[0-9a-f]{12}$`)
+
+// IsChangeID reports whether a text has the form of the id of a change.
+func IsChangeID(id string) bool { return changeIDForm.MatchString(id) }
+
+// ValidateStateChange names the faults of a StateChange that is set.
+func ValidateStateChange(field string, c StateChange) []Fault {
+	var f faults
+	if !IsChangeID(c.ID) {
+		f.add(field+".id", c.ID, "must be the 12 hexadecimal digits that `waterwheel why` or `waterwheel diff --check` shows for the refused change")
+	}
+	f.oneOf(field+".state", c.State, StateEmpty, StateKeep)
+	return f.list
+}

@@ -1,0 +1,32 @@
+package wire
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+// StateChangeToProto writes spec.stateChange; nil: it is not set.
+func StateChangeToProto(c flink.StateChange) *flinkv1.StateChange {
+	if c == (flink.StateChange{}) {
+		return nil
+	}
+	return flinkv1.StateChange_builder{Id: c.ID, State: c.State}.Build()
+}
+
+// StateChangeFromProto reads spec.stateChange.
+func StateChangeFromProto(p *flinkv1.StateChange) flink.StateChange {
+	return flink.StateChange{ID: p.GetId(), State: p.GetState()}
+}
+
+// RefusedChangeToProto writes a refused change; nil: there is none.
+func RefusedChangeToProto(r flink.RefusedChange) *flinkv1.RefusedChange {
+	if r == (flink.RefusedChange{}) {
+		return nil
+	}
+	return flinkv1.RefusedChange_builder{Id: r.ID, Generation: r.Generation, Empty: r.Empty, Keep: r.Keep, Operators: r.Operators}.Build()
+}
+
+// RefusedChangeFromProto reads a refused change.
+func RefusedChangeFromProto(p *flinkv1.RefusedChange) flink.RefusedChange {
+	return flink.RefusedChange{ID: p.GetId(), Generation: p.GetGeneration(), Empty: p.GetEmpty(), Keep: p.GetKeep(), Operators: p.GetOperators()}
+}
