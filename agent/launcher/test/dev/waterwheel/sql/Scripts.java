@@ -9,7 +9,7 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.Arra
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Writes statements as the agent hands them to the runner, each on a line of its own. */
-final class Scripts {
+public final class Scripts {
     private static final Pattern SET = Pattern.compile("SET '(.*)' = '(.*)'");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
 
@@ -24,7 +24,7 @@ final class Scripts {
     }
 
     /** As text, this is the first argument of {@link Sql#main}. Each variable stands in a string literal. */
-    static ArrayNode steps(String... statements) {
+    public static ArrayNode steps(String... statements) {
         ArrayNode steps = PlanStore.JSON.createArrayNode();
         for (String text : statements) {
             int line = steps.size() + 1;

@@ -1,0 +1,82 @@
+package dev.waterwheel.oracle;
+
+import dev.waterwheel.sql.Scripts;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.flink.client.program.StreamPlanEnvironment;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.util.ChildFirstClassLoader;
+import org.apache.flink.util.TemporaryClassLoaderContext;
+
+/** A runner of SQL, called as the agent calls it. The oracle knows nothing of its inside. */
+final class Runner {
+    static final ObjectMapper JSON = new ObjectMapper();
+    static final Runner CURRENT = new Runner(Runner.class.getClassLoader());
+
+    private final ClassLoader classes;
+
+    private Runner(ClassLoader classes) {
+        this.classes = classes;
+    }
+
+    static Runner released(String commit) throws IOException {
+        URL jar = Path.of("../../e2e/suite/testdata/sql-" + commit + ".jar").toRealPath().toUri().toURL();
+        return new Runner(new ChildFirstClassLoader(new URL[] {jar}, CURRENT.classes, new String[] {"java."}, failure -> {}));
+    }
+
+    JsonNode check(Configuration config, List<String> statements, JsonNode start) throws Exception {
+        StreamGraph[] graph = new StreamGraph[1];
+        run(statements, start, new StreamPlanEnvironment(config, classes, 1) {
+            @Override
+            public JobClient executeAsync(StreamGraph planned) {
+                graph[0] = planned;
+                return null;
+            }
+        });
+        return JSON.readTree(graph[0].getJobName());
+    }
+
+    /** Does all that a start does, but returns the job instead of running it. */
+    StreamGraph start(Configuration config, List<String> statements, JsonNode start) throws Exception {
+        StreamGraph[] graph = new StreamGraph[1];
+        run(statements, start, new StreamExecutionEnvironment(config, classes) {
+            @Override
+            public JobClient executeAsync(StreamGraph planned) {
+                graph[0] = planned;
+                return null;
+            }
+        });
+        return graph[0];
+    }
+
+    private void run(List<String> statements, JsonNode start, StreamExecutionEnvironment environment) throws Exception {
+        String[] args = {Scripts.steps(statements.toArray(String[]::new)).toString(), start.toString()};
+        Context.set(environment);
+        try (TemporaryClassLoaderContext ignored = TemporaryClassLoaderContext.of(classes)) {
+            classes.loadClass("dev.waterwheel.sql.Sql").getMethod("main", String[].class).invoke(null, (Object) args);
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException("The runner fails on:\n" + String.join(";\n", statements), e.getCause());
+        } finally {
+            Context.set(null);
+        }
+    }
+
+    /** Only a subclass can choose the environment of a program. */
+    private static final class Context extends StreamExecutionEnvironment {
+        static void set(StreamExecutionEnvironment environment) {
+            if (environment == null) {
+                resetContextEnvironment();
+            } else {
+                initializeContextEnvironment(config -> environment);
+            }
+        }
+    }
+}
