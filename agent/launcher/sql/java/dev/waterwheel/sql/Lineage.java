@@ -43,11 +43,11 @@ final class Lineage {
     /** Everything on the way here. */
     final String exact;
 
-    private final Object node;
+    final Object node;
+    final RowType type;
+    final String description;
+    final List<String> columns = new ArrayList<>();
     private final List<Lineage> inputs;
-    private final RowType type;
-    private final String description;
-    private final List<String> columns = new ArrayList<>();
     private String origin;
 
     Lineage(Object node, List<Lineage> inputs, Map<String, Plan.Table> tables) {
@@ -66,6 +66,17 @@ final class Lineage {
         exact = Plan.digest(description, ofInputs(input -> input.exact));
         String filter = filter(identity);
         filters = filter.isEmpty() && inputs.size() == 1 ? inputs.get(0).filters : Plan.digest(filter, ofInputs(input -> input.filters));
+    }
+
+    /** For people. */
+    String label() {
+        boolean source = kind.equals("TableSourceScan");
+        return source || kind.equals("Sink") ? (source ? "source " : "sink ") + table.getIdentifier().getObjectName() : kind;
+    }
+
+    /** It holds totals, not rows. */
+    boolean isAggregate() {
+        return kind.endsWith("Aggregate") && !kind.contains("Over");
     }
 
     /** What each column of the input is, with its type. */
@@ -97,7 +108,7 @@ final class Lineage {
         } else if (kind.equals("Deduplicate") && description.contains("keep=[FirstRow]") && description.contains("order=[PROCTIME]")) {
             append(resolveNames(operation()), List.of());
             return origin; // it remembers only the keys
-        } else if (kind.endsWith("Aggregate") && !kind.contains("Over")) {
+        } else if (isAggregate()) {
             return List.of(inputs.get(0).origin, resolveNames(operation()), layout());
         } else {
             return List.of(inputRows(), resolveNames(operation()), layout());
@@ -154,7 +165,7 @@ final class Lineage {
         return text.replaceAll(" AS (?:" + anyOf(type.getFieldNames()) + ")(?=[,\\]])", "");
     }
 
-    private Object joinSpec() {
+    Object joinSpec() {
         Object interval = Reflect.field(node, "intervalJoinSpec");
         return Reflect.field(interval == null ? node : interval, "joinSpec");
     }
@@ -183,7 +194,7 @@ final class Lineage {
         return identity + Stream.of("filter", "partitions", "hints", "where", "condition").map(name -> attribute(description, name)).collect(Collectors.joining());
     }
 
-    private String resolve(String expression) {
+    String resolve(String expression) {
         return resolve(expression, inputs.get(0).columns);
     }
 
@@ -211,6 +222,10 @@ final class Lineage {
 
     private static String anyOf(List<String> names) {
         return names.stream().sorted(Comparator.comparing(String::length).reversed()).map(Pattern::quote).collect(Collectors.joining("|"));
+    }
+
+    String attribute(String name) {
+        return attribute(description, name);
     }
 
     /** The value in "name=[value]"; empty if a description has none. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -32,8 +33,12 @@ final class Matching {
         final String what;
         final long bytes;
 
-        Loss(String table, String what, OperatorState state) {
+        /** Null: not known. */
+        final Plan.Operator operator;
+
+        Loss(String table, Plan.Operator operator, String what, OperatorState state) {
             this.table = table;
+            this.operator = operator;
             this.what = what;
             bytes = state.getStateSize();
         }
@@ -52,7 +57,7 @@ final class Matching {
             // Another version of Flink or of a connector has other names for the same things.
             boolean upgraded = !before.flinkVersion.equals(after.flinkVersion);
             BiPredicate<Plan.Operator, Plan.Operator> same =
-                    (old, now) -> old.feeds.equals(now.feeds) && (old.meaning.equals(now.meaning) || upgraded && old.label.equals(now.label));
+                    (old, now) -> old.feeds.equals(now.feeds) && (old.meaning.equals(now.meaning) || upgraded && old.label.equals(now.label) && holdsTheSame(old, now));
             pair(old -> after.operators, true, same.and((old, now) -> old.position.equals(now.position)));
             pair(old -> after.operators, true, same.and((old, now) -> old.role.equals(now.role)));
         }
@@ -60,11 +65,48 @@ final class Matching {
         snapshot.operators.forEach((id, state) -> {
             Plan.Operator old = byId.get(id);
             if (old == null && snapshot.hasState(id)) {
-                losses.add(new Loss("", "operator " + id + ", for which the snapshot has no plan", state));
+                losses.add(new Loss("", null, "operator " + id + ", for which the snapshot has no plan", state));
             } else if (snapshot.hasState(id)) {
-                old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old.label + ", " + why, state))));
+                old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old, old.label + ", " + why, state))));
             }
         });
+    }
+
+    /** An older plan does not tell. */
+    private boolean holdsTheSame(Plan.Operator old, Plan.Operator now) {
+        if (old.step < 0 || now.step < 0 || !now.stateful) {
+            return true;
+        }
+        Plan.Step was = before.steps.get(old.step);
+        Plan.Step is = after.steps.get(now.step);
+        return Objects.equals(was.shape, is.shape) && was.fields.equals(is.fields);
+    }
+
+    /** The old step whose state a new one takes; null: it starts empty, or the old plan has no steps. */
+    Plan.Step predecessor(int step) {
+        return after.operators.stream().filter(now -> now.step == step && now.stateful).map(predecessors::get)
+                .filter(old -> old != null && old.step >= 0).map(old -> before.steps.get(old.step)).findFirst().orElse(null);
+    }
+
+    /** Whether an old operator's statement, or its part of the statement, was removed. */
+    boolean isRemoved(Plan.Operator old, String table) {
+        return after.operators.stream().noneMatch(now -> now.label.equals(old.label) && now.feeds.containsKey(table));
+    }
+
+    /** The new operator that Flink could restore an old one's state into, although it means something else there. */
+    Optional<Plan.Operator> substitute(Plan.Operator old) {
+        List<Plan.Operator> candidates = after.operators.stream().filter(now -> canSubstitute(old, now)).collect(Collectors.toList());
+        boolean unique = candidates.size() == 1 && before.operators.stream().filter(other -> canSubstitute(other, candidates.get(0))).count() == 1;
+        return unique ? Optional.of(candidates.get(0)) : Optional.empty();
+    }
+
+    private boolean canSubstitute(Plan.Operator old, Plan.Operator now) {
+        boolean free = !successors.containsKey(old) && !predecessors.containsKey(now);
+        if (!free || old.step < 0 || now.step < 0 || !old.role.equals(now.role) || !sameStatement(old, now)) {
+            return false;
+        }
+        String shape = after.steps.get(now.step).shape;
+        return shape != null && shape.equals(before.steps.get(old.step).shape) && (now.stateful || !now.sink);
     }
 
     private static String key(Plan.Operator operator) {
@@ -116,8 +158,7 @@ final class Matching {
             return Optional.empty();
         }
         if (others.isEmpty()) {
-            boolean changed = after.operators.stream().anyMatch(other -> other.label.equals(old.label) && other.feeds.containsKey(table));
-            return Optional.of(changed ? "whose sources, keys or contents change" : "which it no longer has");
+            return Optional.of(isRemoved(old, table) ? "which it no longer has" : "whose sources, keys or contents change");
         }
         if (others.stream().noneMatch(other -> other.locations.containsAll(old.locations))) {
             return Optional.of("which gets another topic, path or table");

@@ -3,11 +3,13 @@ package dev.waterwheel.sql;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.flink.runtime.util.EnvironmentInformation;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
@@ -17,6 +19,7 @@ import org.apache.flink.streaming.api.operators.StreamOperatorFactory;
 import org.apache.flink.streaming.api.operators.UdfStreamOperatorFactory;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.util.StringUtils;
+import org.slf4j.LoggerFactory;
 
 /** Describes the operators of a planned job. */
 final class Operators {
@@ -50,6 +53,46 @@ final class Operators {
             plan.operators.add(operator);
             nodes.put(operator, node);
         });
+        Settings settings = session.tableSettings();
+        try {
+            describeSteps(new Steps(session, settings, plan.steps));
+        } catch (RuntimeException e) { // the job must run all the same
+            LoggerFactory.getLogger(Operators.class).warn("The plan cannot be described, so no edit is proven to keep its state", e);
+            plan.steps.clear();
+            plan.operators.forEach(operator -> operator.step = -1);
+        }
+        plan.resolved = Plan.digest(session.script.stream().map(statement -> statement.key + statement.text()).toArray(), settings.all);
+        plan.fingerprint = fingerprint();
+        plan.edition = plan.fingerprint;
+    }
+
+    private void describeSteps(Steps steps) {
+        Map<Object, List<Plan.Operator>> owned = plan.operators.stream().collect(Collectors.groupingBy(operator -> job.ownerOf(nodes.get(operator))));
+        Map<Object, Flow> flows = new LinkedHashMap<>();
+        for (Object node : job.nodes) {
+            boolean holdsState = owned.getOrDefault(node, List.of()).stream().anyMatch(operator -> operator.stateful);
+            flows.put(node, new Flow(lineages.get(node), PlannedJob.inputs(node).stream().map(flows::get).collect(Collectors.toList()), holdsState));
+        }
+        Map<String, List<Flow>> sinks = flows.values().stream().filter(flow -> flow.step.kind.equals("Sink"))
+                .collect(Collectors.groupingBy(sink -> identity(sink.step.table)));
+        Map<String, Usage> usage = new HashMap<>();
+        job.usage.forEach((table, statements) -> usage.put(plan.tables.get(table).identity, statements));
+        flows.forEach((node, flow) -> {
+            if (flow.holdsState || flow.step.kind.equals("Sink")) {
+                Set<String> tables = new TreeSet<>(feeds.get(node).keySet());
+                // A sink of the legacy interface has no table here. toMap then fails, and no edit counts as proven.
+                int number = steps.add(flow, tables, tables.stream().collect(Collectors.toMap(usage::get, sinks::get)));
+                owned.getOrDefault(node, List.of()).forEach(operator -> operator.step = number);
+            }
+        });
+    }
+
+    /** Of a sink only the filter counts: a check can have planned a stand-in, and the start must name the same change. */
+    private String fingerprint() {
+        Set<String> parts = new TreeSet<>();
+        plan.operators.stream().filter(operator -> operator.stateful && !operator.sink).forEach(operator -> parts.add(operator.meaning + operator.locations));
+        plan.steps.forEach(step -> parts.add(step.tables + String.valueOf(step.sink ? step.premises.get(Premise.FILTER.key()) : step.premises)));
+        return Plan.digest(plan.flinkVersion, plan.normalized, parts);
     }
 
     private String identity(ContextResolvedTable table) {
@@ -80,7 +123,7 @@ final class Operators {
         String code = codeOf(node.getOperatorFactory());
         Plan.Operator operator = new Plan.Operator();
         operator.sink = lineage.kind.equals("Sink");
-        operator.label = source || operator.sink ? (source ? "source " : "sink ") + lineage.table.getIdentifier().getObjectName() : lineage.kind;
+        operator.label = lineage.label();
         operator.meaning = lineage.meaning;
         if (operator.sink && code.contains("Materializer")) { // it holds whole rows by their key
             Object key = lineage.table.getResolvedSchema().getPrimaryKeyIndexes();

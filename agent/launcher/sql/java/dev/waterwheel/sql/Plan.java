@@ -24,6 +24,15 @@ final class Plan {
     /** The same without their layout, which can change while a run goes on. Empty in older plans. */
     public String normalized = "";
 
+    /** Digest of the statements with the values of their variables, and of their settings. Empty in older plans. */
+    public String resolved = "";
+
+    /** Digest of all that decides about state. Empty in older plans. */
+    public String fingerprint = "";
+
+    /** Changes with each new fingerprint, also with one that the job had before. So a consent cannot be used twice. */
+    public String edition = "";
+
     /** By their full names. */
     public Map<String, Table> tables = new TreeMap<>();
 
@@ -31,6 +40,9 @@ final class Plan {
     public Map<String, Inserts> inserts = new LinkedHashMap<>();
 
     public List<Operator> operators = new ArrayList<>();
+
+    /** Each comes after its inputs. Older plans have none. */
+    public List<Step> steps = new ArrayList<>();
 
     /** Keys of statements that have changed a lasting catalog, see {@link CatalogChanges}. */
     public Set<String> done = new TreeSet<>();
@@ -50,6 +62,38 @@ final class Plan {
 
         /** The table is a {@link StandIn}, so its operators are not known. */
         boolean standIn;
+    }
+
+    /** A node of the planner that is a source or a sink, or has keyed state. It can have several operators. */
+    static final class Step {
+        /** For people. */
+        public String label;
+
+        public boolean sink;
+
+        /** Identities of the tables that its rows reach. */
+        public Set<String> tables;
+
+        /** By the keys of {@link Premise}. */
+        public Map<String, String> premises = new TreeMap<>();
+
+        /** For each input, the numbers of the nearest steps that can update or delete rows which arrive there. */
+        public List<Set<Integer>> changesFrom = new ArrayList<>();
+
+        /** Digest of the types in its state: Flink can restore state of the same shape, whatever it means. Null: it has none. */
+        public String shape;
+
+        /** The names of the columns that it holds; empty for one that Flink has named. */
+        public List<String> fields = new ArrayList<>();
+
+        /** Of a source that reads Kafka; null: not known. */
+        public KafkaIdentity kafka;
+
+        /** Of a sink: a change of a row that it has not written does no harm. */
+        boolean takesAnyChange;
+
+        /** Of a source. They can hold secrets, so they are not saved. */
+        Map<String, String> options;
     }
 
     static final class Operator {
@@ -76,6 +120,9 @@ final class Plan {
 
         public boolean sink;
 
+        /** The number of its step; -1: it belongs to none. */
+        public int step = -1;
+
         /** On how many paths its rows reach each table, by the table's identity. */
         public Map<String, Long> feeds;
 
@@ -83,6 +130,10 @@ final class Plan {
         boolean stateful;
 
         int parallelism;
+    }
+
+    boolean wasMadeOf(List<Statement> statements) {
+        return script.equals(Statement.digest(statements)) || normalized.equals(Statement.normalizedDigest(statements));
     }
 
     static String digest(Object... parts) {

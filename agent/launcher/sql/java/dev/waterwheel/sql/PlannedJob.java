@@ -13,6 +13,7 @@ import org.apache.flink.streaming.api.transformations.SinkTransformation;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Executor;
 import org.apache.flink.table.operations.ModifyOperation;
+import org.apache.flink.table.operations.SinkModifyOperation;
 import org.apache.flink.table.resource.ResourceManager;
 
 /**
@@ -24,6 +25,9 @@ final class PlannedJob {
     final Set<Object> nodes = new LinkedHashSet<>();
     final StreamGraph graph;
 
+    /** By the full names of the tables that the statements write. */
+    final Map<String, Usage> usage = new HashMap<>();
+
     private final Map<Integer, Object> owners = new HashMap<>();
     private final Map<String, Object> sinks = new HashMap<>();
 
@@ -32,6 +36,10 @@ final class PlannedJob {
         Reflect.call(planner, "beforeTranslation");
         List<Object> queries = new ArrayList<>();
         inserts.forEach(insert -> queries.add(Reflect.call(planner, "translateToRel", insert)));
+        for (int i = 0; i < inserts.size(); i++) {
+            String table = Tables.name(((SinkModifyOperation) inserts.get(i)).getContextResolvedTable());
+            usage.computeIfAbsent(table, name -> new Usage()).add(queries.get(i));
+        }
         Object optimized = Reflect.call(planner, "optimize", toScala(queries, planner.getClass().getClassLoader()));
         Object plan = Reflect.call(planner, "translateToExecNodeGraph", optimized, false);
         List<Transformation<?>> transformations = Reflect.call(planner, "translateToPlan", plan);

@@ -3,18 +3,23 @@ package dev.waterwheel.sql;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
 
-/** The plan of a snapshot that has none: an older agent or a plain Flink wrote it, or it was copied by hand. */
+/**
+ * The plan of a snapshot that has none: an older agent or a plain Flink wrote it, or it was copied by hand. Or the steps of a plan
+ * that an older runner has saved without them.
+ */
 final class RebuiltPlan {
     private RebuiltPlan() {}
 
     /** Plans the statements that wrote the snapshot again. Where the agent names no others, these are the job's own. */
-    static Plan of(Snapshot snapshot, Configuration config, List<Statement> own, Start start) {
-        List<Statement> script = start.writer == null ? own : Statement.all(start.writer, Variables.of(config, start));
+    static Plan of(Snapshot snapshot, Configuration current, List<Statement> own, Start start) {
+        Configuration config = configOfWriter(current, start);
+        List<Statement> script = scriptOfWriter(config, start);
         // Flink's ids depend on the parallelism, by way of the chains of operators.
         Set<Integer> parallelisms = new TreeSet<>(Comparator.reverseOrder());
         snapshot.operators.values().forEach(state -> parallelisms.add(state.getParallelism()));
@@ -22,9 +27,9 @@ final class RebuiltPlan {
         Plan plan = null;
         for (int parallelism : parallelisms) {
             try {
-                plan = plan(new Configuration(config).set(CoreOptions.DEFAULT_PARALLELISM, parallelism), script);
+                plan = plan(new Configuration(config).set(CoreOptions.DEFAULT_PARALLELISM, parallelism), script, new Plan());
             } catch (StatementException e) {
-                throw script == own ? e : own.get(0).refuse("the job's state has no plan yet, and the statements that wrote it do not run with this spec. "
+                throw start.writer == null ? e : own.get(0).refuse("the job's state has no plan yet, and the statements that wrote it do not run with this spec. "
                         + "Restart the job once with its previous spec, then apply the change");
             }
             if (identify(plan, snapshot)) {
@@ -35,9 +40,46 @@ final class RebuiltPlan {
         return plan;
     }
 
-    private static Plan plan(Configuration config, List<Statement> script) {
+    /** Adds the steps to a saved plan. It stays without them if the statements that wrote it are not known, or no longer run. */
+    static void addSteps(Plan saved, Configuration current, Start start) {
+        Plan rebuilt;
+        try {
+            Configuration config = configOfWriter(current, start);
+            List<Statement> script = scriptOfWriter(config, start);
+            if (!saved.wasMadeOf(script)) {
+                return;
+            }
+            rebuilt = plan(config, script, saved);
+        } catch (StatementException e) {
+            return;
+        }
+        rebuilt.script = saved.script;
+        new Matching(saved, rebuilt, new Snapshot()).predecessors.forEach((now, old) -> old.step = now.step);
+        saved.steps = rebuilt.steps;
+        saved.resolved = rebuilt.resolved;
+        saved.fingerprint = rebuilt.fingerprint;
+        saved.edition = rebuilt.edition;
+    }
+
+    private static Configuration configOfWriter(Configuration current, Start start) {
+        if (start.writerSettings == null) {
+            return current;
+        }
+        Configuration config = new Configuration(current);
+        current.keySet().stream().filter(key -> key.startsWith("table.")).forEach(config::removeKey);
+        start.writerSettings.forEach(config::setString);
+        return config;
+    }
+
+    private static List<Statement> scriptOfWriter(Configuration config, Start start) {
+        Map<String, String> variables = Variables.of(config, start);
+        variables.putAll(start.writerEnv == null ? Map.of() : start.writerEnv);
+        return Statement.all(start.writer == null ? start.statements : start.writer, variables);
+    }
+
+    private static Plan plan(Configuration config, List<Statement> script, Plan earlier) {
         Session session = new Session(config, script, CatalogChanges.ranBefore());
-        Plan plan = session.batch || session.changes.unplannable() ? new Plan() : new Operators(session, new Plan()).plan;
+        Plan plan = session.batch || session.changes.unplannable() ? new Plan() : new Operators(session, earlier).plan;
         plan.done = session.changes.ran;
         return plan;
     }

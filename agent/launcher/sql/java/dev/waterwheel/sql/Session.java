@@ -3,7 +3,11 @@ package dev.waterwheel.sql;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ExecutionOptions;
@@ -24,15 +28,24 @@ import org.apache.flink.table.operations.ddl.DropTableOperation;
 
 /** One pass over a script, in a table environment of its own. It starts no job. */
 final class Session {
+    private static final Pattern FUNCTION =
+            Pattern.compile("(?is)(?:CREATE|ALTER)[\\s\\w]*?\\sFUNCTION\\s.*?(\\w+)`?\\s+AS\\s+'([^']*)'");
+
     final List<Statement> script;
     final CatalogChanges changes;
     final Order order;
     final boolean batch;
     final Map<Statement, SinkModifyOperation> inserts = new LinkedHashMap<>();
+
+    /** The classes of the functions that the script declares, by their names in lower case. */
+    final Map<String, String> functions = new TreeMap<>();
+
+    private final Configuration config;
     private final TableEnvironmentImpl tables;
     private PlannedJob job;
 
     Session(Configuration config, List<Statement> script, CatalogChanges changes) {
+        this.config = config;
         this.script = script;
         this.changes = changes;
         // Whether the job is a batch job has to be known before everything else.
@@ -60,6 +73,10 @@ final class Session {
             order.insert(statement, insert);
         } else {
             changes.run(statement, tables, order);
+            Matcher function = FUNCTION.matcher(statement.text());
+            if (function.lookingAt()) {
+                functions.put(function.group(1).toLowerCase(Locale.ROOT), function.group(2));
+            }
         }
     }
 
@@ -97,6 +114,14 @@ final class Session {
     Configuration settings() {
         job();
         return tables.getConfig().getConfiguration();
+    }
+
+    Settings tableSettings() {
+        return new Settings(config, tables.getConfig());
+    }
+
+    Map<String, String> optionsOfCatalog(String name) {
+        return tables.getCatalogManager().getCatalogDescriptor(name).map(catalog -> catalog.getConfiguration().toMap()).orElse(Map.of());
     }
 
     PlannedJob job() {

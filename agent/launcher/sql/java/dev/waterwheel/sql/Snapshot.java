@@ -37,6 +37,16 @@ final class Snapshot {
         return snapshot;
     }
 
+    /** Why this Flink cannot restore an operator's state; empty: nothing is known against it. */
+    String whyNotRestorable(String id) {
+        try {
+            return hasState(id) ? Reflect.call(Class.forName("dev.waterwheel.launcher.Restorable"), "whyNot", operators.get(id),
+                    Thread.currentThread().getContextClassLoader()) : "";
+        } catch (ClassNotFoundException e) { // a shared Flink of an older agent
+            return "";
+        }
+    }
+
     boolean hasState(String id) {
         OperatorState state = operators.get(id);
         return state != null && (state.getCoordinatorState() != null || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState));

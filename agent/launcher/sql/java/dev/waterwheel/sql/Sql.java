@@ -1,11 +1,15 @@
 package dev.waterwheel.sql;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.flink.client.program.StreamPlanEnvironment;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.StateRecoveryOptions;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -22,13 +26,17 @@ public final class Sql {
     private final boolean checking = env instanceof StreamPlanEnvironment;
     private final List<Statement> script;
     private final Start start;
+    private final Consent consent;
+    private final KafkaSources kafka = new KafkaSources();
     private final PlanStore store;
     private final Snapshot snapshot;
     private final Set<String> done;
 
     private Sql(String steps, Start start) throws IOException {
-        script = Statement.all(PlanStore.JSON.readTree(steps), Variables.of(config, start));
+        start.statements = PlanStore.JSON.readTree(steps);
+        script = Statement.all(start.statements, Variables.of(config, start));
         this.start = start;
+        consent = Consent.of(config, start);
         config.set(CoreOptions.DEFAULT_PARALLELISM, env.getParallelism());
         store = new PlanStore(config);
         snapshot = Snapshot.read(start.again ? "" : start.snapshot, checking);
@@ -44,31 +52,34 @@ public final class Sql {
         Plan before = planOfSnapshot();
         done.addAll(before.done);
         Session session = new Session(config, script, CatalogChanges.dryRun(done));
-        if (!before.script.equals(Statement.digest(script)) && !before.normalized.equals(Statement.normalizedDigest(script))) {
+        if (!before.wasMadeOf(script)) {
             session.order.check(!start.snapshot.isEmpty());
         }
-        Matching matching = match(before, session);
+        Verdict verdict = judge(before, session);
         if (checking) {
-            answer(session, matching);
+            answer(session, verdict);
             return;
         }
         if (!start.again) {
-            refuseLoss(session, matching);
+            refuseUnproven(session, verdict);
             store.markDone(done);
             if (!session.changes.pending.isEmpty()) {
                 if (!session.changes.unplannable()) {
                     session.job(); // a wrong sink fails here, while the catalogs are unchanged
                 }
                 session = new Session(config, script, CatalogChanges.real(done, store));
-                matching = match(before, session);
-                refuseLoss(session, matching);
+                verdict = judge(before, session);
+                refuseUnproven(session, verdict);
             }
             done.addAll(session.changes.ran);
             store.markDone(done);
-            matching.after.done = done;
-            store.write(matching.after);
+            verdict.matching.after.done = done;
+            store.write(verdict.matching.after);
         }
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
+        if (verdict != null && !verdict.accepted.isEmpty()) {
+            leaveStateBehind(session.job().graph);
+        }
         env.executeAsync(session.job().graph);
     }
 
@@ -77,36 +88,62 @@ public final class Sql {
             return new Plan();
         }
         Plan saved = PlanStore.planOf(start.snapshot);
-        return saved != null ? saved : RebuiltPlan.of(snapshot, config, script, start);
+        if (saved == null) {
+            return RebuiltPlan.of(snapshot, config, script, start);
+        }
+        if (saved.steps.isEmpty() && isEdit(saved)) {
+            RebuiltPlan.addSteps(saved, config, start);
+        }
+        return saved;
+    }
+
+    private boolean isEdit(Plan before) {
+        return !before.wasMadeOf(script) || start.writerSettings != null || start.writerEnv != null;
     }
 
     /** Gives each operator the id of the state that it takes. Null: the job cannot be planned yet. */
-    private Matching match(Plan before, Session session) {
+    private Verdict judge(Plan before, Session session) {
         if (session.batch) {
-            return new Matching(before, new Plan(), snapshot); // it takes no state
+            return new Verdict(new Matching(before, new Plan(), snapshot), true, Map.of(), consent); // it takes no state
         } else if (session.changes.unplannable()) {
             return null;
         }
         Operators operators = new Operators(session, before);
         Matching matching = new Matching(before, operators.plan, snapshot);
-        operators.restore(Uids.assign(matching, snapshot), snapshot);
-        return matching;
+        kafka.identify(matching, checking);
+        Verdict verdict = new Verdict(matching, isEdit(before), unreadable(matching), consent);
+        operators.plan.edition = verdict.edition();
+        operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
+        return verdict;
+    }
+
+    /** Reading the headers of all state takes time, which a start spends only on another Flink, or to do what a check has offered. */
+    private Map<Plan.Operator, String> unreadable(Matching matching) {
+        Map<Plan.Operator, String> reasons = new LinkedHashMap<>();
+        if (checking || !consent.change.isEmpty() || !matching.before.flinkVersion.equals(matching.after.flinkVersion)) {
+            matching.after.operators.stream().filter(matching.predecessors::containsKey)
+                    .forEach(now -> reasons.put(now, snapshot.whyNotRestorable(matching.predecessors.get(now).id)));
+            reasons.values().removeIf(String::isEmpty);
+        }
+        return reasons;
     }
 
     /** Flink itself refuses only state without an operator, and names no statement. */
-    private void refuseLoss(Session session, Matching matching) {
-        List<String> lost = new Report(session, matching).losses();
-        if (!lost.isEmpty() && !start.allowLoss) {
-            Plan.Inserts first = matching.after.inserts.get(matching.losses.get(0).table);
-            Statement at = script.stream().filter(statement -> first == null || first.lines.contains(statement.line)).findFirst().orElseThrow();
-            throw at.refuse("the SQL cannot take all state of the job: " + String.join("; ", lost)
-                    + ". Set the statements back, or give up that state with spec.allowNonRestoredState");
+    private static void refuseUnproven(Session session, Verdict verdict) {
+        if (verdict != null && verdict.refuses()) {
+            throw new Report(session, verdict).refusal();
         }
     }
 
+    /** Some versions of Flink ask the graph, and others the environment. */
+    private void leaveStateBehind(StreamGraph graph) {
+        env.configure(new Configuration().set(StateRecoveryOptions.SAVEPOINT_IGNORE_UNCLAIMED_STATE, true));
+        graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(env.getConfiguration()));
+    }
+
     /** The answer of a check is the name of its job, as with the launcher's tools. */
-    private void answer(Session session, Matching matching) throws Exception {
-        String answer = PlanStore.JSON.writeValueAsString(new Report(session, matching).answer(snapshot));
+    private void answer(Session session, Verdict verdict) throws Exception {
+        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(snapshot));
         StreamGraph graph;
         if (session.changes.unplannable()) {
             env.fromSequence(0, 0).uid("unplanned").sinkTo(new DiscardingSink<>());

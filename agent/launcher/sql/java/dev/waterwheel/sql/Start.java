@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import java.util.Map;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 
 /** What the agent says about this start or check; flink.SQLStart writes it. */
@@ -7,8 +8,17 @@ final class Start {
     /** Whose state the job takes; empty: none. */
     public String snapshot = "";
 
+    /** The job's own statements, which come as an argument of their own. */
+    JsonNode statements;
+
     /** The statements that wrote the snapshot, if the agent knows that they were others. */
     public JsonNode writer;
+
+    /** The options of SQL in the configuration of the writer, if these differ. */
+    public Map<String, String> writerSettings;
+
+    /** The variables of the writer that differ. */
+    public Map<String, String> writerEnv;
 
     /** The user gives up state that the statements cannot take. */
     public boolean allowLoss;

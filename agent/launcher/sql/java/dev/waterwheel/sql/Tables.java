@@ -13,7 +13,7 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 /** Tells which tables of two plans are the same, and where their data is. */
 final class Tables {
     /** Options that say which data a source reads. A position in other data means nothing. */
-    private static final List<String> LOCATION =
+    static final List<String> LOCATION =
             List.of("topic", "topics", "path", "stream", "stream.arn", "database-name", "schema-name", "table-name", "collection", "index");
 
     private Tables() {}

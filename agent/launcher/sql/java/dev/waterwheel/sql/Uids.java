@@ -13,9 +13,7 @@ final class Uids {
     private Uids() {}
 
     /** Sets id and uid in the new plan, and returns the operators whose uid Flink has to be told. */
-    static List<Plan.Operator> assign(Matching matching, Snapshot snapshot) {
-        List<Plan.Operator> all = matching.after.operators;
-        Map<Plan.Operator, Plan.Operator> predecessors = matching.predecessors;
+    static List<Plan.Operator> assign(List<Plan.Operator> all, Map<Plan.Operator, Plan.Operator> predecessors, Snapshot snapshot) {
         // A job that has Flink's ids keeps them while they fit, so an older agent can still run it.
         if (all.stream().allMatch(now -> predecessors.containsKey(now) && predecessors.get(now).id.equals(now.position))) {
             all.forEach(now -> now.id = now.position);

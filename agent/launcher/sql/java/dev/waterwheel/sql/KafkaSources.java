@@ -1,0 +1,53 @@
+package dev.waterwheel.sql;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Notes in a plan which Kafka each source reads. A later edit of the address then needs only the new one. */
+final class KafkaSources {
+    private static final String BROKERS = Premise.OPTION.key(SourceOptions.BROKERS);
+
+    /** A start waits only this long for an answer that it does not need itself. */
+    private static final Duration FOR_LATER = Duration.ofSeconds(5);
+
+    private static final Duration FOR_THIS_CHANGE = Duration.ofSeconds(20);
+
+    private final Map<Map<String, String>, KafkaIdentity> answers = new HashMap<>();
+    private final Set<String> silent = new HashSet<>();
+
+    void identify(Matching matching, boolean checking) {
+        for (int number = 0; number < matching.after.steps.size(); number++) {
+            Plan.Step now = matching.after.steps.get(number);
+            if (!now.premises.containsKey(BROKERS)) {
+                continue;
+            }
+            Plan.Step old = matching.predecessor(number);
+            if (old != null && !now.premises.get(BROKERS).equals(old.premises.get(BROKERS))) {
+                now.kafka = ask(now.options, FOR_THIS_CHANGE);
+                if (old.kafka == null && old.options != null) {
+                    old.kafka = ask(old.options, FOR_LATER);
+                }
+            } else if (old != null && old.kafka != null && !old.kafka.topics.isEmpty()) {
+                now.kafka = old.kafka;
+            } else if (!checking) {
+                now.kafka = ask(now.options, FOR_LATER);
+            }
+        }
+    }
+
+    /** Null: not known. */
+    private KafkaIdentity ask(Map<String, String> options, Duration limit) {
+        String address = options.get(SourceOptions.BROKERS);
+        if (address == null || silent.contains(address)) {
+            return null;
+        }
+        KafkaIdentity answer = answers.computeIfAbsent(options, table -> KafkaIdentity.ask(table, limit));
+        if (answer == null) {
+            silent.add(address);
+        }
+        return answer;
+    }
+}
