@@ -81,6 +81,8 @@ type Row struct {
 	Kind     Kind
 	Sentence string
 	Tells    bool // its link says more to people than the innermost one
+
+	begins bool // the message must begin with one of the Texts
 }
 
 // Telling is the link of a chain that says most to people: the innermost one, unless the row that the chain matches says
@@ -142,7 +144,7 @@ func (r Row) find(chain []Link, where Where) int {
 		return -1
 	}
 	return slices.IndexFunc(chain, func(l Link) bool {
-		return (r.By == "" || r.By == l.By) && matchesClass(r.Classes, l.Class) && matchesText(r.Texts, l.Message)
+		return (r.By == "" || r.By == l.By) && matchesClass(r.Classes, l.Class) && r.matchesMessage(l.Message)
 	})
 }
 
@@ -155,6 +157,13 @@ func matchesClass(names []string, class string) bool {
 		head, ok := strings.CutSuffix(class, n)
 		return ok && (head == "" || strings.HasSuffix(head, ".") || strings.HasSuffix(head, "$"))
 	})
+}
+
+func (r Row) matchesMessage(message string) bool {
+	if r.begins {
+		return slices.ContainsFunc(r.Texts, func(t string) bool { return strings.HasPrefix(message, t) })
+	}
+	return matchesText(r.Texts, message)
 }
 
 func matchesText(texts []string, message string) bool {

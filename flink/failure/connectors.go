@@ -40,7 +40,7 @@ const (
 	noDialect = "factory that can handle url 'jdbc:"
 )
 
-// withConnectors puts rows for missing connectors, formats, catalogs and drivers before those of a table.
+// withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
 func withConnectors(table []Row) []Row {
 	var out []Row
 	for _, c := range connector.All() {
@@ -66,7 +66,7 @@ func withConnectors(table []Row) []Row {
 			noFactory, noFormat, noDriver, noDialect),
 		missing("no jar has this login class; with `connectors: [kafka]` write org.apache.kafka.common.security.plain.PlainLoginModule "+
 			"or ….scram.ScramLoginModule, or add the jar of another class to spec.jar.libraries", "No LoginModule found for"),
-	}, table)
+	}, packingRows(), table)
 }
 
 func missing(sentence string, texts ...string) Row {

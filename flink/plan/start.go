@@ -138,5 +138,5 @@ func (p *facts) sentence(c flink.Cause, where failure.Where) string {
 	if v.Sentence == "" {
 		return text
 	}
-	return v.Sentence + " (" + text + ")"
+	return v.For(p.order.Spec).Sentence + " (" + text + ")"
 }
