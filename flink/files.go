@@ -36,6 +36,7 @@ const (
 var filePathForm = regexp.MustCompile(`^[-._a-zA-Z0-9]+(/[-._a-zA-Z0-9]+)*$`)
 
 func (f *faults) files(s Spec) {
+	f.filledArguments(s)
 	all := s.Files
 	if len(all) == 0 {
 		f.noFiles(s)

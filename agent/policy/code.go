@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
@@ -95,6 +96,11 @@ func (j job) sources() []source {
 	for i, option := range j.JavaOptions {
 		if m := loadingOption.FindStringSubmatch(j.resolved(option)); m != nil {
 			add(fmt.Sprintf("spec.javaOptions[%d]", i), strings.Split(m[1], ":")...)
+		}
+	}
+	for entry := range strings.SplitSeq(j.values[config.EnvHadoopClassPath], ":") {
+		if entry != "" {
+			add("spec.env["+config.EnvHadoopClassPath+"]", entry)
 		}
 	}
 	return all

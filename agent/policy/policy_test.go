@@ -120,6 +120,7 @@ func TestEachFieldThatNamesCodeOrStateIsChecked(t *testing.T) {
 		{flink.Spec{FlinkVersion: "1.20", Connectors: []string{"mysql-driver"}}, `spec.connectors[0]: "mysql-driver"`},
 		{flink.Spec{JavaOptions: []string{"-Da=/b", "-javaagent:/opt/flink/a.jar=/c"}}, ""},
 		{flink.Spec{JavaOptions: []string{"-javaagent:/tmp/a.jar=b"}}, `spec.javaOptions[0]: "/tmp/a.jar"`},
+		{flink.Spec{Env: []flink.Variable{{Name: "HADOOP_CLASSPATH", Value: "/opt/flink/hadoop/*:/tmp/*"}}}, `spec.env[HADOOP_CLASSPATH]: "/tmp/*"`},
 		{option("python.files", "$(WATERWHEEL_FILES)/a.py,s3://jars/b.zip"), ""},
 		{option("python.archives", "s3://jars/a.zip#a,s3://b/env.zip#env"), `spec.flinkConfiguration["python.archives"]: "s3://b/env.zip"`},
 		{option("python.requirements", "$(WATERWHEEL_FILES)/requirements.txt"), `["python.requirements"]`},

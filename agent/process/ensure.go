@@ -14,6 +14,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/memory"
 	"github.com/waterwheel-io/waterwheel/flink/share"
 )
 
@@ -117,7 +118,7 @@ func (e *ensuring) do(ctx context.Context) error {
 	} else if err := e.resize(); err != nil {
 		return err
 	}
-	return e.startTaskManagers(recorded, alive)
+	return e.startTaskManagers(ctx, recorded, alive)
 }
 
 func lastJobManager(all []started) (role, bool) {
@@ -161,7 +162,7 @@ func (e *ensuring) startJobManager(ctx context.Context, ro role, all []found) er
 			return err
 		}
 	}
-	return e.start(cfg.JobManager, ro)
+	return e.start(ctx, cfg.JobManager, ro)
 }
 
 // config writes the configuration; a spec that cannot be satisfied is a definite no. Without variables it is for a process
@@ -196,7 +197,7 @@ func (e *ensuring) settingVariables() map[string]string {
 }
 
 // startTaskManagers starts those that are missing.
-func (e *ensuring) startTaskManagers(recorded []started, alive map[role]bool) error {
+func (e *ensuring) startTaskManagers(ctx context.Context, recorded []started, alive map[role]bool) error {
 	rec, ok, err := e.dir.read()
 	if err != nil || !ok {
 		return errors.Join(err, errors.New("no record of its launch"))
@@ -217,7 +218,7 @@ func (e *ensuring) startTaskManagers(recorded []started, alive map[role]bool) er
 		if lives[i] {
 			continue
 		}
-		if err := e.start(cfg.TaskManager, role{index: i, start: last[i] + 1}); err != nil {
+		if err := e.start(ctx, cfg.TaskManager, role{index: i, start: last[i] + 1}); err != nil {
 			return err
 		}
 		for _, s := range recorded {
@@ -232,16 +233,21 @@ func (e *ensuring) startTaskManagers(recorded []started, alive map[role]bool) er
 }
 
 // start records one process start, then makes it.
-func (e *ensuring) start(p config.Process, ro role) error {
-	classPath := filepath.Join(e.home, "lib", "*")
+func (e *ensuring) start(ctx context.Context, p config.Process, ro role) error {
+	var own []string
 	if ro.jobManager {
-		classPath += ":" + e.dir.launcher()
+		own = append(own, e.dir.launcher())
+	}
+	env := e.variables()
+	path, err := classPath(ctx, env, own...)
+	if err != nil {
+		return err
 	}
 	command := p.Command(config.Instance{
-		ID: ro.String(), Java: e.cfg.Java, ClassPath: classPath,
+		ID: ro.String(), Java: e.cfg.Java, ClassPath: path,
 		ConfDir: e.dir.path("conf"), TmpDir: e.dir.path("tmp", ro.String()), LogFile: e.dir.log(ro),
 	})
-	next := process{run: e.name, dir: e.dir, role: ro, command: command, env: e.variables()}
+	next := process{run: e.name, dir: e.dir, role: ro, command: command, env: env}
 	if ro.jobManager {
 		jars, err := e.fetched()
 		if err != nil {
@@ -277,6 +283,10 @@ func (e *ensuring) variables() []string {
 	for _, v := range h.Variables() {
 		env = append(env, v.Key+"="+v.Value)
 	}
+	if !memory.IsPython(e.launch.Spec.MainClass()) { // PyFlink would look there for Flink's scripts
+		env = append(env, config.EnvHome+"="+string(e.dir))
+	}
+	env = append(env, inherited(e.launch.Spec, config.HadoopVariables())...)
 	env = append(env, environment(e.launch.Spec)...)
 	return append(env, statementVariables(e.launch.Spec)...)
 }

@@ -9,17 +9,11 @@ import (
 	statements "github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
-// statementVariables are those of the agent's environment that the SQL of a job refers to, as its settings can. Variables of
-// the job itself come first.
+// statementVariables are those of the agent's environment that the SQL or the filled files of a job refer to, as its
+// settings can.
 func statementVariables(s flink.Spec) []string {
-	var env []string
-	for _, name := range statements.Parse(s.SQL).Variables() {
-		value, ok := os.LookupEnv(name)
-		if ok && name != flink.EnvTerm && !slices.ContainsFunc(s.Env, func(v flink.Variable) bool { return v.Name == name }) {
-			env = append(env, name+"="+value)
-		}
-	}
-	return env
+	names := append(statements.Parse(s.SQL).Variables(), s.FilledVariables()...)
+	return inherited(s, slices.DeleteFunc(names, func(name string) bool { return name == flink.EnvTerm }))
 }
 
 // offerVariables gives them to a job in a shared Flink, whose environment is fixed already. They may be secrets, so the job's

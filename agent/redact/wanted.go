@@ -51,6 +51,7 @@ func sourcesOf(spec flink.Spec) sources {
 			s.variables = append(s.variables, m[1])
 		}
 	}
+	s.variables = append(s.variables, slices.DeleteFunc(spec.FilledVariables(), func(name string) bool { return plain[name] })...)
 	slices.Sort(s.variables)
 	s.variables = slices.Compact(s.variables)
 	return s

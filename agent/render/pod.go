@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 )
@@ -47,7 +46,7 @@ const grace = 60
 
 func (r *rendering) jobManagerPod() corev1.PodSpec {
 	p := r.pod(r.place.Accounts.JobManager)
-	c := r.container(JobManager, r.launch.Spec.JobManager, r.config.JobManager, home+"/lib/*", launcherDir+"/"+launcher.FileName)
+	c := r.container(JobManager, r.launch.Spec.JobManager, r.config.JobManager)
 	c.Env = append(c.Env, secretEnv(config.EnvPassword, r.names.rest(), KeyPassword))
 	if !r.shared() { // its jobs name the jars that they need
 		c.Env = append(c.Env, corev1.EnvVar{Name: config.EnvUserLib, Value: flink.UserLib})
@@ -81,7 +80,7 @@ func (r *rendering) jobManagerPod() corev1.PodSpec {
 
 func (r *rendering) taskManagerPod() corev1.PodSpec {
 	p := r.pod(r.place.Accounts.TaskManager)
-	c := r.container(TaskManager, r.launch.Spec.TaskManager.Resources, r.config.TaskManager, home+"/lib/*")
+	c := r.container(TaskManager, r.launch.Spec.TaskManager.Resources, r.config.TaskManager)
 	c.Ports = []corev1.ContainerPort{
 		port("rpc", config.PortTaskManagerRPC), port("data", config.PortData), port("query", config.PortQuery), port(portNameMetrics, PortMetrics),
 	}
@@ -111,7 +110,7 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 		// starts would live on for the whole grace, take work, and lose it.
 		ShareProcessNamespace: new(true),
 		Volumes: []corev1.Volume{
-			configMapVolume(volumeConf, string(r.names), keyConfig, keyLog4j, keyPlugins),
+			configMapVolume(volumeConf, string(r.names), keyConfig, keyLog4j, keyPlugins, keyClassPath),
 			{Name: volumeTmp, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}}},
 		},
 	}
@@ -136,9 +135,9 @@ func configMapVolume(name, configMap string, keys ...string) corev1.Volume {
 }
 
 // container is one JVM, started by itself: no entrypoint of an image, no script, no shell.
-func (r *rendering) container(name string, res flink.Resources, process config.Process, classPath ...string) corev1.Container {
+func (r *rendering) container(name string, res flink.Resources, process config.Process) corev1.Container {
 	command := process.Command(config.Instance{
-		ID: "$(" + config.EnvPodName + ")", Java: "java", ClassPath: strings.Join(classPath, ":"), ConfDir: confDir, TmpDir: tmpDir,
+		ID: "$(" + config.EnvPodName + ")", Java: "java", ClassPath: "@" + classPathFile, ConfDir: confDir, TmpDir: tmpDir,
 	})
 	c := corev1.Container{
 		Name: name, Image: r.image, ImagePullPolicy: r.place.ImagePullPolicy, WorkingDir: home,
@@ -147,6 +146,7 @@ func (r *rendering) container(name string, res flink.Resources, process config.P
 			fieldEnv(config.EnvPodIP, "status.podIP"), fieldEnv(config.EnvPodName, "metadata.name"),
 			// glibc's default, eight pools a core, is memory that no part of Flink's budget counts.
 			{Name: "MALLOC_ARENA_MAX", Value: "2"},
+			{Name: config.EnvHome, Value: home},
 		},
 		Resources: r.resources(res),
 		VolumeMounts: []corev1.VolumeMount{

@@ -82,7 +82,9 @@ func (r *rendering) objects() (Objects, error) {
 	o := Objects{
 		ConfigMap: &corev1.ConfigMap{
 			TypeMeta: typeMeta("v1", "ConfigMap"), ObjectMeta: r.meta(string(r.names), ""),
-			Data: map[string]string{keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script, keyJars: r.names.jars()},
+			Data: map[string]string{
+				keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script, keyClassPath: config.ClassPathScript, keyJars: r.names.jars(),
+			},
 		},
 		REST:     r.restService(),
 		Policies: r.policies(),

@@ -7,6 +7,9 @@ type Home struct {
 	Plugins   string // empty: there are none
 }
 
+// EnvHome names a directory with the process's configuration in conf/config.yaml. Flink CDC reads it there.
+const EnvHome = "FLINK_HOME"
+
 // EnvUserLib names the directory of the jars that stand beside the program's.
 const EnvUserLib = "WATERWHEEL_USRLIB"
 

@@ -1,6 +1,18 @@
 ---
 apiVersion: v1
 data:
+  class-path.sh: "# Usage: sh class-path.sh [JAR...]\n# Prints the class path that
+    Flink's own scripts give a process, with each JAR behind Flink's jars.\n# It is
+    in quotes, as Java reads it from an argument file. Small images have no find and
+    no sort.\nset -eu\nLC_ALL=C\npath=\ndist=\n\nadd_jars_below() {\n\tfor file in
+    \"$1\"/*; do\n\t\tif [ -d \"$file\" ]; then\n\t\t\t[ -L \"$file\" ] || add_jars_below
+    \"$file\"\n\t\t\tcontinue\n\t\tfi\n\t\tcase ${file##*/} in\n\t\tflink-dist*.jar)
+    dist=$dist:$file ;; # last, so that other jars can replace its classes\n\t\t*.jar)
+    path=$path:$file ;;\n\t\tesac\n\tdone\n}\n\nadd_jars_below \"$FLINK_LIB_DIR\"\npath=$path$dist\nfor
+    jar; do\n\tpath=$path:$jar\ndone\n\nset -f # Java expands a * itself\nIFS=:\nfor
+    entry in ${HADOOP_CLASSPATH-}; do\n\t[ -z \"$entry\" ] || path=$path:$entry\ndone\nfor
+    entry in ${HADOOP_CONF_DIR-} ${YARN_CONF_DIR-} ${HBASE_CONF_DIR-}; do\n\t[ ! -d
+    \"$entry\" ] || path=$path:$entry\ndone\nprintf '\"%s\"\\n' \"${path#:}\"\n"
   config.yaml: |
     parallelism.default: 2
     execution.checkpointing.interval: "10000 ms"
@@ -351,7 +363,7 @@ spec:
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
-        - /opt/flink/lib/*:/etc/waterwheel/launcher/launcher.jar
+        - '@/tmp/waterwheel-class-path'
         - dev.waterwheel.launcher.JobManager
         - --configDir
         - /opt/flink/conf
@@ -378,6 +390,8 @@ spec:
               fieldPath: metadata.name
         - name: MALLOC_ARENA_MAX
           value: "2"
+        - name: FLINK_HOME
+          value: /opt/flink
         - name: FLINK_CONF_DIR
           value: /opt/flink/conf
         - name: FLINK_LIB_DIR
@@ -503,10 +517,15 @@ spec:
           subPath: web/flink-web-upload
       - command:
         - sh
-        - /opt/flink/conf/enable-plugins.sh
+        - -c
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - sh
         - /tmp/waterwheel-plugins
         - s3
         env:
+        - name: FLINK_HOME
+          value: /opt/flink
         - name: FLINK_CONF_DIR
           value: /opt/flink/conf
         - name: FLINK_LIB_DIR
@@ -563,6 +582,8 @@ spec:
             path: log4j.properties
           - key: enable-plugins.sh
             path: enable-plugins.sh
+          - key: class-path.sh
+            path: class-path.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
@@ -666,7 +687,7 @@ spec:
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
-        - /opt/flink/lib/*
+        - '@/tmp/waterwheel-class-path'
         - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
         - --configDir
         - /opt/flink/conf
@@ -713,6 +734,8 @@ spec:
               fieldPath: metadata.name
         - name: MALLOC_ARENA_MAX
           value: "2"
+        - name: FLINK_HOME
+          value: /opt/flink
         - name: FLINK_CONF_DIR
           value: /opt/flink/conf
         - name: FLINK_LIB_DIR
@@ -793,10 +816,15 @@ spec:
       initContainers:
       - command:
         - sh
-        - /opt/flink/conf/enable-plugins.sh
+        - -c
+        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
+          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh
         - /tmp/waterwheel-plugins
         - s3
         env:
+        - name: FLINK_HOME
+          value: /opt/flink
         - name: FLINK_CONF_DIR
           value: /opt/flink/conf
         - name: FLINK_LIB_DIR
@@ -850,6 +878,8 @@ spec:
             path: log4j.properties
           - key: enable-plugins.sh
             path: enable-plugins.sh
+          - key: class-path.sh
+            path: class-path.sh
           name: j0123456789abcdef0123456789abcdef-t2-r3
         name: conf
       - emptyDir:
