@@ -55,7 +55,7 @@ final class KafkaSinks implements InvocationHandler, Serializable {
         }
     }
 
-    private static void addThisJar(Configuration config) {
+    static void addThisJar(Configuration config) {
         String jar = KafkaSinks.class.getProtectionDomain().getCodeSource().getLocation().toString();
         List<String> jars = new ArrayList<>(config.getOptional(PipelineOptions.JARS).orElse(List.of()));
         if (!jars.contains(jar)) {

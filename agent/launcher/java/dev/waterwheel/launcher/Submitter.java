@@ -20,6 +20,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
     CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         KafkaSinks.wrap(pipeline, config);
+        IcebergCommitters.wrap(pipeline, config, classes);
         return cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
     }
 

@@ -28,8 +28,6 @@ final class UserCode {
     static PackagedProgram program(Configuration config, String entryClass, String[] args) throws Exception {
         Jars named = new Jars(config);
         Path jar = named.program != null ? named.program : Path.of(new URL(config.get(PipelineOptions.JARS).get(0)).toURI());
-        List<URL> libraries = urls(named.libraries);
-        libraries.addAll(urls(named.connectors));
         List<URL> beside = new ArrayList<>(ConfigUtils.decodeListFromConfig(config, PipelineOptions.CLASSPATHS, URL::new));
         String usrlib = System.getenv(USRLIB);
         if (usrlib != null && !usrlib.isEmpty()) {
@@ -38,21 +36,27 @@ final class UserCode {
         if (entryClass.equals(Python.class.getName())) {
             beside.add(PyFlink.jar(config, Python.files()));
         }
-        List<URL> all = new ArrayList<>(libraries);
-        all.addAll(beside);
-        if (!libraries.isEmpty()) {
-            List<URL> searched = urls(List.of(jar));
-            searched.addAll(all);
-            List<URL> aliases = urls(KafkaLogins.aliases(searched));
-            libraries.addAll(aliases);
-            all.addAll(aliases);
+        List<URL> libraries = urls(named.libraries);
+        libraries.addAll(urls(named.connectors));
+        String main = entryClass;
+        BootJar boot = BootJar.find(Derived.files(joined(urls(List.of(jar)), libraries, beside)), entryClass);
+        if (boot != null) {
+            jar = boot.classes;
+            main = boot.entryClass;
+            libraries.addAll(0, urls(boot.libraries));
         }
+        if (!libraries.isEmpty()) {
+            List<URL> searched = joined(urls(List.of(jar)), libraries, beside);
+            libraries.addAll(0, urls(KafkaHandlers.shaded(named.libraries, Derived.files(searched))));
+            libraries.addAll(urls(KafkaLogins.aliases(searched)));
+        }
+        List<URL> all = joined(libraries, beside);
         PackagedProgram program = PackagedProgram.newBuilder()
-                .setJarFile(jar.toFile())
-                .setEntryPointClassName(entryClass.isEmpty() ? null : entryClass)
+                .setJarFile(Planners.hide(jar).toFile())
+                .setEntryPointClassName(main.isEmpty() ? null : main)
                 .setConfiguration(config)
-                .setUserClassPaths(all)
-                .setArguments(withFiles(args))
+                .setUserClassPaths(Planners.hide(all))
+                .setArguments(FilledFiles.arguments(config, entryClass, args))
                 .build();
         if (!libraries.isEmpty()) {
             Hadoop.connect(program.getUserCodeClassLoader());
@@ -67,12 +71,13 @@ final class UserCode {
         return program;
     }
 
-    /** Arguments refer to the directory of the job's files as Java options do. */
-    private static String[] withFiles(String[] args) {
-        String files = System.getenv(FILES);
-        return files == null
-                ? args
-                : Stream.of(args).map(arg -> arg.replace("$(" + FILES + ")", files)).toArray(String[]::new);
+    @SafeVarargs
+    private static List<URL> joined(List<URL>... parts) {
+        List<URL> all = new ArrayList<>();
+        for (List<URL> part : parts) {
+            all.addAll(part);
+        }
+        return all;
     }
 
     private static void encode(Configuration config, Collection<URL> jars, Collection<URL> classPaths) {
