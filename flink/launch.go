@@ -28,6 +28,7 @@ type Program struct {
 	Parallelism int32
 	Fetched     bool  // its JobManager fetches jars first, which may take long
 	Unchecked   bool  // a check must not run it
+	Edit        bool  // a check is of a new spec, and asks the systems of the tables that it changes
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
 	// StateChange and AllowLoss are what its spec allows to happen to the job's state.
 	StateChange StateChange

@@ -160,7 +160,7 @@ func (p *kafkaPipeline) brokerOutage(t *testing.T) {
 	p.job.WaitReported(t)
 }
 
-// wrongPassword follows a good edit, to which the job must return. No check connects to the broker, so the version starts.
+// wrongPassword follows a good edit, to which the job must return. Without a check, the version starts.
 func (p *kafkaPipeline) wrongPassword(t *testing.T) {
 	p.settle(t)
 	p.edit(t)
@@ -168,6 +168,7 @@ func (p *kafkaPipeline) wrongPassword(t *testing.T) {
 	good := p.job.Metadata.Generation
 	variable := "$(" + kafka.PasswordVariable + ")"
 	p.job.Spec.SQL = strings.ReplaceAll(p.job.Spec.SQL, variable, variable+variable)
+	p.job.Spec.Extra += "  check: never\n"
 	p.job.Apply(t)
 	p.job.Wait(t, "rolled back", func(o framework.Object) bool {
 		return o.Status.Situation == "PreflightRefused" && o.Status.State == "Running"

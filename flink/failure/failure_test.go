@@ -378,6 +378,18 @@ func TestEachRowSaysWhatItMeansAndHasSomethingToMatch(t *testing.T) {
 	}
 }
 
+func TestATableThatItsSystemRefusesIsRefusedAtOnce(t *testing.T) {
+	for text, id := range map[string]string{
+		"table src, option 'topic': Kafka has no topic inn. Create it, or correct the name": "table-refused",
+		"table accounts, option 'url': the database gives no answer at this new address":    "table-silent",
+	} {
+		cause := failure.Telling(failure.Parse("java.lang.RuntimeException: x\nCaused by: dev.waterwheel.sql.StatementException: spec.sql: line 1, column 1: "+text), failure.AtStart)
+		if v := failure.ClassifyCause(&cause, failure.AtStart); v.ID != id || v.Kind != failure.Permanent || v.Outside() {
+			t.Errorf("%s: got %+v, want the permanent row %s", text, v, id)
+		}
+	}
+}
+
 func TestAStatementIsNamedByItsPlace(t *testing.T) {
 	const stack = `org.apache.flink.client.program.ProgramInvocationException: The main method caused an error: spec.sql: line 2, column 8: %[2]s
 	at org.apache.flink.client.program.PackagedProgram.callMainMethod(PackagedProgram.java:372)

@@ -136,6 +136,20 @@ var rows = withConnectors([]Row{
 		Sentence: "the Python process for the job's functions failed to start; see its traceback in the TaskManager's log",
 	},
 	{
+		ID:       "table-silent",
+		Texts:    []string{"gives no answer at this new address"},
+		With:     []string{ofStatement},
+		Kind:     Permanent,
+		Sentence: "the new address of a table gives no answer; correct it, or check again with `waterwheel restart`, or set spec.check: never",
+	},
+	{
+		ID:       "table-refused",
+		Texts:    []string{", option '"},
+		With:     []string{ofStatement},
+		Kind:     Permanent,
+		Sentence: "a table cannot be used; correct it, or prepare its system and check again with `waterwheel restart`",
+	},
+	{
 		ID:       "sql",
 		Texts:    []string{inScript},
 		With:     []string{"SqlParserException", "SqlValidatorException", "org.apache.flink.table.api.ValidationException"},

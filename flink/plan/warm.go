@@ -197,7 +197,9 @@ func check(p *pass, r *RunRecord) *Plan {
 	if r.LastErr != "" && r.Attempts >= maxAttempts {
 		return p.giveUp(r, programUnchecked+r.LastErr)
 	}
-	return p.act(Checking, p.state(r), p.preflight(r, p.stateToTake()),
+	preflight := p.preflight(r, p.stateToTake())
+	preflight.Program.Edit = !r.Good && !p.differs(r) // a system that is away must not block the return to the last good version
+	return p.act(Checking, p.state(r), preflight,
 		checkingProgram, r.Run, p.reason(r), p.atWork(r))
 }
 

@@ -21,8 +21,18 @@ final class OldKryo {
 
     /** Not among them: short, char, float and double, whose bytes are in another order. */
     private static final Set<Class<?>> ALIKE = Set.of(
-            boolean.class, byte.class, int.class, long.class, Boolean.class, Integer.class, Long.class, String.class,
-            byte[].class, int[].class, long[].class, String[].class);
+            boolean.class,
+            byte.class,
+            int.class,
+            long.class,
+            Boolean.class,
+            Integer.class,
+            Long.class,
+            String.class,
+            byte[].class,
+            int[].class,
+            long[].class,
+            String[].class);
 
     private OldKryo() {}
 

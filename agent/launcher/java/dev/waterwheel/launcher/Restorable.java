@@ -25,7 +25,9 @@ public final class Restorable {
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
             StateHeaders headers = StateHeaders.await(StateHeaders.read(state, classes), deadline);
-            return obstacle(headers, isFromFlink1(state)).map(obstacle -> obstacle.reason).orElse("");
+            return obstacle(headers, isFromFlink1(state))
+                    .map(obstacle -> obstacle.reason)
+                    .orElse("");
         } catch (RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(Restorable.class).warn("The headers of an operator's state were not judged", e);
             return "";
@@ -57,7 +59,8 @@ public final class Restorable {
         return found;
     }
 
-    private static Optional<Obstacle> judge(String state, List<TypeSerializerSnapshot<?>> serializers, boolean fromFlink1) {
+    private static Optional<Obstacle> judge(
+            String state, List<TypeSerializerSnapshot<?>> serializers, boolean fromFlink1) {
         try {
             // A POJO's header is read even if the class of a field is gone. That shows only here.
             serializers.forEach(TypeSerializerSnapshot::restoreSerializer);
@@ -71,7 +74,8 @@ public final class Restorable {
             boolean certain = OldKryo.hasOwnSerializerNow(type);
             String verb = certain ? "cannot read" : "may read wrongly";
             return new Obstacle(
-                    whose(state, verb, true) + ": Flink 1 wrote its " + type.getName() + " with an older Kryo", certain);
+                    whose(state, verb, true) + ": Flink 1 wrote its " + type.getName() + " with an older Kryo",
+                    certain);
         });
     }
 

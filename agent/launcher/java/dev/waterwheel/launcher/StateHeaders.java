@@ -104,7 +104,8 @@ final class StateHeaders {
             } else if (handle instanceof IncrementalKeyedStateHandle) {
                 readFile(((IncrementalKeyedStateHandle) handle).getMetaDataStateHandle(), true, classes);
             } else {
-                unknown = "Waterwheel does not read state of the kind " + handle.getClass().getSimpleName();
+                unknown = "Waterwheel does not read state of the kind "
+                        + handle.getClass().getSimpleName();
             }
         }
         for (OperatorStateHandle handle : subtask.getManagedOperatorState()) {
@@ -167,7 +168,12 @@ final class StateHeaders {
 
     private static ThreadPoolExecutor readers() {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                8, 8, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> Cluster.daemon(work, "waterwheel-state"));
+                8,
+                8,
+                5,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                work -> Cluster.daemon(work, "waterwheel-state"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -38,6 +38,7 @@ final class Operators {
         List<ContextResolvedTable> used = job.nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
         session.inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
         plan.tables = Tables.identify(used, before.tables);
+        plan.addresses = Questions.addresses(session);
         session.inserts.forEach((statement, insert) -> {
             ContextResolvedTable table = insert.getContextResolvedTable();
             Plan.Inserts inserts = plan.inserts.computeIfAbsent(identity(table), name -> new Plan.Inserts());

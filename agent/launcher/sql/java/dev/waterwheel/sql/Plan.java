@@ -36,6 +36,9 @@ final class Plan {
     /** By their full names. */
     public Map<String, Table> tables = new TreeMap<>();
 
+    /** Digests of the addresses of its tables, see {@link Questions}. Null in older plans, and for a batch job. */
+    public Set<String> addresses;
+
     /** By the identity of the table that they write. */
     public Map<String, Inserts> inserts = new LinkedHashMap<>();
 

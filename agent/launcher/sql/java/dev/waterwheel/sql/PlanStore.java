@@ -14,6 +14,7 @@ import org.apache.flink.core.fs.FSDataOutputStream;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.DeserializationFeature;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -53,6 +54,29 @@ final class PlanStore {
             }
         }
         return null;
+    }
+
+    /** The plan of the job's last start; an empty one if it has none. */
+    Plan newest() throws IOException {
+        FileSystem files = plan.getFileSystem();
+        Path newest = null;
+        long highest = -1;
+        for (FileStatus file : files.exists(plan.getParent()) ? files.listStatus(plan.getParent()) : new FileStatus[0]) {
+            Matcher run = Pattern.compile("t(\\d+)-r(\\d+)\\.json").matcher(file.getPath().getName());
+            long number = run.matches() ? Long.parseLong(run.group(1)) << Integer.SIZE | Long.parseLong(run.group(2)) : -1;
+            if (number > highest) {
+                newest = file.getPath();
+                highest = number;
+            }
+        }
+        if (newest == null) {
+            return new Plan();
+        }
+        try (InputStream in = files.open(newest)) {
+            return JSON.readValue(in, Plan.class);
+        } catch (JsonProcessingException e) { // its start failed while it wrote the plan
+            return new Plan();
+        }
     }
 
     /** Writes this run's plan. A submission that is repeated while the job runs leaves the file alone. */

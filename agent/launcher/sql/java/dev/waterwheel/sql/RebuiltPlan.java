@@ -56,6 +56,7 @@ final class RebuiltPlan {
         rebuilt.script = saved.script;
         new Matching(saved, rebuilt, new Snapshot()).predecessors.forEach((now, old) -> old.step = now.step);
         saved.steps = rebuilt.steps;
+        saved.addresses = rebuilt.addresses;
         saved.resolved = rebuilt.resolved;
         saved.fingerprint = rebuilt.fingerprint;
         saved.edition = rebuilt.edition;

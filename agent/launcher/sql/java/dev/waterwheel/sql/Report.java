@@ -26,8 +26,8 @@ final class Report {
     }
 
     /** The answer of the launcher's State, with a line for each statement. */
-    Map<String, Object> answer(Snapshot snapshot) {
-        List<String> lines = new ArrayList<>();
+    Map<String, Object> answer(Snapshot snapshot, List<String> asked) {
+        List<String> lines = new ArrayList<>(asked);
         session.changes.skipped.forEach(statement -> lines.add("line " + statement.line
                 + (statement.does("insert") ? ": an earlier start has created its table, which keeps its options" : ": ran at an earlier start, and is not repeated")));
         session.changes.pending.forEach(statement -> lines.add("line " + statement.line + ": changes a lasting catalog at the start; a rollback does not undo that"));

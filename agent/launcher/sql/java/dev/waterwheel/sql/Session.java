@@ -25,6 +25,7 @@ import org.apache.flink.table.operations.ReplaceTableAsOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.operations.ddl.DropTableOperation;
+import org.apache.flink.table.resource.ResourceManager;
 
 /** One pass over a script, in a table environment of its own. It starts no job. */
 final class Session {
@@ -108,6 +109,11 @@ final class Session {
             throw new ValidationException("the table " + name.getObjectName() + " exists with the columns " + has + ", but the query has " + wanted
                     + ". Write ALTER TABLE before this statement, or choose another name");
         }
+    }
+
+    /** Has the jars that the script has added too. */
+    ClassLoader classes() {
+        return Reflect.<ResourceManager>field(tables, "resourceManager").getUserClassLoader();
     }
 
     /** What the script has set, and the jars that it has added. */

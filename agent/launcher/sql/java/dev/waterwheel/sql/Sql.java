@@ -143,7 +143,8 @@ public final class Sql {
 
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
-        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(snapshot));
+        List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
+        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(snapshot, asked));
         StreamGraph graph;
         if (session.changes.unplannable()) {
             env.fromSequence(0, 0).uid("unplanned").sinkTo(new DiscardingSink<>());
