@@ -16,7 +16,7 @@ import (
 func TestKafkaAndPostgresAreAskedBeforeTheStop(t *testing.T) {
 	env := setup(t)
 	db, broker := postgres.Start(t), startKafka(t, env, kafka.Options{Topics: []string{"in", "out"}, Login: true})
-	db.Run(t, "CREATE TABLE names (k INT PRIMARY KEY, name TEXT); CREATE TABLE seen (n BIGINT PRIMARY KEY, name TEXT)")
+	db.Run(t, "CREATE TABLE names (k INT PRIMARY KEY, name TEXT); CREATE TABLE seen (n BIGINT, name TEXT)")
 	database := net.JoinHostPort(db.Host, db.Port)
 	jdbc := func(table string) string {
 		return fmt.Sprintf("WITH ('connector' = 'jdbc', 'url' = 'jdbc:postgresql://%s/%s', 'table-name' = '%s', 'username' = '%s', 'password' = '$(%s)');\n",
@@ -25,7 +25,7 @@ func TestKafkaAndPostgresAreAskedBeforeTheStop(t *testing.T) {
 	job := broker.NewJob(t, env, "in", "out")
 	job.Spec.Extra = "  connectors: [kafka, jdbc]\n"
 	good := "CREATE TABLE names (k INT, name STRING, unread STRING) " + jdbc("names") +
-		"CREATE TABLE seen (n BIGINT PRIMARY KEY NOT ENFORCED, name STRING) " + jdbc("seen") + job.Spec.SQL +
+		"CREATE TABLE seen (n BIGINT, name STRING) " + jdbc("seen") + job.Spec.SQL +
 		"\nINSERT INTO seen SELECT n, name FROM src JOIN names FOR SYSTEM_TIME AS OF src.t ON src.k = names.k;"
 	job.Spec.SQL = good
 	before := job.Start(t).WaitCheckpoint(t)
@@ -51,7 +51,7 @@ func TestKafkaAndPostgresAreAskedBeforeTheStop(t *testing.T) {
 	job.Apply(t)
 	job.WaitWhy(t, "the database has no table later")
 	job.CheckUndisturbed(t, before, 0)
-	db.Run(t, "CREATE TABLE later (LIKE seen INCLUDING ALL)")
+	db.Run(t, "CREATE TABLE later (LIKE seen)")
 	env.Run(t, "restart", job.Name)
 	job.WaitNewRun(t)
 	job.WaitCheckpoint(t)
