@@ -10,7 +10,10 @@ type Version struct {
 }
 
 // SpecRefusal says why an agent refused a job's spec, or rolled it back.
-type SpecRefusal struct{ Reason, Message string }
+type SpecRefusal struct {
+	Reason, Message string
+	Change          RefusedChange `json:",omitzero"` // only the hub keeps it: no order has it
+}
 
 // Fallback has the earlier versions that a job needs until its spec has settled. The hub keeps them, so that they outlive the
 // records of any one agent.
@@ -31,10 +34,11 @@ func (f Fallback) Retry() Fallback { return Fallback{Good: f.Good, Running: f.Ru
 func (f Fallback) For(spec Spec) Fallback {
 	var out Fallback
 	if f.Good != nil && !SameRun(f.Good.Spec, spec) {
-		out.Good = f.Good
+		out.Good = new(*f.Good)
+		out.Good.Spec.StateChange = StateChange{} // it was for the state before that version, and older agents refuse the field
 	}
 	if f.Running != nil && !SameRun(f.Running.Spec, spec) && (f.Resume || f.IsRefused()) {
-		out.Running, out.Refused = f.Running, f.Refused
+		out.Running, out.Refused = f.Running, SpecRefusal{Reason: f.Refused.Reason, Message: f.Refused.Message}
 	}
 	return out
 }

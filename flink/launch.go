@@ -65,6 +65,8 @@ type Submission struct {
 	AllowNonRestoredState bool
 	// Again runs the program for what follows its first job, which is there and is not started.
 	Again bool
+	// RefuseRowsInFlight has the start refused if the snapshot has rows in flight, since another program wrote them.
+	RefuseRowsInFlight bool
 }
 
 // RESTQuery says what to ask one run's JobManager for.
@@ -91,6 +93,7 @@ const (
 	RefusedVersion   RefusalKind = "FlinkVersion" // no distribution of that version here
 	RefusedPlace     RefusalKind = "PlaceRefuses" // the place's own rules forbid what would have to be made
 	RefusedProgram   RefusalKind = "Program"      // main() or the class: the program itself
+	RefusedInFlight  RefusalKind = "RowsInFlight" // see Submission.RefuseRowsInFlight
 	RefusedTransient RefusalKind = "Transient"    // ask again
 )
 

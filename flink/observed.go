@@ -222,6 +222,7 @@ type JobObserved struct {
 	// known; negative: it takes none.
 	CheckpointEvery   time.Duration
 	CheckpointTimeout time.Duration
+	RowsInFlight      bool   // its newest checkpoint is unaligned, and holds rows that were between two tasks
 	CheckpointFailure string // why its newest checkpoint failed; empty: it did not
 	Retention         string // what becomes of its checkpoints when it is canceled, RetentionKept or RetentionDropped; empty: not asked, or not known
 	Restarts          int32

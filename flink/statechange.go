@@ -3,6 +3,7 @@ package flink
 import (
 	"fmt"
 	"regexp"
+	"strings"
 )
 
 // Values of StateChange.State.
@@ -54,4 +55,44 @@ func ValidateStateChange(field string, c StateChange) []Fault {
 	}
 	f.oneOf(field+".state", c.State, StateEmpty, StateKeep)
 	return f.list
+}
+
+// ManifestAdvice says in sentences what to add to a manifest to allow the change; empty: nothing allows it.
+func (r RefusedChange) ManifestAdvice() []string {
+	return r.advice(func(way StateChange) string { return fmt.Sprintf("add `stateChange: %s` to the spec", way) })
+}
+
+// Advice is ManifestAdvice for a change that was applied to a job, so that a command allows it too.
+func (r RefusedChange) Advice(job string, newest int32) []string {
+	spec := "the spec"
+	if r.Generation != newest {
+		spec = fmt.Sprintf("the spec of generation %d", r.Generation)
+	}
+	return r.advice(func(way StateChange) string {
+		return fmt.Sprintf("`%s`, or add `stateChange: %s` to %s", way.Command(job), way, spec)
+	})
+}
+
+func (r RefusedChange) advice(how func(StateChange) string) (sentences []string) {
+	for _, way := range r.Ways() {
+		if way.State == StateKeep {
+			sentences = append(sentences, "To keep the state, at the risk of wrong results: "+how(way))
+			continue
+		}
+		sentences = append(sentences, "To let operators start empty: "+how(way))
+		if r.Operators != "" {
+			sentences = append(sentences, "These start empty then: "+r.Operators)
+		}
+	}
+	return sentences
+}
+
+// Command is the command line that sets the value for a job.
+func (c StateChange) Command(job string) string {
+	return fmt.Sprintf("waterwheel allow-change %s --id %s --state %s", job, c.ID, c.State)
+}
+
+// Explanation is the message of a check, and how a manifest allows the change that it refused.
+func (c Check) Explanation() string {
+	return strings.Join(append([]string{c.Message}, c.RefusedChange.ManifestAdvice()...), ". ")
 }

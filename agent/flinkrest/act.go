@@ -82,7 +82,7 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	}
 	graph.Vertices = answer.vertices()
 	if snapshot != "" || p.EntryClass == flink.SQLRunner { // else the name is the program's own
-		graph.Report = report(answer.Plan.Name)
+		graph.Report, graph.Unproven = report(answer.Plan.Name)
 	}
 	if p.Unchecked {
 		graph.Vertices = nil // they are those of the answer
@@ -153,6 +153,9 @@ func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission
 	if err := c.canDownload(ctx, endpoint, s.Program); err != nil {
 		return err
 	}
+	if err := c.refuseRowsInFlight(ctx, endpoint, s); err != nil {
+		return err
+	}
 	class := "Launcher"
 	if s.Seat != nil {
 		class = "Shared"
@@ -171,7 +174,7 @@ func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission
 	case err == nil || knowsJob(err):
 		return nil
 	}
-	if r := refusal(err); r != nil {
+	if r := cmp.Or(stateRefusal(err), refusal(err)); r != nil {
 		return r
 	}
 	return cutOff("submit the job", err)

@@ -150,6 +150,12 @@ type checkpointAnswer struct {
 	Path        string `json:"external_path"`
 	Discarded   bool   `json:"discarded"`
 	Failure     string `json:"failure_message"`
+	InFlight    int64  `json:"persisted_data"` // bytes
+}
+
+// rowsInFlight reports whether the newest checkpoint holds rows that were between two tasks.
+func (a checkpointsAnswer) rowsInFlight() bool {
+	return a.Latest.Completed != nil && a.Latest.Completed.InFlight > 0
 }
 
 // snapshot is the checkpoint as something to start from; ok is false when it is

@@ -76,6 +76,8 @@ func orDefault(d, def time.Duration) time.Duration {
 type answerError struct {
 	Status int
 	Chain  []failure.Link // of the error text; empty when it has none
+
+	stateRefusal *flink.Refusal // read from the whole text, whose end a link may lack; nil: it is none
 }
 
 func (e *answerError) Error() string {
@@ -150,7 +152,7 @@ func (c *Client) call(ctx context.Context, timeout time.Duration, method, endpoi
 		return fmt.Errorf("%s %s: %w", method, path, err)
 	}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		return fmt.Errorf("%s %s: %w", method, path, &answerError{Status: resp.StatusCode, Chain: errorChain(raw)})
+		return fmt.Errorf("%s %s: %w", method, path, &answerError{Status: resp.StatusCode, Chain: errorChain(raw), stateRefusal: readStateRefusal(raw)})
 	}
 	if into == nil {
 		return nil

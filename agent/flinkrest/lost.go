@@ -41,13 +41,19 @@ func (c *Client) compared(ctx context.Context, text string) flink.Graph {
 	return graph
 }
 
-// report reads what a check says of each statement or operator. An older launcher says nothing.
-func report(text string) string {
+// report reads what a check says of each statement or operator. An older launcher says nothing. unproven counts the lines
+// that say "not known", or "not checked" as older runners do.
+func report(text string) (all string, unproven int) {
 	var a struct {
 		Statements []string `json:"statements"`
 	}
 	if json.Unmarshal([]byte(text), &a) != nil {
-		return ""
+		return "", 0
+	}
+	for _, line := range a.Statements {
+		if strings.Contains(line, "not known") || strings.HasPrefix(line, "not checked") {
+			unproven++
+		}
 	}
 	var lines strings.Builder
 	for i, line := range a.Statements {
@@ -57,5 +63,5 @@ func report(text string) string {
 		}
 		fmt.Fprintln(&lines, failure.OneLine(line))
 	}
-	return lines.String()
+	return lines.String(), unproven
 }

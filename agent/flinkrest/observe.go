@@ -120,7 +120,7 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 	err := c.get(ctx, endpoint, jobPath(job.ID, "/checkpoints"), &checkpoints)
 	if job.Unread = err != nil && !takesNone(err); !job.Unread {
 		job.Latest, job.Restored, job.Completed = checkpoints.latest(), checkpoints.restored(), checkpoints.Counts.Completed
-		job.CheckpointFailure = checkpoints.failure()
+		job.CheckpointFailure, job.RowsInFlight = checkpoints.failure(), checkpoints.rowsInFlight()
 	}
 	note(err)
 	var wanted requirementsAnswer

@@ -1,8 +1,12 @@
 package flinkrest
 
 import (
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -44,4 +48,54 @@ func (a changeAnswer) refused() flink.RefusedChange {
 		operators += fmt.Sprintf(" and %d more", more)
 	}
 	return flink.RefusedChange{ID: a.ID, Empty: len(a.Empty) > 0, Keep: a.Keep, Operators: operators}
+}
+
+// refusedStart is the message with which launcher and SQL runner refuse a start because of the job's state.
+var refusedStart = regexp.MustCompile(`(?s)cannot take all state of the job: (.*?)` +
+	`(?:\. With state: empty these start empty: (.*?))? \[change ([0-9a-f]{12}); ways: ([a-z, ]+)\]`)
+
+// readStateRefusal reads such a message from the body of an error; nil: it has none.
+func readStateRefusal(raw []byte) *flink.Refusal {
+	var body struct{ Errors []string }
+	if json.Unmarshal(raw, &body) != nil {
+		return nil
+	}
+	found := refusedStart.FindStringSubmatch(strings.Join(body.Errors, "\n"))
+	if found == nil {
+		return nil
+	}
+	reasons, operators, id, ways := found[1], found[2], found[3], found[4]
+	return &flink.Refusal{
+		Kind: flink.RefusedProgram, Cause: flink.Cause{Message: failure.OneLine(reasons)},
+		Change: flink.RefusedChange{
+			ID: id, Empty: strings.Contains(ways, flink.StateEmpty), Keep: strings.Contains(ways, flink.StateKeep),
+			Operators: failure.OneLine(operators),
+		},
+	}
+}
+
+func stateRefusal(err error) *flink.Refusal {
+	if e, ok := errors.AsType[*answerError](err); ok {
+		return e.stateRefusal
+	}
+	return nil
+}
+
+// refuseRowsInFlight carries out Submission.RefuseRowsInFlight. An older launcher cannot tell, and leaves it to Flink.
+func (c *Client) refuseRowsInFlight(ctx context.Context, endpoint string, s flink.Submission) error {
+	if !s.RefuseRowsInFlight {
+		return nil
+	}
+	var a struct {
+		Bytes int64 `json:"bytes"`
+	}
+	switch err := c.tool(ctx, c.program, endpoint, "RowsInFlight", []string{s.SnapshotPath}, &a); {
+	case errors.Is(err, ErrNoTools):
+		return nil
+	case err != nil:
+		return err
+	case a.Bytes > 0:
+		return &flink.Refusal{Kind: flink.RefusedInFlight, Cause: flink.Cause{Message: "the checkpoint has rows in flight"}}
+	}
+	return nil
 }

@@ -52,6 +52,9 @@ type Status struct {
 		Actual   string `json:"actual"`
 		Proven   bool   `json:"proven"`
 	} `json:"restored"`
+	RefusedChange struct {
+		ID string `json:"id"`
+	} `json:"refusedChange"`
 	Conditions []struct {
 		Type   string `json:"type"`
 		Status string `json:"status"`

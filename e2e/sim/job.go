@@ -102,6 +102,7 @@ func (j *job) write(s flink.Snapshot, intermediate bool) File {
 	j.number++
 	s.Path, s.Run = flink.NormalizePath(s.Path), j.launch.Run
 	f := File{Snapshot: s, Number: j.number, Intermediate: intermediate, FlinkVersion: j.launch.Spec.FlinkVersion, Operators: operators(j.launch.Spec)}
+	f.Meaning = meaning(j.launch.Spec)
 	j.place.Storage.files[s.Path] = f
 	if !intermediate {
 		j.latest = f

@@ -16,7 +16,27 @@ const (
 	Crashes          = "com.example.Crashes"          // before each first checkpoint
 	CrashesLate      = "com.example.CrashesLate"      // after each first checkpoint
 	CrashesWithState = "com.example.CrashesWithState" // the same, and Works cannot restore its checkpoints
+	OtherMeaning     = "com.example.OtherMeaning"     // works, and is not proven to fit the state of other programs
+	CrashesInMeaning = "com.example.CrashesInMeaning" // has that meaning, and fails as CrashesLate does
 )
+
+// meaning is what the state of a program means.
+func meaning(s flink.Spec) string {
+	if s.Jar.EntryClass == OtherMeaning || s.Jar.EntryClass == CrashesInMeaning {
+		return OtherMeaning
+	}
+	return ""
+}
+
+// unproven is the change of meaning between a snapshot and a program; zero: there is none.
+func unproven(s flink.Spec, f File) flink.RefusedChange {
+	if f.CompletedAt.IsZero() || f.Meaning == meaning(s) {
+		return flink.RefusedChange{}
+	}
+	return flink.RefusedChange{ID: flink.ChangeID(f.Meaning, meaning(s)), Empty: true, Keep: true, Operators: "source; count"}
+}
+
+const unprovenReason = "count, whose filter differs"
 
 // operators is how many operators of a program have state.
 func operators(s flink.Spec) int {
@@ -56,7 +76,7 @@ func failure(s flink.Spec, needsMemory int64) (time.Duration, flink.Cause) {
 	switch s.Jar.EntryClass {
 	case Crashes:
 		return s.CheckpointInterval() * 3 / 10, bug
-	case CrashesLate, CrashesWithState:
+	case CrashesLate, CrashesWithState, CrashesInMeaning:
 		return s.CheckpointInterval() * 12 / 10, bug
 	}
 	if has, _ := flink.ParseMemory(s.TaskManager.Memory); has < needsMemory {

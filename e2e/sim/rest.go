@@ -92,6 +92,11 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 			g.Unread = "no such directory"
 		case f.Operators > operators(c.launch.Spec):
 			g.Lost = []flink.LostState{{Name: "count", Bytes: 1024}}
+		case unproven(c.launch.Spec, f).ID != "":
+			g.Lost, g.Change = []flink.LostState{{Name: unprovenReason}}, unproven(c.launch.Spec, f)
+			if p.StateChange.ID == g.Change.ID {
+				g.Accepted = p.StateChange.State
+			}
 		}
 		return cmp.Or(r.place.fault.Main, runMain(c.launch.Spec))
 	})
@@ -109,6 +114,9 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		storage, path, now := r.place.Storage, flink.NormalizePath(s.SnapshotPath), time.Now()
 		from := storage.files[path]
 		from.Path = path
+		if change := unproven(c.launch.Spec, from); change.ID != "" && change.ID != s.StateChange.ID {
+			return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: unprovenReason}, Change: change}
+		}
 		for _, f := range storage.files {
 			if f.Run.UID == c.launch.Run.UID && !f.Intermediate && f.CompletedAt.After(from.CompletedAt) {
 				r.place.stale++

@@ -173,7 +173,7 @@ func (s *scenario) goodIndex(spec flink.Spec) int {
 
 // askedFor notes a version. One that drops state works if the user gives that state up.
 func (s *scenario) askedFor(spec flink.Spec) {
-	if class := spec.Jar.EntryClass; class == sim.Works || class == sim.DropsState {
+	if class := spec.Jar.EntryClass; class == sim.Works || class == sim.DropsState || class == sim.OtherMeaning {
 		s.good = append(s.good, spec)
 	}
 }

@@ -17,6 +17,7 @@ type File struct {
 	Intermediate bool   // a savepoint taken while the job ran: it commits nothing
 	FlinkVersion string // that wrote it
 	Operators    int    // with state in it
+	Meaning      string // of that state
 }
 
 // EventKind is what happened in a fake Flink.

@@ -45,7 +45,7 @@ func TestUpgradeThatDropsStateNeedsConsent(t *testing.T) {
 
 	job.Spec.Args = append(job.Spec.Args, "--uid", "recount")
 	job.Apply(t)
-	waitRefused(t, job, "spec.allowNonRestoredState")
+	waitRefused(t, job, "--state empty")
 	job.CheckUndisturbed(t, before, 0)
 
 	job.Spec.Extra = "  allowNonRestoredState: true"

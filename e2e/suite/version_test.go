@@ -65,7 +65,7 @@ func testLifeOfAJar(t *testing.T) {
 	before, good := job.WaitCheckpoint(t), job.Spec
 	job.Spec.Args = append(job.Spec.Args, "--uid", "recount")
 	job.Apply(t)
-	waitRefused(t, job, "spec.allowNonRestoredState")
+	waitRefused(t, job, "--state empty")
 	job.CheckUndisturbed(t, before, 0)
 
 	job.Spec = good

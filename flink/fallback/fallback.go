@@ -35,6 +35,9 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 		return f
 	}
 	if refusal, ok := plan.RefusalIn(st); ok && st.RecordedGeneration == j.Generation {
+		if refusal.Change.ID == "" && refusal.Reason == f.Refused.Reason {
+			refusal.Change = f.Refused.Change // see Shown
+		}
 		f.Refused = refusal
 	}
 	if st.State == flink.Running && !f.IsRefused() {
@@ -65,6 +68,17 @@ func version(j flink.Job, generation int32, st flink.Status, overrides []flink.O
 // Shown is a report as users see it. An agent that cannot get the fallback is ordered to run the earlier version, and knows nothing
 // of the refused one.
 func Shown(j flink.Job, st flink.Status) flink.Status {
+	st = withRefusal(j, st)
+	// An agent that knows the refusal only from its order does not know the change.
+	change := j.Fallback.Refused.Change
+	if st.Situation == string(plan.PreflightRefused) && st.RefusedChange.ID == "" && change.ID != "" {
+		st.RefusedChange = change
+		st.RefusedChange.Generation = j.Generation
+	}
+	return st
+}
+
+func withRefusal(j flink.Job, st flink.Status) flink.Status {
 	f := j.Fallback
 	if !f.Resume || !f.IsRefused() || st.RecordedGeneration != f.Running.Generation {
 		return st

@@ -176,7 +176,7 @@ func (m Move) prepared(f Facts) Move {
 		m.Snapshot = f.Source.Snapshot.Path
 		m.Asked++
 	case told && !c.Passed:
-		return m.to(Undoing, f, c.Message)
+		return m.to(Undoing, f, c.Explanation())
 	case told && m.Kind == Trial && m.Fences && !m.probed(f) && !m.late(f, PrepareWithin):
 	case told && m.Kind == Trial:
 		m.Ready, m.Storage = true, m.Sign(f.Target).Storage

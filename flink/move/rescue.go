@@ -44,7 +44,7 @@ func (m Move) found(f Facts) Move {
 	case told && c.Passed && m.Below == "":
 		return m.askAgain(f, "the lost cluster never reported where it keeps the job's state")
 	case told && !c.Passed:
-		return m.askAgain(f, c.Message)
+		return m.askAgain(f, c.Explanation())
 	case m.late(f, PrepareWithin):
 		return m.askAgain(f, fmt.Sprintf("the other cluster was not ready within %s: %s", PrepareWithin, orNothing(f.Target.Message)))
 	case told && have.Trouble != "":

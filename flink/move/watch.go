@@ -29,7 +29,7 @@ func (m Move) watched(f Facts) Move {
 		return m.to(Undoing, f, "")
 	case told && !c.Passed:
 		m.Ready = false
-		return m.to(Undoing, f, c.Message)
+		return m.to(Undoing, f, c.Explanation())
 	case told && !m.Ready:
 		m.Ready, m.RunsAt = true, f.Now
 	case !m.Ready && m.late(f, PrepareWithin):

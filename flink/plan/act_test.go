@@ -29,6 +29,9 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		if out.Err == "" && w.fault.loses != "" && a.State != "" {
 			out.Graph = &plan.Graph{Lost: []flink.LostState{{Name: w.fault.loses, UID: "count", Bytes: 12 << 20}}}
 		}
+		if g := w.compare(a.Program, a.State); out.Err == "" && g != nil {
+			out.Graph = g
+		}
 		return out
 	case plan.Submit:
 		return w.submit(a)
@@ -161,7 +164,37 @@ func (w *world) ensure(l flink.Launch) plan.Outcome {
 	return plan.Outcome{}
 }
 
+// compare is what the launcher says of a change that it cannot prove; nil: there is none.
+func (w *world) compare(p flink.Program, snapshot string) *plan.Graph {
+	from, exists := w.disk[flink.NormalizePath(snapshot)]
+	if w.fault.changes == "" || !exists || from.class == p.EntryClass {
+		return nil
+	}
+	g := &plan.Graph{
+		Lost:   []flink.LostState{{Name: w.fault.changes}},
+		Change: flink.RefusedChange{ID: flink.ChangeID(from.class, p.EntryClass), Empty: true, Keep: true, Operators: "count"},
+	}
+	if p.StateChange.ID == g.Change.ID {
+		g.Accepted = p.StateChange.State
+	}
+	return g
+}
+
+// refusalForState is why a job does not start from its snapshot; nil: it does.
+func (w *world) refusalForState(s flink.Submission) *flink.Refusal {
+	if s.RefuseRowsInFlight && w.disk[s.SnapshotPath].inFlight {
+		return &flink.Refusal{Kind: flink.RefusedInFlight}
+	}
+	if g := w.compare(s.Program, s.SnapshotPath); g != nil && g.Accepted == "" {
+		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: w.fault.changes}, Change: g.Change}
+	}
+	return nil
+}
+
 func (w *world) submit(a plan.Submit) plan.Outcome {
+	if f := w.refusalForState(a.Submission); f != nil {
+		return plan.Outcome{Err: f.Error(), Refusal: f}
+	}
 	if f := cmp.Or(w.fault.preflight, w.fault.submit); f != nil { // both run main()
 		w.fault.preflight, w.fault.submit = nil, nil
 		return plan.Outcome{Err: f.Error(), Refusal: f}

@@ -137,5 +137,7 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	r.Emptied = path == "" && p.emptied()
 	p.forgetInstability(r)
 	p.noteReads(r)
+	p.noteWrittenBy(r)
+	p.notePredecessor(r)
 	p.startNamed(r)
 }

@@ -8,8 +8,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// lostNamed is how many operators a message names whose state would be lost.
-const lostNamed = 3
+// How many operators a message names whose state would be lost, and how many bytes each may take. The hub cuts longer messages.
+const (
+	lostNamed      = 3
+	lostNamedBytes = 600
+)
 
 // stateToTake is the snapshot whose state a successor has to take, as far as that is known before the old run is stopped.
 // Empty: none. It is compared also if the user gave up what the program cannot take, to show what that is.
@@ -23,8 +26,8 @@ func (p *facts) stateToTake() string {
 	return p.m.Snapshot.Path
 }
 
-// refuseLostState refuses a program that lacks an operator for state of the job. Flink would refuse it too, with the old run
-// stopped by then.
+// refuseLostState refuses a program that cannot take the job's state. Its start would be refused too, with the old run stopped
+// by then.
 func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if n.Graph != nil && p.trial != nil {
 		p.trial.Report = n.Graph.Report
@@ -32,21 +35,27 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if !n.Graph.Refuses(p.order.Spec) || p.stateToTake() == "" {
 		return nil
 	}
-	p.refuse(nil, "StateLost", "%s", lostText(n))
+	p.refuse(nil, stateRefused, "%s", lostText(n))
+	if !p.tunes(n) { // else no spec has the change
+		p.offer(n.Graph.Change, n.Generation)
+	}
 	p.dropNext()
 	return again
 }
 
 // lostText says what state the program of a run cannot take, and what to do. Flink gives operators of SQL their uids itself.
 func lostText(n *RunRecord) string {
+	lost, format := slices.Clone(n.Graph.Lost), stateLost
 	if n.Spec.SQL != "" {
-		lost := slices.Clone(n.Graph.Lost)
+		format = queryStateLost
 		for i := range lost {
 			lost[i].UID = ""
 		}
-		return fmt.Sprintf(queryStateLost, lostWords(lost))
 	}
-	return fmt.Sprintf(stateLost, lostWords(n.Graph.Lost))
+	if n.Graph.Change.ID == "" { // an older launcher answered
+		return fmt.Sprintf(format, lostWords(lost))
+	}
+	return changeText(n.Spec, lostWords(lost), n.Graph.Change)
 }
 
 // lostWords names operators, with how much state each has.
@@ -60,6 +69,7 @@ func lostWords(lost []flink.LostState) string {
 		case name == "":
 			name = "an operator without a name"
 		}
+		name = clipped(name, lostNamedBytes)
 		if l.Bytes > 0 {
 			name += " (" + flink.SizeText(l.Bytes) + ")"
 		}

@@ -190,7 +190,7 @@ func (p *ledger) proven(c *RunRecord) {
 	c.Phase, c.PhaseSince, c.Attempts, c.LastErr, c.Denied, c.NotRunning = PhaseProven, p.now, 0, "", nil, time.Time{}
 	c.Good, c.AtWork = true, time.Time{}
 	c.Life.Proven = true
-	p.m.Previous = nil
+	p.m.Previous, p.m.Predecessor = nil, nil
 	p.forgetOld(c)
 	p.forgetLoss(c)
 	switch {

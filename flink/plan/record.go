@@ -51,6 +51,7 @@ type Origin struct {
 	HadState     bool   `json:",omitempty"` // the job had state before that
 	StartReason  string // why from there, in words for people
 	Reads        string `json:",omitempty"` // version of the Flink that wrote what it starts from; empty: not known
+	WrittenBy    string `json:",omitempty"` // digest of the program that wrote the checkpoint that it starts from; empty: not known
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 }

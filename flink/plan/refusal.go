@@ -21,7 +21,7 @@ func RefusalIn(st flink.Status) (r flink.SpecRefusal, refused bool) {
 	if end := strings.LastIndex(why, ". Generation "); end >= 0 {
 		why = why[:end]
 	}
-	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why}, true
+	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why, Change: st.RefusedChange}, true
 }
 
 // WithRefusal is the status of a job that is ready, as it reads while a later generation is refused.

@@ -91,7 +91,7 @@ func (p *facts) returns() bool {
 	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() {
 		return false
 	}
-	return p.unsettled(c) || p.namedFailed(c)
+	return p.returnsToPredecessor(c) || p.unsettled(c) || p.namedFailed(c)
 }
 
 // namedFailed reports whether a run could not start from the snapshot that a restart named, while the job has a newer state
@@ -103,12 +103,17 @@ func (p *facts) namedFailed(c *RunRecord) bool {
 
 // before is the version that the job returns to.
 func (p *facts) before() Version {
-	if c := p.m.Current; !p.unsettled(c) {
+	switch c := p.m.Current; {
+	case p.returnsToPredecessor(c):
+		return *p.m.Predecessor
+	case !p.unsettled(c):
 		v := c.version()
 		v.Restart-- // as if that was not asked
 		return v
 	}
-	return p.m.Stable.Version
+	v := p.m.Stable.Version
+	v.Spec.StateChange = flink.StateChange{} // it was for the state before that version
+	return v
 }
 
 // giveUpFailing ends a run whose tasks fail again and again before its version has settled.
@@ -205,7 +210,7 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 		return nil
 	}
 	why := lostWords(r.Graph.Lost)
-	p.refuse(r, cannotReturn, returnLosesState, f.Message, r.Generation, why, p.order.Name, orPath(p.m.Stable), p.order.Name)
+	p.refuseReturn(r, why, r.Graph.Change)
 	return p.abandon(r, returnLost+why)
 }
 

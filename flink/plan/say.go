@@ -71,7 +71,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		status.Check = p.m.Trial.Check
 	}
 	status.Decisions, status.Overrides = p.m.Tuning.Decisions, p.m.Tuning.Overrides
-	status.Fence = p.fence()
+	status.Fence, status.RefusedChange = p.fence(), p.refusedChange(sit, st)
 	status.Outage, status.Settled = p.m.Outage.Took, slices.Clone(p.m.Settled)
 	status.Conditions = p.since(conds)
 	if p.seen.Hold != nil {

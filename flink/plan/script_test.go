@@ -69,6 +69,7 @@ type script struct {
 	gone bool
 
 	checked flink.Check
+	refused string // id of the change that was refused last
 }
 
 func newScript() *script {
@@ -332,6 +333,8 @@ func (s *script) edited(rest string) (flink.Spec, error) {
 			spec.Jar, spec.SQL = flink.Jar{}, value
 		case "allowNonRestoredState":
 			spec.AllowNonRestoredState = value == "true"
+		case "allow": // the change that was refused last, with this state
+			spec.StateChange = flink.StateChange{ID: s.refused, State: value}
 		case "rollback":
 			spec.Rollback = value
 		case "settle":
@@ -382,7 +385,8 @@ func (s *script) run(rest string) error {
 func (s *script) tell(p plan.Plan) {
 	if c := p.Status.Check; c.Done && c != s.checked {
 		s.checked = c
-		fmt.Fprintf(&s.out, "%s tried %s: passed %t: %s\n", s.w.now.Format("15:04:05.00"), c.ID, c.Passed, c.Message)
+		fmt.Fprintf(&s.out, "%s tried %s: passed %t: %s\n", s.w.now.Format("15:04:05.00"), c.ID, c.Passed, c.Explanation())
+		s.refused = cmp.Or(c.RefusedChange.ID, s.refused)
 	}
 	act := "-"
 	if p.Action != nil {
@@ -396,6 +400,10 @@ func (s *script) tell(p plan.Plan) {
 				flags += "=" + c.Reason
 			}
 		}
+	}
+	if c := p.Status.RefusedChange; c.ID != "" {
+		s.refused = c.ID
+		flags += fmt.Sprintf(" Change=%s of generation %d %v", c.ID, c.Generation, c.Ways())
 	}
 	head := fmt.Sprintf("%s %s %s%s", p.Situation, p.Status.State, act, flags)
 	if head == s.last {
@@ -620,6 +628,10 @@ func (s *script) setFault(rest string) error {
 		f.crash = arg
 	case "loses": // the next programs lack this operator
 		f.loses = arg
+	case "changes":
+		f.changes = arg
+	case "in-flight":
+		f.inFlight = true
 	case "main":
 		d, err := time.ParseDuration(arg)
 		f.main = d

@@ -167,7 +167,7 @@ func (w *world) seeJob(r *run, j *job) *flink.JobObserved {
 	}
 	o.StateTold = len(w.vertices) > 0 && j.latest.ID > 0
 	o.Vertices = w.graph(r.launch.Spec, o.StateTold)
-	o.CheckpointFailure = w.fault.incomplete
+	o.CheckpointFailure, o.RowsInFlight = w.fault.incomplete, w.disk[j.latest.Path].inFlight
 	if w.fault.noProof {
 		o.Restored = nil
 	}

@@ -64,7 +64,8 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	case n.Graph != nil && n.Graph.Unread != "":
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))
 	case n.Graph.Refuses(n.Spec):
-		return p.cannotStandBy(r, lostText(n))
+		p.cannotTakeState(r, n)
+		return p.rest(SuspendedInSync, cannotTakeOver, p.m.Trial.Message)
 	}
 	p.standsBy(r, true, "")
 	return p.rest(Standby, standsReady, n.Run)
@@ -103,6 +104,13 @@ func (p *pass) cannotStandBy(r *flink.Request, why string) *Plan {
 	p.standsBy(r, false, why)
 	p.dropNext()
 	return p.rest(SuspendedInSync, cannotTakeOver, why)
+}
+
+// cannotTakeState records that a run cannot take over because of the job's state, with all reasons.
+func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
+	p.standsBy(r, false, "")
+	p.m.Trial.Message, p.m.Trial.RefusedChange = lostText(n), n.Graph.Change
+	p.dropNext()
 }
 
 // standsBy records whether a run of the job can take over here.

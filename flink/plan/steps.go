@@ -117,6 +117,7 @@ var starting = []step{
 	heal,
 	refuseSeveralJobs,
 	refuseHalfProgram,
+	refuseStartForState,
 	waitForJob,
 	hearProgram,
 	waitForProof,

@@ -18,9 +18,11 @@ func (p *pass) stop(sit Situation, st flink.JobState, why string) *Plan {
 	switch {
 	case j == nil:
 		return p.wait(sit, st, quick, stopWaitsForJobManager, c.Run)
+	case p.refuseRowsInFlight(c):
+		return again
 	case !p.saves():
 		return p.cancel(c, cancels, c.Run, why)
-	case !j.AllRunning() && !c.NotRunning.IsZero() && p.now.Sub(c.NotRunning) < stuckLimit:
+	case !j.AllRunning() && p.waitsForTasks(c):
 		return p.wait(NothingToSave, st, time.Second, stopWaitsForTasks, c.Run, why)
 	case !j.AllRunning():
 		return p.cancel(c, cancelsUnsaved, c.Run, why)
@@ -31,6 +33,11 @@ func (p *pass) stop(sit Situation, st flink.JobState, why string) *Plan {
 	}
 	p.stopAsked(c)
 	return p.act(TakingSavepoint, st, p.stopAction(c), stopsWithSavepoint, c.Run, why)
+}
+
+// waitsForTasks reports whether the tasks of a run have stopped so lately that a stop waits for them.
+func (p *facts) waitsForTasks(c *RunRecord) bool {
+	return !c.NotRunning.IsZero() && p.now.Sub(c.NotRunning) < stuckLimit
 }
 
 // stopDir is the directory of a run's next stop alone.
@@ -44,7 +51,7 @@ func (p *facts) saves() bool {
 		return p.policy() == flink.DeleteSavepoint
 	}
 	keeps := p.order.Spec.Stateful() && p.order.Spec.UpgradeMode != flink.UpgradeLastState && !p.namesOwn(p.m.Current) && !p.goesUnsaved(p.m.Current)
-	return keeps || p.loses(p.m.Current)
+	return keeps || p.loses(p.m.Current) || p.editNeedsSavepoint(p.m.Current)
 }
 
 // namesOwn reports whether a restart names a checkpoint of the run that works: Flink deletes it when the job ends with a
@@ -99,11 +106,11 @@ func waitForSavepoint(p *pass, c *RunRecord) *Plan {
 			said{stalled: "NoSavepointPossible", requeue: slow})
 	case stuck:
 		return p.cancel(c, cancelsStuck, c.Run)
-	case p.goesUnsaved(c) && !p.loses(c):
+	case p.goesUnsaved(c) && !p.loses(c) && !p.editNeedsSavepoint(c):
 		return p.cancel(c, cancelsSlowSavepoint, c.Run)
 	case took > stopLimit:
 		without := ""
-		if !p.order.Deleted {
+		if !p.order.Deleted && !p.editNeedsSavepoint(c) {
 			without = "; " + fmt.Sprintf(withoutSavepoint, p.order.Name)
 		}
 		return p.say(TakingSavepoint, st, fmt.Sprintf(stopSlow, c.Run, age(took))+without,

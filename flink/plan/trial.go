@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -68,6 +69,8 @@ func (p *pass) cameTo() bool {
 	case t.Done:
 	case p.refused():
 		t.Done, t.Message = true, p.m.Refused.Message
+		t.RefusedChange = p.m.Refused.Change
+		t.RefusedChange.Generation = 0 // no generation has its spec
 	case p.m.Failures > 0:
 		t.Done, t.Message = true, fmt.Sprintf(trialFailed, p.m.GaveUp)
 	}
@@ -76,18 +79,34 @@ func (p *pass) cameTo() bool {
 
 // passes ends a trial where the old run would be stopped.
 func (p *pass) passes(n *RunRecord) *Plan {
-	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, trialPassed
-	switch {
-	case n.Spec.Check == flink.CheckNever:
-		p.trial.Message = trialUnchecked
-	case n.Graph != nil && len(n.Graph.Lost) > 0:
-		p.trial.Message = trialLosesState
-	case n.Graph != nil && n.Graph.Unread != "":
-		p.trial.Message = trialUncompared + bounded(n.Graph.Unread)
-	case p.trial.Report != "":
-		p.trial.Message = trialReported
+	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, p.whatIsProven(n)
+	if n.Graph != nil && n.Graph.Unproven > 0 {
+		p.trial.Message += fmt.Sprintf(trialNotKnown, n.Graph.Unproven)
 	}
 	return again
+}
+
+// whatIsProven says how far the check of a run that passed it has shown that it can take the job's state.
+func (p *facts) whatIsProven(n *RunRecord) string {
+	switch g := cmp.Or(n.Graph, new(Graph)); {
+	case n.Spec.Check == flink.CheckNever:
+		return trialUnchecked
+	case p.stateToTake() == "":
+		return trialWithoutState
+	case g.Accepted == flink.StateEmpty:
+		return trialStartsEmpty + g.Change.Operators
+	case g.Accepted == flink.StateKeep:
+		return trialKeepsAtRisk
+	case len(g.Lost) > 0:
+		return trialLosesState
+	case g.Unread != "":
+		return trialUncompared + bounded(g.Unread)
+	case g.Unproven > 0:
+		return trialUnproven
+	case g.Report == "":
+		return trialOperatorsOnly
+	}
+	return trialPassed
 }
 
 // untried ends a trial for which there is no room beside the run that works.

@@ -16,6 +16,8 @@ type Versions struct {
 	Settled []int32        `json:",omitempty"` // generations that ever did, at most flink.MaxSettled
 	Writer  *SQLWriter     `json:",omitempty"` // until the version that took its state has settled
 	Resume  Resume         `json:",omitzero"`
+	// Predecessor ran before the current run, until that is proven; nil: none did, or it is Stable.
+	Predecessor *Version `json:",omitempty"`
 }
 
 // Wanted names what a person asked for last: a new one is tried at once.
@@ -147,7 +149,7 @@ func (p *ledger) refuse(r *RunRecord, reason, format string, args ...any) {
 // where a person has to say which state the job goes on from.
 func (f *RefusedRecord) ofPlace() bool {
 	switch f.Reason {
-	case "RestoredWrong", "SnapshotMissing", "MaxParallelism", "StateLost", rolledBack, cannotReturn, "SeveralJobs", flink.ReasonRecordLost, string(flink.RefusedNoRoom):
+	case "RestoredWrong", "SnapshotMissing", "MaxParallelism", stateRefused, inFlightRefused, rolledBack, cannotReturn, "SeveralJobs", flink.ReasonRecordLost, string(flink.RefusedNoRoom):
 		return false
 	}
 	return true
@@ -200,4 +202,6 @@ type RefusedRecord struct {
 	Run        flink.Run `json:",omitzero"` // that showed it; zero: none did
 	RetryAt    time.Time `json:",omitzero"` // not zero: its cause can pass, see retryAt
 	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
+	// Change is set if it is refused because of the job's state.
+	Change flink.RefusedChange `json:",omitzero"`
 }

@@ -134,11 +134,13 @@ func isReason(word string) bool {
 }
 
 // bounded is somebody else's words, not too many of them.
-func bounded(text string) string {
-	if len(text) <= waitingWords {
+func bounded(text string) string { return clipped(text, waitingWords) }
+
+// clipped is at most n bytes of a text.
+func clipped(text string, n int) string {
+	if len(text) <= n {
 		return text
 	}
-	n := waitingWords
 	for n > 0 && !utf8.RuneStart(text[n]) {
 		n--
 	}

@@ -243,7 +243,7 @@ func submit(p *pass, r *RunRecord) *Plan {
 	p.handedIn(r)
 	return p.act(Submitting, p.state(r), Submit{Run: r.Run, Submission: flink.Submission{
 		Program: p.programOf(r, r.Intended), JobID: r.Run.JobID(), SnapshotPath: r.Intended,
-		AllowNonRestoredState: r.Spec.AllowNonRestoredState,
+		AllowNonRestoredState: r.Spec.AllowNonRestoredState, RefuseRowsInFlight: p.refusesRowsInFlight(r),
 	}}, startingJob, r.Run, p.reason(r), p.atWork(r))
 }
 

@@ -39,7 +39,8 @@ const (
 	endsFailing          = "Canceling run %s, which keeps failing, to return to generation %d"
 	endsTuned            = "Canceling run %s, which keeps failing since the agent changed settings, to return to the settings before"
 	endsHopeless         = "Canceling run %s, which would fail again and again; its newest snapshot is kept"
-	returnLosesState     = "%s. Generation %d cannot take the state that it wrote: %s. To continue without that state, set the spec back with allowNonRestoredState: true. To continue from before the change and process everything since then again, set the spec back and run `waterwheel restart %s --from %s`. To try the change again, run `waterwheel restart %s`"
+	returnLosesState     = "%s. Generation %d cannot take the state that it wrote: %s. %sTo continue from before the change and process everything since then again, set the spec back and run `waterwheel restart %s --from %s`. To try the change again, run `waterwheel restart %s`"
+	returnWithoutState   = "To continue without that state, set the spec back with allowNonRestoredState: true. "
 	returnLost           = "it cannot take the newest state: "
 	startsFailed         = "%d starts failed: %s"
 	gaveUpRun            = "Gave up run %s: %s"
@@ -93,6 +94,18 @@ const (
 	queryStateLost     = "the new SQL cannot take all state of the job: %s. Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
 	programTooNarrow   = "parallelism %d is too high for %q, for which the program sets a max parallelism of %d. Set spec.parallelism to %d or less, or raise setMaxParallelism in the program"
 	recordLost         = "the agent lost its record of this job and found nothing running. To continue from a snapshot: `waterwheel restart %s --from PATH`, without state: `waterwheel restart %s --empty`"
+)
+
+// A change that is refused because of the job's state. The hub adds the ways to allow it, from Status.RefusedChange.
+const (
+	changeRefused         = "the new %s cannot take all state of the job: %s"
+	changeHasNoWay        = ". Run it as another job, or set spec.upgradeMode to stateless to start it without state"
+	rowsInFlight          = "the newest checkpoint is unaligned and has rows in flight, which only the program that wrote them is sure to read"
+	rowsNeedSavepoint     = "%s. The change needs a savepoint, and %s. When the job works off its input in time, run `waterwheel restart %s`. If it never does, first give the old version more parallelism or a longer execution.checkpointing.timeout"
+	savepointFailedWith   = "that failed (%s)"
+	savepointUnwanted     = "the restart asks for none"
+	savepointWithoutTasks = "the tasks are not running"
+	savepointNotTaken     = "the old run ended without one"
 )
 
 // Waiting for a job that was started.
@@ -315,14 +328,19 @@ const (
 
 // A spec that is tried beside the run that works.
 const (
-	triesSpec        = "%s. A new spec is being checked beside it: %s"
-	trialPassed      = "The new version starts beside the old one, and can take the job's state"
-	trialReported    = "The new version starts beside the old one"
-	trialUnchecked   = "The Flink of the new version starts. Its program was not run, because spec.check is never"
-	trialLosesState  = "The new version starts beside the old one. It drops state, as spec.allowNonRestoredState allows"
-	trialUncompared  = "The new version starts beside the old one, but the job's state could not be read: "
-	trialFailed      = "The new version does not start: %s"
-	trialWithoutRoom = "The new version cannot be checked beforehand: %s"
+	triesSpec          = "%s. A new spec is being checked beside it: %s"
+	trialPassed        = "The new version starts beside the old one, and can take the job's state"
+	trialWithoutState  = "The new version starts beside the old one. No state was compared, since it starts without state or the job has no snapshot yet"
+	trialOperatorsOnly = "The new version starts beside the old one, and has an operator for all state of the job. Whether it can read that state is not known"
+	trialUnproven      = "The new version starts beside the old one, and no state is known to be lost"
+	trialNotKnown      = ". What becomes of the state is not known for %d of the report's lines"
+	trialStartsEmpty   = "The new version starts beside the old one. As spec.stateChange allows, these start empty: "
+	trialKeepsAtRisk   = "The new version starts beside the old one. It keeps state that is not proven to fit, as spec.stateChange allows"
+	trialUnchecked     = "The Flink of the new version starts. Its program was not run, because spec.check is never"
+	trialLosesState    = "The new version starts beside the old one. It drops state, as spec.allowNonRestoredState allows"
+	trialUncompared    = "The new version starts beside the old one, but the job's state could not be read: "
+	trialFailed        = "The new version does not start: %s"
+	trialWithoutRoom   = "The new version cannot be checked beforehand: %s"
 )
 
 // A job that comes from another cluster.

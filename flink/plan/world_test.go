@@ -84,6 +84,8 @@ type faults struct {
 	blind      string         // why nothing can be seen
 	crash      string         // "before" or "after": the agent dies around its next act
 	loses      string         // operator with state that programs lack from now on
+	changes    string         // why a program cannot be proven to fit the state of another class, while set
+	inFlight   bool           // checkpoints have rows in flight, while set
 	forgets    bool           // JobManagers have forgotten the results of their triggers, while set
 	swallows   bool           // a hand-in is answered well, and nothing comes of it, while set
 	cancelHang bool           // a job that is canceled does not end, while set
@@ -101,6 +103,9 @@ type snapshot struct {
 	id   int64
 	at   time.Time
 	run  flink.Run
+
+	class    string // of the program that wrote it
+	inFlight bool   // it has rows in flight
 
 	wrong bool // written by a job that Flink did not start from where it was told
 }
@@ -344,7 +349,7 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 			continue
 		}
 		path := flink.NormalizePath(t.dir + "/savepoint-" + j.id[:6])
-		w.disk[path] = snapshot{pos: j.pos, kind: flink.KindSavepoint, at: w.now, run: r.launch.Run, wrong: j.wrong}
+		w.disk[path] = snapshot{pos: j.pos, kind: flink.KindSavepoint, at: w.now, run: r.launch.Run, wrong: j.wrong, class: r.launch.Spec.Jar.EntryClass}
 		t.location = path
 		if w.fault.stopFails {
 			w.fault.stopFails = false
@@ -395,7 +400,10 @@ func (w *world) checkpoint(r *run, j *job) {
 	j.chk++
 	j.done++
 	path := fmt.Sprintf("%s/chk-%d", w.dir(r), j.chk)
-	w.disk[path] = snapshot{pos: j.pos, kind: flink.KindCheckpoint, id: j.chk, at: w.now, run: r.launch.Run, wrong: j.wrong}
+	w.disk[path] = snapshot{
+		pos: j.pos, kind: flink.KindCheckpoint, id: j.chk, at: w.now, run: r.launch.Run, wrong: j.wrong,
+		class: r.launch.Spec.Jar.EntryClass, inFlight: w.fault.inFlight,
+	}
 	delete(w.disk, fmt.Sprintf("%s/chk-%d", w.dir(r), j.chk-1))
 	j.latest = flink.Snapshot{Path: path, Kind: flink.KindCheckpoint, ID: j.chk, CompletedAt: w.now}
 	if k := r.kube; k != nil {

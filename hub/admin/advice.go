@@ -40,13 +40,16 @@ func (s *service) advise(view *store.View, job store.Job, holder store.Cluster, 
 			m.SetMessage(past(m.GetMessage()))
 		}
 	}
+	if blocked != "" || !awaitsDecision(job, p) {
+		p.ClearRefusedChange()
+	}
 	if blocked != "" {
 		showBlocked(job, blocked, p)
 
 		return
 	}
 	p.SetMessage(current(p.GetMessage()))
-	if ways := s.waysOut(view, job, holder, p.GetFreshness()); len(ways) > 0 {
+	if ways := append(waysOfChange(job, p), s.waysOut(view, job, holder, p.GetFreshness())...); len(ways) > 0 {
 		p.SetMessage(strings.TrimRight(p.GetMessage(), ". ") + ". " + strings.Join(ways, ". "))
 	}
 }

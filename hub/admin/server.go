@@ -170,6 +170,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterRootServiceHandler(server, s)
 	adminv1connect.RegisterJobServiceHandler(server, s)
 	adminv1connect.RegisterJobActionServiceHandler(server, s)
+	adminv1connect.RegisterStateChangeServiceHandler(server, s)
 	adminv1connect.RegisterManifestServiceHandler(server, s)
 	adminv1connect.RegisterFleetServiceHandler(server, s)
 	grpcreflect.Register(server)

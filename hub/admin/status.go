@@ -72,6 +72,7 @@ func (s *service) showAs(view *store.View, job store.Job, light bool) *flinkv1.J
 	var p *flinkv1.JobStatus
 	if said && row.Status.State != "" {
 		row.Status.Inventory = flink.Inventory{} // ListSnapshots has it
+		row.Status.Check.Message = row.Status.Check.Explanation()
 		p = wire.StatusToProto(fallback.Shown(job.Job, row.Status))
 	} else {
 		p = unheard(job, c)

@@ -168,7 +168,7 @@ func (s *Service) create(t *store.Txn, uid string, want flink.Job, c store.Clust
 	}
 	a := flink.Assignment{JobUID: uid, ClusterUID: c.UID, Term: 1, Since: t.Now(), Why: why}
 	t.PutAssignment(a)
-	t.Note(fmt.Sprintf("created generation 1 as %s on cluster %s, term 1", uid, c.Name))
+	t.Note(fmt.Sprintf("created generation 1 as %s on cluster %s, term 1", uid, c.Name) + allowedText(flink.Spec{}, want.Spec, flink.Status{}))
 	return s.write(t, j, a)
 }
 
@@ -177,11 +177,26 @@ func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard fli
 	if diff := flink.Diff(j.Spec, want.Spec); !flink.SpecEqual(j.Spec, want.Spec) {
 		j.Fallback = s.edited(j, want.Spec, heard)
 		j.Generation = after(j.Generation, heard.RecordedGeneration)
-		what = fmt.Sprintf("generation %d: %v", j.Generation, diff)
+		what = fmt.Sprintf("generation %d: %v", j.Generation, diff) + allowedText(j.Spec, want.Spec, heard)
 	}
 	j.Labels, j.Annotations, j.Spec, j.UpdatedAt = want.Labels, want.Annotations, want.Spec, t.Now()
 	t.Note("configured " + what)
 	return s.rewrite(t, j)
+}
+
+// allowedText says for the audit log what a new spec.stateChange allows; empty: the spec has no new one.
+func allowedText(before, after flink.Spec, heard flink.Status) string {
+	way := after.StateChange
+	if way.ID == "" || way == before.StateChange {
+		return ""
+	}
+	text := fmt.Sprintf("; allows change %s with state: %s", way.ID, way.State)
+	for _, refused := range []flink.RefusedChange{heard.RefusedChange, heard.Check.RefusedChange} {
+		if refused.ID == way.ID && way.State == flink.StateEmpty && refused.Operators != "" {
+			return text + " for " + refused.Operators
+		}
+	}
+	return text
 }
 
 // relocate has a job move to where its new spec says. From a cluster that never joined it is taken at once: nothing of it is there.

@@ -52,7 +52,7 @@ func (s *Service) correct(t *store.Txn, o outcome, want flink.Job, who string) (
 	j := o.have
 	j.Labels, j.Annotations, j.Move = want.Labels, want.Annotations, new(*j.Move)
 	j.Move.Spec, j.Move.By = &want.Spec, who // the history shows the spec under this name
-	t.Note(fmt.Sprintf("corrected for its failover: %v", flink.Diff(j.Spec, want.Spec)))
+	t.Note(fmt.Sprintf("corrected for its failover: %v", flink.Diff(j.Spec, want.Spec)) + allowedText(j.Spec, want.Spec, flink.Status{}))
 	err := s.retarget(t, &j, o.home)
 	return j, err
 }

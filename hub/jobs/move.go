@@ -247,7 +247,11 @@ func (s *Service) begin(t *store.Txn, j *store.Job, a flink.Assignment, d depart
 		m.StopsAt = beat // it has worked for longer than its agent could report
 	}
 	j.Move = &m
-	t.Note("to " + d.to.Name)
+	note := "to " + d.to.Name
+	if d.spec != nil {
+		note += allowedText(j.Spec, *d.spec, flink.Status{})
+	}
+	t.Note(note)
 	return s.carryOut(t, j, a)
 }
 

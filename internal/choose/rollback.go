@@ -24,7 +24,11 @@ func Rollback(j *flinkv1.Job, versions []*adminv1.JobVersion, to *int32) (manife
 		return nil, 0, fmt.Errorf("job %s has no earlier version: see waterwheel history %[1]s", name)
 	}
 	manifest = wire.Declared(j)
-	manifest.SetSpec(wire.SpecToProto(restored(j, versions, target)))
+	spec := restored(j, versions, target)
+	if runs := target.GetGeneration() == j.GetStatus().GetObservedGeneration(); !runs {
+		spec.StateChange = flink.StateChange{} // it was for the state before that version
+	}
+	manifest.SetSpec(wire.SpecToProto(spec))
 	return manifest, target.GetGeneration(), nil
 }
 

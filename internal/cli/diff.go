@@ -30,8 +30,8 @@ func (a *app) diffCmd() *cobra.Command {
 		Long: `Show what apply would change, and what that does to the jobs. Nothing is changed.
 
 With --check, the job's cluster also starts the new version beside the running job, runs main() and compares the state, and
-then ends it again. The job keeps running. This needs memory for both. For SQL it shows whether each statement keeps its state,
-starts empty, or would lose state.
+then ends it again. The job keeps running. This needs memory for both. For each statement of SQL, or each operator of another
+program, it shows whether it keeps its state, starts empty or would lose state, or that this is not known.
 
 ` + checkHelp + `
 
@@ -135,8 +135,12 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 	if err := h.await(cmd.Context(), name, checked, timeout); err != nil {
 		return err
 	}
+	field := ""
+	if job.GetSpec().GetSql() != "" {
+		field = "spec.sql, "
+	}
 	for line := range strings.Lines(came.GetReport()) {
-		say(cmd, "  spec.sql, %s", oneLine(strings.TrimSpace(line)))
+		say(cmd, "  %s%s", field, oneLine(strings.TrimSpace(line)))
 	}
 	if !came.GetPassed() {
 		return exitf(ExitUsage, "job/%s: %s", name, oneLine(came.GetMessage()))

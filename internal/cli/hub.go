@@ -31,6 +31,7 @@ const maxAnswer = 256 << 20
 type hub struct {
 	jobs     adminv1connect.JobServiceClient
 	actions  adminv1connect.JobActionServiceClient
+	changes  adminv1connect.StateChangeServiceClient
 	watches  adminv1connect.FleetServiceClient // its calls may take any time; nil: commands poll
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
@@ -104,6 +105,7 @@ func newHub(client *connect.Client) *hub {
 	return &hub{
 		jobs:     adminv1connect.NewJobServiceClient(client),
 		actions:  adminv1connect.NewJobActionServiceClient(client),
+		changes:  adminv1connect.NewStateChangeServiceClient(client),
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		tenancy:  adminv1connect.NewTenancyServiceClient(client),

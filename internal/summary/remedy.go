@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -54,7 +55,7 @@ func remedies(j *flinkv1.Job, reason string, suspended bool) (out []*flinkv1.Rem
 	}
 	changeable := !Moving(s) && !m.HasDeletedAt() && s.GetFreshness() != frozen && !advises(s.GetMessage(), "recover")
 	if changeable && slices.Contains([]string{reasonRefused, reasonNotApplied, reasonFailed, reasonFailing, reasonLagging}, reason) {
-		if reason != reasonLagging && hasBetterVersion(j) {
+		if reason != reasonLagging && hasBetterVersion(j) && !s.HasRefusedChange() { // else the message says whether it helps
 			all = slices.Insert(all, 0, []string{"rollback", m.GetName()})
 		}
 		all = append(all, []string{"edit", m.GetName()})
@@ -69,7 +70,34 @@ func remedies(j *flinkv1.Job, reason string, suspended bool) (out []*flinkv1.Rem
 		}
 	}
 
-	return out
+	return withWaysOfChange(j, out)
+}
+
+// withWaysOfChange puts first what decides about a refused change: to undo it, and then each way to allow it.
+func withWaysOfChange(j *flinkv1.Job, others []*flinkv1.Remedy) []*flinkv1.Remedy {
+	refused, m := wire.RefusedChangeFromProto(j.GetStatus().GetRefusedChange()), j.GetMetadata()
+	if refused.ID == "" {
+		return others
+	}
+	var first []*flinkv1.Remedy
+	if i := slices.IndexFunc(others, func(r *flinkv1.Remedy) bool { return r.GetAction() == "rollback" }); i >= 0 {
+		first = append(first, others[i])
+		others = slices.Delete(others, i, i+1)
+	}
+	for _, way := range refused.Ways() {
+		r := remedy{
+			Title: "Keep the state anyway", Warning: "It is not proven that the state fits the changed program. Results can be wrong, without any error.",
+			Action: "allow-change", Confirm: true, StateChange: wire.StateChangeToProto(way),
+			Command: way.Command(m.GetName()) + " --tenant " + shell.Word(m.GetTenant()),
+		}
+		if way.State == flink.StateEmpty {
+			r.Title = "Let operators start empty"
+			r.Warning = "These operators lose their state and start empty: " + cmp.Or(refused.Operators, "those that the refusal names") + "."
+		}
+		first = append(first, r.Build())
+	}
+
+	return append(first, others...)
 }
 
 // hasBetterVersion reports whether an earlier generation worked, and the newest has not.

@@ -26,7 +26,10 @@ func RefusedChangeToProto(r flink.RefusedChange) *flinkv1.RefusedChange {
 	return flinkv1.RefusedChange_builder{Id: r.ID, Generation: r.Generation, Empty: r.Empty, Keep: r.Keep, Operators: r.Operators}.Build()
 }
 
-// RefusedChangeFromProto reads a refused change.
+// RefusedChangeFromProto reads a refused change. One with a malformed id is none: the id becomes a part of commands.
 func RefusedChangeFromProto(p *flinkv1.RefusedChange) flink.RefusedChange {
+	if !flink.IsChangeID(p.GetId()) {
+		return flink.RefusedChange{}
+	}
 	return flink.RefusedChange{ID: p.GetId(), Generation: p.GetGeneration(), Empty: p.GetEmpty(), Keep: p.GetKeep(), Operators: p.GetOperators()}
 }

@@ -7,6 +7,7 @@ import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
 import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
+import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
 import { Store } from "./store";
 
 export type Session = { state: "unknown" } | { state: "out"; why: string } | { state: "in"; me: WhoAmIResponse };
@@ -46,6 +47,7 @@ export const api = {
   jobs: createClient(JobService, transport),
   manifests: createClient(ManifestService, transport),
   recovery: createClient(RecoveryService, transport),
+  stateChanges: createClient(StateChangeService, transport),
   tenants: createClient(TenantService, transport),
 };
 

@@ -128,6 +128,24 @@ ${more}`;
   await accessible(page, "versions");
 });
 
+scenario("a change that is refused for its state is allowed after a confirmation", async (page) => {
+  const jar = (entryClass) => ({ uri: "local:///opt/flink/usrlib/job.jar", entryClass });
+  await world.apply("backlog", { cluster: "eu-1", checkpointing: { interval: "1s" } });
+  await world.cli("wait job/backlog --for condition=Ready");
+  await world.cli("snapshot create backlog");
+  await world.apply("backlog", { cluster: "eu-1", checkpointing: { interval: "1s" }, jar: jar("com.example.OtherMeaning") });
+  await page.goto("/jobs/default/backlog");
+  await page.getByRole("button", { name: "Keep the state anyway" }).waitFor();
+  await accessible(page, "job-ways");
+  await click(page, "button", "Let operators start empty");
+  await page.locator("dialog", { hasText: "start empty: source; count" }).waitFor();
+  await accessible(page, "job-ways-confirm");
+  await page.locator("dialog").getByRole("button", { name: "Let operators start empty" }).click();
+  await page.locator(".verdict.good").waitFor();
+  await world.cli("delete job backlog --policy cancel");
+  await world.cli("wait job/backlog --for deleted");
+});
+
 scenario("a move is followed live", async (page) => {
   await page.keyboard.press("/");
   await page.keyboard.type("click");

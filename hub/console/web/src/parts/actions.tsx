@@ -161,7 +161,7 @@ function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
     if (!r.confirm) return act(call(), done);
     return dialog.set(
       <Ask title={`${r.title}: ${id.name}`} verb={r.title} danger run={() => call().then(() => done)}>
-        <p>This can lose state or repeat output. It does the same as:</p>
+        <p>{r.warning || "This can lose state or repeat output."} It does the same as:</p>
         <pre>{r.command}</pre>
       </Ask>,
     );
@@ -172,6 +172,8 @@ function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
       return confirmed(() => api.jobs.restartJob({ ...id, from: r.from, empty: r.empty, noSavepoint: r.noSavepoint }));
     case "rollback":
       return () => (r.input ? go(jobPath(id, "versions")) : dialog.set(<RollBack id={id} generation={r.generation || undefined} />));
+    case "allow-change":
+      return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
     case "resume":
       return () => ask("Resume", [job]);
     case "move":

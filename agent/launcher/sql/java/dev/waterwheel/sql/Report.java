@@ -51,6 +51,7 @@ final class Report {
                 .findFirst().map(matching.after.inserts::get).orElse(null);
         Statement at = session.script.stream().filter(statement -> first == null || first.lines.contains(statement.line)).findFirst().orElseThrow();
         return at.refuse("the SQL cannot take all state of the job: " + String.join("; ", reasons().keySet())
+                + ". With state: empty these start empty: " + String.join("; ", emptied())
                 + " [change " + verdict.id + "; ways: " + Consent.EMPTY + (verdict.keepable ? ", " + Consent.KEEP : "") + "]");
     }
 

@@ -1,0 +1,63 @@
+package flinkrest_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+const changeID = "3f9a1c2b7d10"
+
+func TestPlanPassesTheConsentAndReadsTheChange(t *testing.T) {
+	w := newWorld(t, "2.3.0").says(run, 200, `{}`).tool(`{"lost": [{"name": "count, which differs"}],
+		"statements": ["count: would be lost", "sum: not known"],
+		"change": {"id": "` + changeID + `", "empty": ["source", "count"], "keep": true, "accepted": "keep"}}`)
+	p := flink.Program{EntryClass: "M", StateChange: flink.StateChange{ID: changeID, State: flink.StateKeep}, AllowLoss: true}
+	got, err := client().Plan(t.Context(), w.URL, p, "s3://b/chk-7")
+	got.Vertices = nil
+	want := flink.Graph{
+		Lost: []flink.LostState{{Name: "count, which differs"}}, Report: "count: would be lost\nsum: not known\n", Unproven: 1,
+		Change: flink.RefusedChange{ID: changeID, Empty: true, Keep: true, Operators: "source; count"}, Accepted: flink.StateKeep,
+	}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got)\n%s", err, diff)
+	}
+	settings := map[string]any{
+		"waterwheel.state-change.id": changeID, "waterwheel.state-change.state": "keep", "waterwheel.state-change.allow-loss": "true",
+	}
+	if diff := cmp.Diff(settings, w.body(plan)["flinkConfiguration"]); diff != "" {
+		t.Errorf("asked (-want +got)\n%s", diff)
+	}
+}
+
+func TestSubmitReadsTheChangeAtTheEndOfALongRefusal(t *testing.T) {
+	reasons := strings.Repeat("count differs; ", 1000)
+	for end, want := range map[string]flink.RefusedChange{
+		" [change " + changeID + "; ways: none]":                                             {ID: changeID},
+		" [change " + changeID + "; ways: empty, keep]":                                      {ID: changeID, Empty: true, Keep: true},
+		". With state: empty these start empty: a; b [change " + changeID + "; ways: empty]": {ID: changeID, Empty: true, Operators: "a; b"},
+	} {
+		text := "dev.waterwheel.launcher.StateRefused: the program cannot take all state of the job: " + reasons + end
+		w := newWorld(t, "2.3.0").says(run, 400, `{"errors":["`+text+`\n\tat a.B.c(B.java:1)"]}`)
+		err := client().Submit(t.Context(), w.URL, flink.Submission{JobID: job1})
+		r, ok := errors.AsType[*flink.Refusal](err)
+		if !ok || r.Change != want || !strings.HasPrefix(r.Cause.Message, "count differs; ") {
+			t.Errorf("%s: %.200v, want %+v", end, err, want)
+		}
+	}
+}
+
+func TestSubmitStartsNothingFromRowsInFlightOfAnotherProgram(t *testing.T) {
+	for answer, starts := range map[string]bool{`{"bytes": 0}`: true, `{"bytes": 4096}`: false} {
+		w := newWorld(t, "2.3.0").tool(answer).says(run, 200, `{"jobid":"`+job1+`"}`)
+		err := client().Submit(t.Context(), w.URL, flink.Submission{JobID: job1, SnapshotPath: "s3://b/chk-7", RefuseRowsInFlight: true})
+		r, refused := errors.AsType[*flink.Refusal](err)
+		if started := w.count(run) > 0; started != starts || (refused && r.Kind == flink.RefusedInFlight) == starts {
+			t.Errorf("%s: started: %v, with %v", answer, started, err)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package sim_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+var refusedChanges = map[string]func(*scenario){
+	"it is undone": func(s *scenario) {
+		s.deploy(sim.OtherMeaning)
+		s.offers("rollback", "empty", "keep")
+		s.says("These start empty then: source; count")
+		s.succeeds("rollback clicks --wait")
+		s.runsClass(sim.Works)
+	},
+	"only its own id allows it": func(s *scenario) {
+		s.deploy(sim.OtherMeaning)
+		id := s.offers("rollback", "empty", "keep")
+		if out, code := s.run("allow-change clicks --id 000000000000 --state empty"); code == 0 || s.spec().StateChange.ID != "" {
+			s.t.Errorf("another id is taken: %s", out)
+		}
+		for range 2 { // the second time nothing changes
+			s.succeeds("allow-change clicks --id " + id + " --state empty --wait")
+		}
+		s.runsClass(sim.OtherMeaning)
+		if audit, _ := s.run("audit"); !strings.Contains(audit, "allows change "+id+" with state: empty for source; count") {
+			s.t.Errorf("the audit log lacks the consent:\n%s", audit)
+		}
+	},
+	"a check shows the line for the manifest": func(s *scenario) {
+		spec := s.spec()
+		s.setProgram(&spec, sim.OtherMeaning)
+		out, code := s.withFile("diff --check -f -", jobName, spec)
+		spec.StateChange = flink.StateChange{ID: s.job.GetStatus().GetCheck().GetRefusedChange().GetId(), State: flink.StateKeep}
+		if code != 2 || !strings.Contains(out, fmt.Sprintf("add `stateChange: %s` to the spec", spec.StateChange)) {
+			s.t.Errorf("exit %d: %s", code, out)
+		}
+		s.apply(spec)
+		s.runsClass(sim.OtherMeaning)
+	},
+	"a cold switch rolls back": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Switch = flink.SwitchCold; s.setProgram(spec, sim.OtherMeaning) })
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.OtherMeaning)
+	},
+	"the ways outlive a move": func(s *scenario) {
+		s.deploy(sim.OtherMeaning)
+		s.offers("rollback", "empty", "keep")
+		s.moveTo("south")
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.OtherMeaning)
+	},
+	"it comes with a move": func(s *scenario) {
+		spec := s.spec()
+		spec.Cluster = "south"
+		s.setProgram(&spec, sim.OtherMeaning)
+		s.apply(spec)
+		s.wait(20 * time.Second)
+		spec.StateChange = flink.StateChange{ID: flink.ChangeID("", sim.OtherMeaning), State: flink.StateEmpty}
+		if why := s.job.GetStatus().GetMove().GetMessage(); !strings.Contains(why, "stateChange: "+spec.StateChange.String()) {
+			s.t.Errorf("the move says %q", why)
+		}
+		s.apply(spec)
+		s.arrivesIn("south")
+		s.runsClass(sim.OtherMeaning)
+	},
+	"the way back is refused": func(s *scenario) {
+		s.deploy(sim.CrashesInMeaning)
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.wait(2 * settle)
+		s.says("to the spec of generation 1")
+		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
+		s.runsClass(sim.Works)
+	},
+}
+
+func TestRefusedChange(t *testing.T) {
+	t.Parallel()
+	for name, steps := range refusedChanges {
+		t.Run(name, func(t *testing.T) {
+			play(t, nil, func(s *scenario) { steps(s); s.deleteJob() }).check(t)
+		})
+	}
+}
+
+// offers checks the ways that the status gives as remedies and in its sentence, and returns the id of the change.
+func (s *scenario) offers(want ...string) string {
+	s.wait(15 * time.Second)
+	var got []string
+	for _, r := range s.job.GetStatus().GetSummary().GetRemedies() {
+		switch r.GetAction() {
+		case "rollback":
+			got = append(got, "rollback")
+		case "allow-change":
+			got = append(got, r.GetStateChange().GetState())
+		default:
+			continue
+		}
+		s.says(strings.TrimSuffix(r.GetCommand(), " --tenant default"))
+	}
+	if !slices.Equal(got, want) {
+		s.t.Errorf("the ways are %v, want %v: %s", got, want, s.job.GetStatus().GetMessage())
+	}
+	return s.job.GetStatus().GetRefusedChange().GetId()
+}
+
+func (s *scenario) succeeds(line string) {
+	if out, code := s.run("%s", line); code != 0 {
+		s.t.Errorf("waterwheel %s: exit %d: %s", line, code, out)
+	}
+}
+
+func (s *scenario) runsClass(class string) {
+	s.wait(2 * settle)
+	if spec, ok := s.running(); !ok || spec.Jar.EntryClass != class || !s.job.GetStatus().GetSummary().GetReady() {
+		s.t.Errorf("%s runs, want %s: %s", spec.Jar.EntryClass, class, s.job.GetStatus().GetMessage())
+	}
+}

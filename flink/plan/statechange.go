@@ -1,0 +1,108 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+)
+
+// Reasons of versions that are refused because of the job's state, before they have written anything.
+const (
+	stateRefused    = "StateLost"
+	inFlightRefused = string(flink.RefusedInFlight)
+)
+
+// changeText says why the program of a spec cannot take the job's state.
+func changeText(spec flink.Spec, reasons string, change flink.RefusedChange) string {
+	kind := "program"
+	if spec.SQL != "" {
+		kind = "SQL"
+	}
+	text := fmt.Sprintf(changeRefused, kind, reasons)
+	if len(change.Ways()) == 0 {
+		text += changeHasNoWay
+	}
+	return text
+}
+
+// offer adds to the refusal that was just recorded what spec.stateChange can allow in the spec of a generation.
+func (p *ledger) offer(change flink.RefusedChange, generation int32) {
+	if change.ID != "" {
+		change.Generation = generation
+		p.m.Refused.Change = change
+	}
+}
+
+// refusedChange is the change that a status offers to allow. One that reports work under way offers none.
+func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedChange {
+	waitsForPerson := sit == PreflightRefused || sit == StartImpossible && st == flink.Failed
+	if !waitsForPerson || !p.refused() {
+		return flink.RefusedChange{}
+	}
+	return p.m.Refused.Change
+}
+
+// refuseStartForState ends a run whose start was refused because of the job's state. Another try would be refused too.
+func refuseStartForState(p *pass, c *RunRecord) *Plan {
+	d, rest := c.Denied, p.look(c).REST
+	forState := d != nil && (d.Change.ID != "" || d.Kind == flink.RefusedInFlight)
+	wanted := !p.suspend() && !p.outdated(c)
+	if !forState || !wanted || rest.Job != nil || !rest.JobsListed {
+		return nil
+	}
+	reason, why, text, change := stateRefused, d.Cause.Message, changeText(c.Spec, d.Cause.Message, d.Change), d.Change
+	if d.Kind == flink.RefusedInFlight {
+		reason, why, text, change = inFlightRefused, rowsInFlight, p.inFlightText(savepointNotTaken), inFlightChange(c.WrittenBy, c.Spec)
+	}
+	p.end(c, EndAbandoned, &flink.Cause{Message: why})
+	if p.differs(c) { // it was to run in place of a refused version
+		p.refuseReturn(c, why, change)
+		return p.impossible()
+	}
+	p.refuse(c, reason, "%s", text+p.postponeNamed(c))
+	p.offer(change, c.Generation)
+	return p.impossible()
+}
+
+// postponeNamed has a restart wait whose snapshot a run could not take, as it waits after a check. Until the change is allowed
+// the job continues from its own state.
+func (p *ledger) postponeNamed(c *RunRecord) string {
+	own := p.backToOwn(c)
+	if own != "" {
+		p.m.StartedFrom = 0
+	}
+	return own
+}
+
+// refuseReturn records that the version of a run cannot take the state that a failed one wrote.
+func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChange) {
+	without, name := "", p.order.Name
+	if change.ID == "" {
+		without = returnWithoutState
+	}
+	failed := clipped(p.m.Refused.Message, failure.MaxMessage)
+	p.refuse(r, cannotReturn, returnLosesState, failed, r.Generation, why, without, name, orPath(p.m.Stable), name)
+	p.offer(change, r.Generation)
+}
+
+// notePredecessor remembers the version that ran before a run. It is called while the run before is the current one.
+func (p *ledger) notePredecessor(r *RunRecord) {
+	c := p.m.Current
+	if c == nil || !c.Good {
+		return
+	}
+	p.m.Predecessor = nil
+	isStable := p.m.Stable != nil && flink.SameRun(p.m.Stable.Spec, c.Spec)
+	if !isStable && !flink.SameRun(c.Spec, r.Spec) {
+		p.m.Predecessor = new(c.version())
+	}
+}
+
+// returnsToPredecessor reports whether a run was refused the state of a version that has not settled. That version continues
+// all the same: it would still run if a check had found the fault.
+func (p *facts) returnsToPredecessor(c *RunRecord) bool {
+	f, before := p.m.Refused, p.m.Predecessor
+	forState := f != nil && f.Run == c.Run && (f.Reason == stateRefused || f.Reason == inFlightRefused)
+	return forState && before != nil && !flink.SameRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+}
