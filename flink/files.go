@@ -117,6 +117,8 @@ func (f *faults) fileText(field, text string) {
 	}
 	for _, found := range secret.InFile(text) {
 		if f.secret(field, found.Text, fmt.Sprintf("%s in line %d", found.What, found.Line)) {
+			f.list[len(f.list)-1].Remedy += ". $(NAME) in a file is replaced only in a pipeline of Flink CDC, or if an argument names the file as " +
+				FilledDir + "/PATH; in Kubernetes the whole file can come from a Secret"
 			return
 		}
 	}

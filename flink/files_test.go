@@ -31,6 +31,7 @@ func TestBadFilesAreNamed(t *testing.T) {
 		"no key":           {[]flink.File{{Path: "a", ConfigMap: flink.KeyOf{Name: "a"}}}, nil, "spec.files[0].configMap.key"},
 		"binary":           {[]flink.File{text("a", "PK\x03\x04")}, nil, "must be text in UTF-8"},
 		"password":         {[]flink.File{text("a", "user=app\npassword=hunter2\n")}, nil, "looks like a password in line 2"},
+		"the way out":      {[]flink.File{text("a", "password=hunter2")}, nil, flink.FilledDir + "/PATH"},
 		"named as secret":  {[]flink.File{text("a", "db.private-key=abcdef")}, nil, "the value of a secret in line 1"},
 		"too large":        {[]flink.File{text("a", strings.Repeat("x\n", flink.MaxFileBytes/4)), text("b", strings.Repeat("x\n", flink.MaxFileBytes/4+1))}, nil, "must be at most 131072 together"},
 		"no files at all":  {nil, []string{"--rules", flink.FilesDir}, "spec.jar.args[1]"},

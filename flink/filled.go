@@ -34,7 +34,6 @@ func (s Spec) FilledVariables() []string {
 }
 
 func (s Spec) fills(path string) bool {
-	// A jar whose manifest names the class is not known as a pipeline here, and neither in the launcher.
 	isPipeline := strings.HasPrefix(s.Jar.EntryClass, pipelineRunners)
 	return slices.ContainsFunc(s.Jar.Args, func(arg string) bool {
 		return strings.HasSuffix(arg, FilledDir+"/"+path) || isPipeline && strings.HasSuffix(arg, FilesDir+"/"+path)

@@ -31,25 +31,21 @@ func packingRows() []Row {
 	for _, class := range linkageErrors {
 		quoted.Texts = append(quoted.Texts, class+": scala.", class+": scala/", class+": 'scala.", class+": 'void scala.")
 	}
-	// Scala's API of Flink is not in its distribution, and no option brings it.
+	// Flink has no API for Scala in its lib since version 2, and no option brings it.
 	api := missing("the jar lacks Flink's API for Scala; pack it into the jar, or use the API for Java",
 		"org/apache/flink/api/scala/", "org/apache/flink/streaming/api/scala/", "org/apache/flink/table/api/bridge/scala/",
 		"org.apache.flink.api.scala.", "org.apache.flink.streaming.api.scala.", "org.apache.flink.table.api.bridge.scala.")
 	api.ID, api.Classes = "scala-api", []string{"NoClassDefFoundError", "ClassNotFoundException"}
-	return []Row{api, scala, absent, quoted, {
+	const login = "a class of the Kafka login does not fit the connector; name its jar in spec.jar.libraries, and no jar there that contains kafka-clients"
+	rows := append(missingClass(login, "org.apache.kafka.common.security.auth.AuthenticateCallbackHandler"),
+		missing(login, "is not an instance of org.apache.flink.kafka.shaded.org.apache.kafka.common.security."))
+	return append(rows, []Row{api, scala, absent, quoted, {
 		ID: "two-planners", Texts: []string{"Multiple factories for identifier 'default'"}, Kind: Permanent,
-		Sentence: "Flink finds two planners; keep either flink-table-planner or flink-table-planner-loader in its lib, and neither in the lib directory inside a jar",
-	}, {
-		ID: "kafka-login", Kind: Permanent,
-		Texts: []string{
-			"is not an instance of org.apache.flink.kafka.shaded.org.apache.kafka.common.security.",
-			"NoClassDefFoundError: org/apache/kafka/common/security/", "ClassNotFoundException: org.apache.kafka.common.security.",
-		},
-		Sentence: "a class of the Kafka login does not fit the connector; name its jar in spec.jar.libraries, and no jar there that contains kafka-clients",
+		Sentence: "Flink finds two planners; keep only one of flink-table-planner and flink-table-planner-loader in its lib, and no planner in a lib directory inside a jar",
 	}, {
 		ID: "variable-missing", Classes: []string{"VariableMissing"}, Kind: Permanent, Tells: true,
 		Sentence: "a file of the job refers to a variable that is not set; add it to spec.env, or on a host to the agent's environment",
-	}}
+	}}...)
 }
 
 // otherwise has the sentences for jobs without a jar of their own, where that of the row would speak of one.

@@ -26,7 +26,8 @@ func TestABadlyPackedJarFailsForGoodWithItsRemedy(t *testing.T) {
 		"org.apache.flink.table.api.ValidationException: Multiple factories for identifier 'default' that implement": "two planners",
 		"org.apache.kafka.common.KafkaException: class vendor.Handler is not an instance of " +
 			"org.apache.flink.kafka.shaded.org.apache.kafka.common.security.auth.AuthenticateCallbackHandler": "spec.jar.libraries",
-		"dev.waterwheel.launcher.VariableMissing: a.yaml, line 4: the variable A is not set": "spec.env",
+		"java.lang.NoClassDefFoundError: org/apache/kafka/common/security/auth/AuthenticateCallbackHandler": "Kafka login",
+		"dev.waterwheel.launcher.VariableMissing: a.yaml, line 4: the variable A is not set":                "spec.env",
 	} {
 		cause := failure.Telling(failure.Parse(text), failure.AtStart)
 		if got := failure.ClassifyCause(&cause, failure.AtStart); got.Kind != failure.Permanent || !strings.Contains(got.Sentence, want) {

@@ -57,13 +57,13 @@ func (p *facts) crashed(c *RunRecord, s flink.RunObserved) bool {
 }
 
 // fatalCrash is why a JobManager ends again and again, if no further start can help; empty: one may.
-func fatalCrash(jm flink.Process) string {
+func fatalCrash(jm flink.Process, spec flink.Spec) string {
 	if !jm.Ended || jm.Restarts == 0 {
 		return ""
 	}
 	_, words, _ := strings.Cut(jm.Reason, ": ")
 	if v := failure.Classify(failure.Parse(words), failure.InLog); v.Kind == failure.Permanent {
-		return v.Sentence + " (its JobManager " + jm.Reason + ")"
+		return v.For(spec).Sentence + " (its JobManager " + jm.Reason + ")"
 	}
 	return ""
 }

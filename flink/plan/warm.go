@@ -149,8 +149,8 @@ func warm(p *pass, r *RunRecord) *Plan {
 	switch {
 	case jm.State == flink.ProcessExited && r.Exits >= maxExits:
 		return p.giveUp(r, "its JobManager "+exit(jm)+lastAct(r))
-	case r == p.m.Next && fatalCrash(jm) != "":
-		return p.giveUp(r, fatalCrash(jm))
+	case r == p.m.Next && fatalCrash(jm, p.order.Spec) != "":
+		return p.giveUp(r, fatalCrash(jm, p.order.Spec))
 	case !jm.Exists(), s.TaskManagersAlive() < want:
 		return p.bringUp(r, s)
 	case s.JarMissing != "" && jm.Waiting != "":
