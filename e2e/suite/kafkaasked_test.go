@@ -32,7 +32,7 @@ func TestKafkaAndPostgresAreAskedBeforeTheStop(t *testing.T) {
 	edit := func(pairs ...string) { job.Spec.SQL = strings.NewReplacer(pairs...).Replace(good) }
 
 	edit("$("+kafka.PasswordVariable+")", "$("+postgres.PasswordVariable+")", jdbc("names"), strings.Replace(jdbc("names"), "$(POSTGRES", "$(KAFKA", 1))
-	checkEdit(t, env, job, "exit status 2", "table names, option 'username' or 'password': the database refuses the login",
+	checkEdit(t, env, job, "exit status 2", "table names, option 'password' or 'username': the database refuses the login",
 		"table src, option 'properties.sasl.jaas.config': Kafka refuses the login")
 	edit("'in'", "'inn'", "'out'", "'outt'", "= 'seen'", "= 'sen'")
 	checkEdit(t, env, job, "line 3, column 1: table src, option 'topic': Kafka has no topic inn",

@@ -132,7 +132,7 @@ final class DatabaseServer implements Server {
             case LOGIN:
                 return Finding.refused(
                         table,
-                        "'username' or 'password'",
+                        "'password' or 'username'",
                         "the database refuses the login. Correct it, or let it in from this cluster");
             case DATABASE:
                 return Finding.refused(
