@@ -32,7 +32,7 @@ func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed,
 	if out.Graph != nil {
 		graph := *out.Graph
 		graph.Unread, graph.Lost = m.text(graph.Unread), slices.Clone(graph.Lost)
-		if len(graph.Lost) > 0 && m.learned() { // the name of an operator can have a value of its statement
+		if namesOperators := len(graph.Lost) > 0 || graph.Report != ""; namesOperators && m.learned() { // the name of an operator can have a value of its statement
 			for i := range graph.Lost {
 				graph.Lost[i].Name = m.mask(graph.Lost[i].Name)
 			}

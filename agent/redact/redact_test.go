@@ -11,6 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/redact"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/secret"
 )
 
@@ -113,6 +114,23 @@ func TestClassOnly(t *testing.T) {
 	} {
 		if got := redact.ClassOnly(c.text, c.headed); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
+		}
+	}
+}
+
+func TestNoAnswerOfACheckHasASecret(t *testing.T) {
+	seen := failing()
+	name := "filter on " + planted
+	change := flink.RefusedChange{ID: "3f9a1c2b7d10", Empty: true, Operators: name}
+	for kind, out := range map[string]plan.Outcome{
+		"a report":        {Graph: &flink.Graph{Report: name}},
+		"a refused check": {Graph: &flink.Graph{Lost: []flink.LostState{{Name: name}}, Change: change}},
+		"a refused start": {Refusal: &flink.Refusal{Cause: flink.Cause{Message: name}, Change: change}},
+	} {
+		out = redact.New(&jobManager{}, nil).Outcome(t.Context(), plan.Preflight{Run: seen.Runs[0].Run}, seen, out)
+		text, err := json.Marshal(out)
+		if err != nil || strings.Contains(string(text), planted) || kind != "a report" && !strings.Contains(string(text), change.ID) {
+			t.Errorf("%s: %s, %v", kind, text, err)
 		}
 	}
 }

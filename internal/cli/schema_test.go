@@ -185,6 +185,7 @@ func TestTheSchemaTakesTheManifestsOfTheDocs(t *testing.T) {
 // valid is a job with each part that other fields need.
 const valid = `{"apiVersion": "waterwheel.dev/v1", "kind": "Job", "metadata": {"name": "clicks"}, "spec": {
 	"cluster": "eu-1", "flinkVersion": "2.3", "jar": {"uri": "local:///opt/flink/usrlib/x.jar", "entryClass": "X"}, "env": [{"name": "X"}],
+	"stateChange": {"id": "3f9a1c2b7d10", "state": "keep"},
 	"autoscale": {"parallelism": {"max": 1024}}, "healing": {"rules": [{"name": "a", "when": "true", "set": {"parallelism": 2}}]}}}`
 
 // with is the valid manifest with another value at a path.
