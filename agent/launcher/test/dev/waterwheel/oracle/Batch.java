@@ -67,10 +67,17 @@ final class Batch {
         Map<Triple, Outcome> outcomes = new LinkedHashMap<>();
         for (Triple triple : names.keySet()) {
             notes.put(triple, about(triple, answer.get("statements"), JsonNode::asText));
-            outcomes.put(triple, about(triple, answer.get("lost"), lost -> lost.get("name").asText()).isEmpty() ? Outcome.KEPT : Outcome.REFUSED);
+            outcomes.put(
+                    triple,
+                    about(triple, answer.get("lost"), lost -> lost.get("name").asText())
+                                    .isEmpty()
+                            ? Outcome.KEPT
+                            : Outcome.REFUSED);
         }
         Predicate<Triple> kept = triple -> outcomes.get(triple) == Outcome.KEPT;
-        Predicate<Triple> risky = triple -> tryRefused && !kept.test(triple) && !notes.get(triple).matches("(?s).*(would be lost|cannot re(store|ad)).*");
+        Predicate<Triple> risky = triple -> tryRefused
+                && !kept.test(triple)
+                && !notes.get(triple).matches("(?s).*(would be lost|cannot re(store|ad)).*");
         Map<String, Table> promised = promised(kept.or(risky));
 
         continueWith(kept, "empty");
@@ -79,7 +86,9 @@ final class Batch {
         }
         List<Triple> refused = select(risky.and(triple -> outcomes.get(triple) == Outcome.REFUSED));
         if (!refused.isEmpty() && continuesAtRisk(refused)) {
-            refused.stream().filter(triple -> isAsPromised(triple, promised)).forEach(triple -> outcomes.put(triple, Outcome.REFUSED_ALTHOUGH_HARMLESS));
+            refused.stream()
+                    .filter(triple -> isAsPromised(triple, promised))
+                    .forEach(triple -> outcomes.put(triple, Outcome.REFUSED_ALTHOUGH_HARMLESS));
         }
         return outcomes;
     }
@@ -99,7 +108,8 @@ final class Batch {
         if (!Files.exists(directory.resolve("tables"))) {
             Table.ALL.clear();
             Configuration config = config(1, settingsBefore);
-            String path = flink.runUntilTheEdit(writer.start(config, script(settingsBefore, triple -> false), Runner.JSON.createObjectNode()),
+            String path = flink.runUntilTheEdit(
+                    writer.start(config, script(settingsBefore, triple -> false), Runner.JSON.createObjectNode()),
                     directory.resolve("savepoints/t1-r1-0"));
             Files.writeString(directory.resolve("savepoint"), path);
             Files.write(directory.resolve("tables"), InstantiationUtil.serializeObject(new HashMap<>(Table.ALL)));
@@ -127,13 +137,17 @@ final class Batch {
         config.setString("waterwheel.state-change.id", change.path("id").asText());
         config.setString("waterwheel.state-change.state", way);
         Table.ALL.clear();
-        Table.ALL.putAll(InstantiationUtil.deserializeObject(Files.readAllBytes(directory.resolve("tables")), getClass().getClassLoader()));
+        Table.ALL.putAll(InstantiationUtil.deserializeObject(
+                Files.readAllBytes(directory.resolve("tables")), getClass().getClassLoader()));
         flink.runToTheEnd(checker.start(config, script(settingsAfter, edited), start()));
         return true;
     }
 
     private boolean isOfAnotherFlink() throws Exception {
-        String version = Runner.JSON.readTree(directory.resolve("plans/t1-r1.json").toFile()).get("flinkVersion").asText();
+        String version = Runner.JSON
+                .readTree(directory.resolve("plans/t1-r1.json").toFile())
+                .get("flinkVersion")
+                .asText();
         return !version.equals(EnvironmentInformation.getVersion());
     }
 
@@ -174,7 +188,10 @@ final class Batch {
             }
         }
         if (!found.equals(wanted)) {
-            notes.merge(triple, "; missing " + without(wanted, found) + ", too many " + without(found, wanted), String::concat);
+            notes.merge(
+                    triple,
+                    "; missing " + without(wanted, found) + ", too many " + without(found, wanted),
+                    String::concat);
         }
         return found.equals(wanted);
     }
@@ -187,28 +204,36 @@ final class Batch {
 
     private List<String> script(List<String> settings, Predicate<Triple> edited) {
         List<String> script = sets(settings);
-        names.forEach((triple, name) -> script.addAll((edited.test(triple) ? triple.after : triple.before).statements(name)));
+        names.forEach(
+                (triple, name) -> script.addAll((edited.test(triple) ? triple.after : triple.before).statements(name)));
         return script;
     }
 
     private static List<String> sets(List<String> settings) {
-        return settings.stream().filter(setting -> setting.startsWith("table."))
-                .map(setting -> "SET '" + setting.replace("=", "' = '") + "'").collect(Collectors.toList());
+        return settings.stream()
+                .filter(setting -> setting.startsWith("table."))
+                .map(setting -> "SET '" + setting.replace("=", "' = '") + "'")
+                .collect(Collectors.toList());
     }
 
     private ObjectNode start() {
         ObjectNode start = Runner.JSON.createObjectNode().put("snapshot", savepoint);
-        return start.set("writer", Scripts.steps(script(settingsBefore, triple -> false).toArray(String[]::new)));
+        return start.set(
+                "writer", Scripts.steps(script(settingsBefore, triple -> false).toArray(String[]::new)));
     }
 
     private Configuration config(int run, List<String> settings) {
         Configuration config = new Configuration();
         config.setString("parallelism.default", "1");
         config.setString("restart-strategy.type", "none");
-        config.setString("execution.checkpointing.dir", directory.resolve("t1/r" + run + "/checkpoints").toUri().toString());
+        config.setString(
+                "execution.checkpointing.dir",
+                directory.resolve("t1/r" + run + "/checkpoints").toUri().toString());
         config.setString("table.local-time-zone", "UTC");
         config.setString("table.exec.sink.require-on-conflict", "false");
-        settings.stream().filter(setting -> !setting.startsWith("table.")).map(setting -> setting.split("="))
+        settings.stream()
+                .filter(setting -> !setting.startsWith("table."))
+                .map(setting -> setting.split("="))
                 .forEach(setting -> config.setString(setting[0], setting[1]));
         return config;
     }

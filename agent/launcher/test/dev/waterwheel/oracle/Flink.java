@@ -28,7 +28,11 @@ final class Flink implements AutoCloseable {
         config.setString("taskmanager.memory.network.max", "256mb");
         config.setString("taskmanager.memory.managed.size", "1gb");
         config.setString("heartbeat.timeout", "10 min"); // other tests can keep the machine busy
-        cluster = new MiniCluster(new MiniClusterConfiguration.Builder().setConfiguration(config).withRandomPorts().setCommonBindAddress("127.0.0.1").build());
+        cluster = new MiniCluster(new MiniClusterConfiguration.Builder()
+                .setConfiguration(config)
+                .withRandomPorts()
+                .setCommonBindAddress("127.0.0.1")
+                .build());
         cluster.start();
     }
 
@@ -41,7 +45,8 @@ final class Flink implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
         while (InputSource.WAITING.get() < graph.getSourceIDs().size() || !allTasksRun(job)) {
             try {
-                end.get(100, TimeUnit.MILLISECONDS).toJobExecutionResult(getClass().getClassLoader());
+                end.get(100, TimeUnit.MILLISECONDS)
+                        .toJobExecutionResult(getClass().getClassLoader());
                 throw new IllegalStateException("The job has ended before the edit");
             } catch (TimeoutException e) {
                 if (System.nanoTime() > deadline) {
@@ -49,12 +54,15 @@ final class Flink implements AutoCloseable {
                 }
             }
         }
-        return cluster.stopWithSavepoint(job, savepoints.toUri().toString(), false, SavepointFormatType.CANONICAL).get(MINUTES, TimeUnit.MINUTES);
+        return cluster.stopWithSavepoint(job, savepoints.toUri().toString(), false, SavepointFormatType.CANONICAL)
+                .get(MINUTES, TimeUnit.MINUTES);
     }
 
     void runToTheEnd(StreamGraph graph) throws Exception {
         InputSource.edited = true;
-        cluster.requestJobResult(submit(graph)).get(MINUTES, TimeUnit.MINUTES).toJobExecutionResult(getClass().getClassLoader());
+        cluster.requestJobResult(submit(graph))
+                .get(MINUTES, TimeUnit.MINUTES)
+                .toJobExecutionResult(getClass().getClassLoader());
     }
 
     private boolean allTasksRun(JobID job) throws Exception {

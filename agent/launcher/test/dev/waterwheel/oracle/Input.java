@@ -27,12 +27,21 @@ enum Input {
         String more = this == APPENDED
                 ? ", p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(seconds, 0), WATERMARK FOR ts AS ts - INTERVAL '1' SECOND"
                 : ", PRIMARY KEY (id) NOT ENFORCED";
-        return String.format(Locale.ROOT, "CREATE TABLE %s (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT, phase BIGINT, "
-                + "seconds BIGINT%s) WITH ('connector' = 'oracle', 'input' = '%s', 'seed' = '%d'%s)", name, more, this, seed, moreOptions);
+        return String.format(
+                Locale.ROOT,
+                "CREATE TABLE %s (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT, phase BIGINT, "
+                        + "seconds BIGINT%s) WITH ('connector' = 'oracle', 'input' = '%s', 'seed' = '%d'%s)",
+                name,
+                more,
+                this,
+                seed,
+                moreOptions);
     }
 
     ChangelogMode changes() {
-        return this == APPENDED ? ChangelogMode.insertOnly() : this == CHANGELOG ? ChangelogMode.all() : ChangelogMode.upsert();
+        return this == APPENDED
+                ? ChangelogMode.insertOnly()
+                : this == CHANGELOG ? ChangelogMode.all() : ChangelogMode.upsert();
     }
 
     /** Each element is one change. An update in a changelog has two rows. */
@@ -41,8 +50,15 @@ enum Input {
         List<List<RowData>> changes = new ArrayList<>();
         List<Long[]> alive = new ArrayList<>();
         for (long n = 0; n < ROWS; n++) {
-            Long[] row = {n, 1L + random.nextInt(2), 1L + random.nextInt(4), 1L + random.nextInt(3), (long) random.nextInt(100),
-                n < BEFORE_THE_EDIT ? 1L : 2L, FIRST_SECOND + n * SECONDS_APART};
+            Long[] row = {
+                n,
+                1L + random.nextInt(2),
+                1L + random.nextInt(4),
+                1L + random.nextInt(3),
+                (long) random.nextInt(100),
+                n < BEFORE_THE_EDIT ? 1L : 2L,
+                FIRST_SECOND + n * SECONDS_APART
+            };
             if (this == APPENDED || alive.size() < 20 || random.nextInt(3) == 0) {
                 changes.add(List.of(row(this == UPSERTS ? RowKind.UPDATE_AFTER : RowKind.INSERT, row)));
                 alive.add(row);

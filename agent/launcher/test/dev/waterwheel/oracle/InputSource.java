@@ -63,7 +63,8 @@ final class InputSource implements Source<RowData, InputSource.Position, InputSo
     }
 
     @Override
-    public SplitEnumerator<Position, Position> restoreEnumerator(SplitEnumeratorContext<Position> context, Position saved) {
+    public SplitEnumerator<Position, Position> restoreEnumerator(
+            SplitEnumeratorContext<Position> context, Position saved) {
         return new NoEnumerator();
     }
 

@@ -111,7 +111,11 @@ public final class OracleConnector implements DynamicTableSourceFactory, Dynamic
             for (int i = 0; i < row.getArity(); i++) {
                 values.add(row.isNullAt(i) ? null : row.getLong(i));
             }
-            Table.named(table).write(values, row.getRowKind() == RowKind.INSERT || row.getRowKind() == RowKind.UPDATE_AFTER, keys);
+            Table.named(table)
+                    .write(
+                            values,
+                            row.getRowKind() == RowKind.INSERT || row.getRowKind() == RowKind.UPDATE_AFTER,
+                            keys);
             return false;
         }
 

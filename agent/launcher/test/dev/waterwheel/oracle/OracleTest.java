@@ -57,7 +57,10 @@ class OracleTest {
     }
 
     private static List<String> miniBatch(int size) {
-        return List.of("table.exec.mini-batch.enabled=true", "table.exec.mini-batch.allow-latency=1 s", "table.exec.mini-batch.size=" + size);
+        return List.of(
+                "table.exec.mini-batch.enabled=true",
+                "table.exec.mini-batch.allow-latency=1 s",
+                "table.exec.mini-batch.size=" + size);
     }
 
     private static List<String> both(List<String> some, List<String> others) {
@@ -71,7 +74,9 @@ class OracleTest {
         List<String> wrong = new ArrayList<>();
         for (int number = 0; all.size() < TRIPLES; number++) {
             Random random = new Random(SEED * 1_000_003 + number * 7919L);
-            List<Triple> triples = Stream.generate(() -> Triple.random(random)).limit(Math.min(BATCH, TRIPLES - all.size())).collect(Collectors.toList());
+            List<Triple> triples = Stream.generate(() -> Triple.random(random))
+                    .limit(Math.min(BATCH, TRIPLES - all.size()))
+                    .collect(Collectors.toList());
             Batch batch = new Batch(flink, Files.createDirectories(root.resolve(SEED + "-" + number)), triples);
             batch.settingsBefore.addAll(SETTINGS.get(number % SETTINGS.size()).get(0));
             batch.settingsAfter.addAll(SETTINGS.get(number % SETTINGS.size()).get(1));
@@ -93,7 +98,9 @@ class OracleTest {
             System.out.println(figures(all));
         }
         assertEquals(List.of(), wrong);
-        assertTrue(Collections.frequency(all, Outcome.KEPT) >= all.size() / 4, "a check that refuses everything is never wrong");
+        assertTrue(
+                Collections.frequency(all, Outcome.KEPT) >= all.size() / 4,
+                "a check that refuses everything is never wrong");
     }
 
     private static String figures(List<Outcome> all) {
@@ -109,13 +116,19 @@ class OracleTest {
         List<Triple> triples = List.of(
                 new Triple(Query.SUMS, Input.CHANGELOG, Input.CHANGELOG, 1, "status = 1").filter(0, "status IN (1, 2)"),
                 new Triple(Query.COPY, Input.UPSERTS, Input.UPSERTS, 2, "TRUE").add(Query.SUMS),
-                new Triple(Query.JOIN, Input.APPENDED, Input.APPENDED, 3, "firm = CAST(1 AS BIGINT)").inline().filter(0, "firm = CAST(2 AS BIGINT)"),
+                new Triple(Query.JOIN, Input.APPENDED, Input.APPENDED, 3, "firm = CAST(1 AS BIGINT)")
+                        .inline()
+                        .filter(0, "firm = CAST(2 AS BIGINT)"),
                 new Triple(Query.DAYS, Input.APPENDED, Input.APPENDED, 5, "TRUE"),
                 new Triple(Query.SUMS, Input.APPENDED, Input.APPENDED, 6, "status = 1").filter(0, "status IN (1, 2)"));
         Runner released = Runner.released("3fdd00e9");
 
-        assertEquals(List.of(Outcome.WRONG, Outcome.WRONG, Outcome.WRONG, Outcome.WRONG, Outcome.KEPT), outcomes(triples, released, released));
-        assertEquals(List.of(Outcome.REFUSED, Outcome.REFUSED, Outcome.REFUSED, Outcome.REFUSED, Outcome.KEPT), outcomes(triples, released, Runner.CURRENT));
+        assertEquals(
+                List.of(Outcome.WRONG, Outcome.WRONG, Outcome.WRONG, Outcome.WRONG, Outcome.KEPT),
+                outcomes(triples, released, released));
+        assertEquals(
+                List.of(Outcome.REFUSED, Outcome.REFUSED, Outcome.REFUSED, Outcome.REFUSED, Outcome.KEPT),
+                outcomes(triples, released, Runner.CURRENT));
     }
 
     private List<Outcome> outcomes(List<Triple> triples, Runner writer, Runner checker) throws Exception {
@@ -124,7 +137,8 @@ class OracleTest {
         batch.writer = writer;
         batch.checker = checker;
         Map<Triple, Outcome> outcomes = batch.run();
-        triples.forEach(triple -> System.out.println(outcomes.get(triple) + ": " + triple + ": " + batch.notes.get(triple)));
+        triples.forEach(
+                triple -> System.out.println(outcomes.get(triple) + ": " + triple + ": " + batch.notes.get(triple)));
         return new ArrayList<>(outcomes.values());
     }
 }

@@ -6,6 +6,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.flink.client.program.StreamPlanEnvironment;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.execution.JobClient;
@@ -28,8 +30,12 @@ final class Runner {
     }
 
     static Runner released(String commit) throws IOException {
-        URL jar = Path.of("../../e2e/suite/testdata/sql-" + commit + ".jar").toRealPath().toUri().toURL();
-        return new Runner(new ChildFirstClassLoader(new URL[] {jar}, CURRENT.classes, new String[] {"java."}, failure -> {}));
+        URL jar = Path.of("../../e2e/suite/testdata/sql-" + commit + ".jar")
+                .toRealPath()
+                .toUri()
+                .toURL();
+        return new Runner(
+                new ChildFirstClassLoader(new URL[] {jar}, CURRENT.classes, new String[] {"java."}, failure -> {}));
     }
 
     JsonNode check(Configuration config, List<String> statements, JsonNode start) throws Exception {
@@ -61,9 +67,15 @@ final class Runner {
         String[] args = {Scripts.steps(statements.toArray(String[]::new)).toString(), start.toString()};
         Context.set(environment);
         try (TemporaryClassLoaderContext ignored = TemporaryClassLoaderContext.of(classes)) {
-            classes.loadClass("dev.waterwheel.sql.Sql").getMethod("main", String[].class).invoke(null, (Object) args);
+            classes.loadClass("dev.waterwheel.sql.Sql")
+                    .getMethod("main", String[].class)
+                    .invoke(null, (Object) args);
         } catch (InvocationTargetException e) {
-            throw new IllegalStateException("The runner fails on:\n" + String.join(";\n", statements), e.getCause());
+            Matcher line = Pattern.compile("line (\\d+)")
+                    .matcher(String.valueOf(e.getCause().getMessage()));
+            throw new IllegalStateException(
+                    "The runner fails: " + (line.find() ? statements.get(Integer.parseInt(line.group(1)) - 1) : ""),
+                    e.getCause());
         } finally {
             Context.set(null);
         }

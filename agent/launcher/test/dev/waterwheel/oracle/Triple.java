@@ -7,13 +7,35 @@ import java.util.stream.Collectors;
 
 /** A query, an edit of it, and an input; with the answer that docs/sql.md promises if the edit keeps the state. */
 final class Triple {
-    private static final List<String> FILTERS = List.of("TRUE", "firm = 1", "firm = 2", "status = 1", "status IN (1, 2)", "status <> 1", "cents > 60",
-            "cents > 20", "cents < 40", "MOD(id, 2) = 0", "MOD(id, 2) = 1", "firm = 1 AND cents > 20", "firm = CAST(1 AS BIGINT)", "firm = CAST(2 AS BIGINT)", "firm BETWEEN 2 AND 2", "firm = 2 OR status = 3");
+    private static final List<String> FILTERS = List.of(
+            "TRUE",
+            "firm = 1",
+            "firm = 2",
+            "status = 1",
+            "status IN (1, 2)",
+            "status <> 1",
+            "cents > 60",
+            "cents > 20",
+            "cents < 40",
+            "MOD(id, 2) = 0",
+            "MOD(id, 2) = 1",
+            "firm = 1 AND cents > 20",
+            "firm = CAST(1 AS BIGINT)",
+            "firm = CAST(2 AS BIGINT)",
+            "firm BETWEEN 2 AND 2",
+            "firm = 2 OR status = 3");
 
     private static final List<String> HAVING = List.of("TRUE", "{last} > 90", "{last} < 300");
 
-    private static final List<List<String>> OTHER_PARTS = List.of(List.of("SUM(cents)", "SUM(status)"), List.of("MAX(", "MIN("), List.of("DESC", "ASC"),
-            List.of("shop", "status"), List.of("<= 3", "<= 4"), List.of("'6' HOUR", "'4' HOUR"), List.of("r.cents FROM", "r.status FROM"), List.of("> 50", "> 70"));
+    private static final List<List<String>> OTHER_PARTS = List.of(
+            List.of("SUM(cents)", "SUM(status)"),
+            List.of("MAX(", "MIN("),
+            List.of("cents DESC", "cents ASC"),
+            List.of("shop", "status"),
+            List.of("<= 3", "<= 4"),
+            List.of("'6' HOUR", "'4' HOUR"),
+            List.of("r.cents FROM", "r.status FROM"),
+            List.of("> 50", "> 70"));
 
     final Version before = new Version();
     final Version after;
@@ -31,8 +53,11 @@ final class Triple {
 
     static Triple random(Random random) {
         Query query = anyOf(Query.ALL, random);
-        List<Input> inputs = query.timed ? List.of(Input.APPENDED) : List.of(Input.APPENDED, Input.APPENDED, Input.CHANGELOG, Input.UPSERTS);
-        Triple triple = new Triple(query, anyOf(inputs, random), anyOf(inputs, random), random.nextInt(1 << 30), anyOf(FILTERS, random));
+        List<Input> inputs = query.timed
+                ? List.of(Input.APPENDED)
+                : List.of(Input.APPENDED, Input.APPENDED, Input.CHANGELOG, Input.UPSERTS);
+        Triple triple = new Triple(
+                query, anyOf(inputs, random), anyOf(inputs, random), random.nextInt(1 << 30), anyOf(FILTERS, random));
         triple.before.upserts = random.nextBoolean();
         triple.after.upserts = triple.before.upserts;
         if (random.nextBoolean()) {
@@ -55,7 +80,11 @@ final class Triple {
             String old = before.filters.get(0);
             boolean otherConstant = kind < 3 && old.matches(".*= (CAST\\()?[12].*");
             if (otherConstant) {
-                filter(0, old.matches(".*= (CAST\\()?1.*") ? old.replaceFirst("(= (CAST\\()?)1", "$12") : old.replaceFirst("(= (CAST\\()?)2", "$11"));
+                filter(
+                        0,
+                        old.matches(".*= (CAST\\()?1.*")
+                                ? old.replaceFirst("(= (CAST\\()?)1", "$12")
+                                : old.replaceFirst("(= (CAST\\()?)2", "$11"));
             } else {
                 filter(before.query.text.contains("{r}") ? random.nextInt(3) / 2 : 0, anyOf(FILTERS, random));
             }
@@ -69,7 +98,9 @@ final class Triple {
         } else if (kind == 10 && after.added == null) {
             add(anyOf(List.of(Query.SUMS, Query.COPY, Query.TOP), random));
         } else if (kind == 11) {
-            List<List<String>> fitting = OTHER_PARTS.stream().filter(part -> before.query.text.contains(part.get(0))).collect(Collectors.toList());
+            List<List<String>> fitting = OTHER_PARTS.stream()
+                    .filter(part -> before.query.text.contains(part.get(0)))
+                    .collect(Collectors.toList());
             List<String> part = fitting.isEmpty() ? List.of("cents", "status") : anyOf(fitting, random);
             after.query = before.query.with(part.get(0), part.get(1));
             edits.add(part.get(0) + " → " + part.get(1));
@@ -119,8 +150,13 @@ final class Triple {
         promised.added = null;
         List<String> filters = new ArrayList<>();
         for (int side = 0; side < 2; side++) {
-            boolean byPhase = before.inputs.get(side) == Input.APPENDED && !before.filters.get(side).equals(after.filters.get(side));
-            filters.add(byPhase ? "CASE phase WHEN 1 THEN " + before.filters.get(side) + " ELSE " + after.filters.get(side) + " END" : after.filters.get(side));
+            boolean byPhase = before.inputs.get(side) == Input.APPENDED
+                    && !before.filters.get(side).equals(after.filters.get(side));
+            filters.add(
+                    byPhase
+                            ? "CASE phase WHEN 1 THEN " + before.filters.get(side) + " ELSE " + after.filters.get(side)
+                                    + " END"
+                            : after.filters.get(side));
         }
         promised.filters = filters;
         if (before.inputs.get(0) == Input.APPENDED && !before.tag.equals(after.tag)) {
@@ -137,7 +173,8 @@ final class Triple {
         promised.shifted = -1;
         promised.having = "TRUE";
         String filter = after.hasInlineFilter() ? "TRUE" : after.filters.get(0);
-        promised.filters = List.of(before.inputs.get(0) == Input.APPENDED ? "phase = 2 AND (" + filter + ")" : filter, "TRUE");
+        promised.filters =
+                List.of(before.inputs.get(0) == Input.APPENDED ? "phase = 2 AND (" + filter + ")" : filter, "TRUE");
         return promised;
     }
 
@@ -153,6 +190,7 @@ final class Triple {
     @Override
     public String toString() {
         List<Input> inputs = before.inputs.subList(0, before.query.text.contains("{r}") ? 2 : 1);
-        return before.query.name + " of " + inputs + (before.hasInlineFilter() ? " inline" : "") + " WHERE " + before.filters.get(0) + (before.upserts && before.query.keys > 0 ? ", as upserts: " : ": ") + edits;
+        return before.query.name + " of " + inputs + (before.hasInlineFilter() ? " inline" : "") + " WHERE "
+                + before.filters.get(0) + (before.upserts && before.query.keys > 0 ? ", as upserts: " : ": ") + edits;
     }
 }

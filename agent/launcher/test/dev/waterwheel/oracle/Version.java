@@ -52,11 +52,12 @@ final class Version implements Cloneable {
         for (int side = 0; side < (query.text.contains("{r}") ? 2 : 1); side++) {
             String view = name + "_" + "lr".charAt(side);
             statements.add(inputs.get(side).table(view + "_in" + suffix, seed + side, moreOptions));
-            statements.add("CREATE VIEW " + view + " AS SELECT *, CAST(" + tag + " AS BIGINT) AS tag FROM " + view + "_in" + suffix + " WHERE "
-                    + (side == 0 && hasInlineFilter() ? "TRUE" : filters.get(side)));
+            statements.add("CREATE VIEW " + view + " AS SELECT *, CAST(" + tag + " AS BIGINT) AS tag FROM " + view
+                    + "_in" + suffix + " WHERE " + (side == 0 && hasInlineFilter() ? "TRUE" : filters.get(side)));
         }
         statements.add(sink(name, query, upserts));
-        String filter = hasInlineFilter() ? filters.get(0).replaceAll("\\b(id|firm|status|cents|phase)\\b", "l.$1") : "TRUE";
+        String filter =
+                hasInlineFilter() ? filters.get(0).replaceAll("\\b(id|firm|status|cents|phase)\\b", "l.$1") : "TRUE";
         statements.add(insert(name, name, query.with("{filter}", "(" + filter + ")"), shifted, having));
         if (added != null) {
             statements.add(sink(name + "_added", added, upserts));
@@ -71,9 +72,12 @@ final class Version implements Cloneable {
 
     private static String sink(String table, Query query, boolean upserts) {
         List<String> names = query.columnNames();
-        String key = upserts && query.keys > 0 ? ", PRIMARY KEY (" + String.join(", ", names.subList(0, query.keys)) + ") NOT ENFORCED" : "";
+        String key = upserts && query.keys > 0
+                ? ", PRIMARY KEY (" + String.join(", ", names.subList(0, query.keys)) + ") NOT ENFORCED"
+                : "";
         String columns = names.stream().map(name -> name + " BIGINT").collect(Collectors.joining(", "));
-        return "CREATE TABLE " + table + " (" + columns + key + ") WITH ('connector' = 'oracle', 'table-name' = '" + table + "')";
+        return "CREATE TABLE " + table + " (" + columns + key + ") WITH ('connector' = 'oracle', 'table-name' = '"
+                + table + "')";
     }
 
     private static String insert(String table, String views, Query query, int shifted, String having) {
@@ -82,7 +86,8 @@ final class Version implements Cloneable {
         if (shifted >= 0) {
             selected.set(shifted, names.get(shifted) + " + " + SHIFT);
         }
-        return "INSERT INTO " + table + " SELECT " + String.join(", ", selected) + " FROM (" + query.text.replace("{l}", views + "_l").replace("{r}", views + "_r")
-                + ") AS result_(" + String.join(", ", names) + ") WHERE " + having.replace("{last}", names.get(names.size() - 1));
+        return "INSERT INTO " + table + " SELECT " + String.join(", ", selected) + " FROM ("
+                + query.text.replace("{l}", views + "_l").replace("{r}", views + "_r") + ") AS result_("
+                + String.join(", ", names) + ") WHERE " + having.replace("{last}", names.get(names.size() - 1));
     }
 }

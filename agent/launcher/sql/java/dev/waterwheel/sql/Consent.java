@@ -25,6 +25,9 @@ final class Consent {
     }
 
     static Consent of(Configuration config, Start start) {
-        return new Consent(config.getString("waterwheel.state-change.id", ""), config.getString("waterwheel.state-change.state", ""), start.allowLoss);
+        return new Consent(
+                config.getString("waterwheel.state-change.id", ""),
+                config.getString("waterwheel.state-change.state", ""),
+                start.allowLoss);
     }
 }

@@ -13,7 +13,15 @@ final class Expression {
 
     /** Conditions that more than one value meets. */
     private static final Set<String> RANGES = Set.of(
-            "GREATER_THAN", "GREATER_THAN_OR_EQUAL", "LESS_THAN", "LESS_THAN_OR_EQUAL", "NOT_EQUALS", "IS_NOT_NULL", "LIKE", "OR", "SEARCH");
+            "GREATER_THAN",
+            "GREATER_THAN_OR_EQUAL",
+            "LESS_THAN",
+            "LESS_THAN_OR_EQUAL",
+            "NOT_EQUALS",
+            "IS_NOT_NULL",
+            "LIKE",
+            "OR",
+            "SEARCH");
 
     /** Functions that ask for the time zone although no operand has one. */
     private static final Set<String> LOCAL_FUNCTIONS =
@@ -65,7 +73,8 @@ final class Expression {
         }
         if (overWindow) {
             operands.addAll(all(Reflect.field(window, "partitionKeys")));
-            Reflect.<List<?>>field(window, "orderKeys").forEach(key -> operands.add(new Expression(Reflect.field(key, "left"))));
+            Reflect.<List<?>>field(window, "orderKeys")
+                    .forEach(key -> operands.add(new Expression(Reflect.field(key, "left"))));
         }
     }
 
@@ -102,13 +111,18 @@ final class Expression {
 
     /** The planner can answer it beforehand if it knows a filter on the same columns. */
     boolean isTest() {
-        return !function.isEmpty() && (type.equals("BOOLEAN") || function.equalsIgnoreCase("COALESCE") || function.equalsIgnoreCase("IFNULL"));
+        return !function.isEmpty()
+                && (type.equals("BOOLEAN")
+                        || function.equalsIgnoreCase("COALESCE")
+                        || function.equalsIgnoreCase("IFNULL"));
     }
 
     /** Of a condition: what has one value in all rows that meet it. Null: nothing. */
     Expression pinned() {
         if (kind.equals("EQUALS") || kind.equals("IS_NOT_DISTINCT_FROM")) {
-            List<Expression> sides = operands.stream().filter(side -> side.has(Expression::isColumn)).collect(Collectors.toList());
+            List<Expression> sides = operands.stream()
+                    .filter(side -> side.has(Expression::isColumn))
+                    .collect(Collectors.toList());
             return sides.size() == 1 ? sides.get(0) : null;
         }
         if (kind.equals("IS_NULL")) {
@@ -124,7 +138,10 @@ final class Expression {
     /** Whether this call, without those below it, gives other values in another time zone. */
     boolean dependsOnTimeZone() {
         boolean localOperand = operands.stream().anyMatch(operand -> operand.type.equals(LOCAL_TIME));
-        if (function.isEmpty() || function.startsWith("PROCTIME") || kind.equals("REINTERPRET") || kind.startsWith("IS_")) {
+        if (function.isEmpty()
+                || function.startsWith("PROCTIME")
+                || kind.equals("REINTERPRET")
+                || kind.startsWith("IS_")) {
             return false;
         }
         if (kind.equals("CAST")) {

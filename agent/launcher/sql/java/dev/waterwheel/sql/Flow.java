@@ -2,10 +2,13 @@ package dev.waterwheel.sql;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,11 +37,17 @@ final class Flow {
     /** The names of all functions whose results reach this node, in lower case. */
     final Set<String> functions = new TreeSet<>();
 
+    /** For the columns of sources that operators up to here have used: the fields that they are read from, see {@link #fields}. */
+    final Map<String, String> fieldsUsed = new TreeMap<>();
+
     /** Its rows are computed with the time zone. */
     boolean local;
 
     /** It is a source, or has keyed state. */
     final boolean holdsState;
+
+    /** For the columns of sources that are not read by their names: their position in a line, or their key of metadata. */
+    private final Map<String, String> fields = new HashMap<>();
 
     private final List<Origin> columns = new ArrayList<>();
 
@@ -46,17 +55,17 @@ final class Flow {
         this.step = step;
         this.inputs = inputs;
         this.holdsState = holdsState;
-        changing = Retractions.possible(step, inputs.stream().map(input -> input.changing).collect(Collectors.toList()));
+        changing = Retractions.possible(
+                step, inputs.stream().map(input -> input.changing).collect(Collectors.toList()));
         List<Origin> row = new ArrayList<>();
-        for (Flow input : inputs) {
+        for (int i = 0; i < inputs.size(); i++) {
+            Flow input = inputs.get(i);
             row.addAll(input.columns);
-            filters.addAll(input.filters);
             functions.addAll(input.functions);
+            fields.putAll(input.fields);
+            fieldsUsed.putAll(input.fieldsUsed);
             local |= input.local;
-            // A source remembers no rows, so what it filters concerns those behind it.
-            if (input.changing && (!input.holdsState || input.inputs.isEmpty())) {
-                filtersOnChanges.addAll(input.filtersOnChanges);
-            }
+            takeFilters(input, i);
         }
         if (step.kind.endsWith("Calc")) {
             calculate(row);
@@ -68,13 +77,35 @@ final class Flow {
         }
     }
 
+    private void takeFilters(Flow input, int number) {
+        boolean join = inputs.size() > 1 && !step.kind.equals("Union");
+        input.filters.forEach(filter -> filters.add(join ? filter.before(number) : filter));
+        if (!input.changing) {
+            return;
+        }
+        // A source remembers no rows, so what it filters concerns those behind it.
+        Set<String> texts = input.holdsState && !input.inputs.isEmpty() ? Set.of() : input.filtersOnChanges;
+        boolean oneOfSeveralCopies = !join
+                && inputs.stream()
+                                .filter(other -> other.step.origin.equals(input.step.origin))
+                                .count()
+                        > 1;
+        if (oneOfSeveralCopies) {
+            filtersOnChanges.add(Plan.digest(texts, input.step.columns));
+        } else {
+            texts.forEach(text -> filtersOnChanges.add(join ? number + ":" + text : text));
+        }
+    }
+
     boolean readsChanges() {
         return inputs.stream().anyMatch(input -> input.changing);
     }
 
     /** The nearest nodes with state whose rows arrive here, or this one. */
     Stream<Flow> holders() {
-        return holdsState ? Stream.of(this) : inputs.stream().filter(input -> input.changing).flatMap(Flow::holders);
+        return holdsState
+                ? Stream.of(this)
+                : inputs.stream().filter(input -> input.changing).flatMap(Flow::holders);
     }
 
     /** The columns by which it finds its state. */
@@ -82,7 +113,8 @@ final class Flow {
         Object partition = Reflect.field(step.node, "partitionSpec");
         Object ofOver = Reflect.field(Reflect.field(step.node, "overSpec"), "partition");
         List<Origin> keys = new ArrayList<>(at(Reflect.field(partition == null ? ofOver : partition, "fields"), 0));
-        Stream.of("grouping", "uniqueKeys", "partitionKeys").forEach(name -> keys.addAll(at(Reflect.field(step.node, name), 0)));
+        Stream.of("grouping", "uniqueKeys", "partitionKeys")
+                .forEach(name -> keys.addAll(at(Reflect.field(step.node, name), 0)));
         keys.addAll(at(Reflect.field(step.joinSpec(), "leftKeys"), 0));
         keys.addAll(at(Reflect.field(step.joinSpec(), "rightKeys"), 1));
         return Origin.anyOf(keys);
@@ -95,14 +127,20 @@ final class Flow {
     }
 
     private List<Origin> at(int[] indexes, int input) {
-        return indexes == null ? List.of() : Arrays.stream(indexes).mapToObj(inputs.get(input).columns::get).collect(Collectors.toList());
+        return indexes == null
+                ? List.of()
+                : Arrays.stream(indexes)
+                        .mapToObj(inputs.get(input).columns::get)
+                        .collect(Collectors.toList());
     }
 
     private void calculate(List<Origin> row) {
         List<Expression> lasting = new ArrayList<>(Expression.all(Reflect.field(step.node, "projection")));
         for (Expression expression : lasting) {
             // The planner writes the constant of WHERE a = 1 into the column a, which Lineage sees through.
-            int same = expression.has(Expression::isColumn) ? -1 : inputs.get(0).step.columns.indexOf(step.columns.get(columns.size()));
+            int same = expression.has(Expression::isColumn)
+                    ? -1
+                    : inputs.get(0).step.columns.indexOf(step.columns.get(columns.size()));
             columns.add(same < 0 ? Origin.of(expression, row) : row.get(same));
         }
         for (Expression condition : Expression.conjuncts(Reflect.field(step.node, "condition"))) {
@@ -121,23 +159,36 @@ final class Flow {
 
     private void operate(List<Origin> row) {
         noteCalls(step.description);
-        boolean localColumn = inputs.stream().flatMap(input -> input.step.type.getChildren().stream()).anyMatch(Flow::isLocalTime);
+        boolean localColumn = inputs.stream()
+                .flatMap(input -> input.step.type.getChildren().stream())
+                .anyMatch(Flow::isLocalTime);
         local |= localColumn && step.kind.matches(".*(Window|Match|Correlate).*");
+        if (holdsState || step.kind.matches("Local.*|Expand")) {
+            row.stream()
+                    .flatMap(origin -> origin.columns.stream())
+                    .filter(fields::containsKey)
+                    .forEach(
+                            column -> fieldsUsed.put(column.replaceFirst("^[^.]*\\.[^.]*\\.", ""), fields.get(column)));
+        }
         List<String> own = new ArrayList<>();
         if (step.kind.equals("TableSourceScan")) {
             step.type.getFieldNames().forEach(name -> columns.add(originOfField(name)));
+            noteFields();
             // A source of files only skips what it can, and Flink filters behind it.
-            Stream.of(Tables.isFiles(step.table) ? "" : step.attribute("filter"), step.attribute("partitions")).forEach(own::add);
+            Stream.of(Tables.isFiles(step.table) ? "" : step.attribute("filter"), step.attribute("partitions"))
+                    .forEach(own::add);
             own.forEach(text -> filters.addAll(Filter.inConnector(text, step.table)));
         } else if (step.kind.equals("Union")) {
             for (int i = 0; i < step.type.getFieldCount(); i++) {
                 int column = i;
-                columns.add(Origin.anyOf(inputs.stream().map(input -> input.columns.get(column)).collect(Collectors.toList())));
+                columns.add(Origin.anyOf(
+                        inputs.stream().map(input -> input.columns.get(column)).collect(Collectors.toList())));
             }
         } else if (step.isAggregate()) {
             columns.addAll(at(Reflect.field(step.node, "grouping"), 0));
         } else {
-            if (step.kind.matches("Exchange|.*Assigner|DropUpdateBefore|.*Join|.*Correlate|.*Rank|.*Deduplicate|ChangelogNormalize|Over.*|WindowTable.*")) {
+            if (step.kind.matches(
+                    "Exchange|.*Assigner|DropUpdateBefore|.*Join|.*Correlate|.*Rank|.*Deduplicate|ChangelogNormalize|Over.*|WindowTable.*")) {
                 columns.addAll(row.subList(0, Math.min(row.size(), step.type.getFieldCount())));
             }
             conditionsOfOperator(row, own);
@@ -154,7 +205,10 @@ final class Flow {
         }
         // The rows of these nodes are part of their meaning, so the numbers of their columns are enough.
         List<Origin> tested = step.kind.endsWith("Correlate") ? List.of() : row;
-        Stream.of(Reflect.field(step.node, "condition"), Reflect.field(step.node, "filterCondition"), Reflect.field(step.joinSpec(), "nonEquiCondition"))
+        Stream.of(
+                        Reflect.field(step.node, "condition"),
+                        Reflect.field(step.node, "filterCondition"),
+                        Reflect.field(step.joinSpec(), "nonEquiCondition"))
                 .flatMap(condition -> Expression.conjuncts(condition).stream())
                 .forEach(condition -> {
                     own.add(condition.text);
@@ -163,8 +217,26 @@ final class Flow {
                 });
     }
 
+    private void noteFields() {
+        Map<String, String> options = Tables.options(step.table);
+        boolean byPosition = "csv".equals(options.getOrDefault("format", options.get("value.format")));
+        int position = 0;
+        for (Column column : step.table.getResolvedSchema().getColumns()) {
+            String name = Tables.name(step.table) + "." + column.getName();
+            if (column instanceof Column.MetadataColumn) {
+                fields.put(
+                        name, ((Column.MetadataColumn) column).getMetadataKey().orElse(column.getName()));
+            } else if (byPosition && column.isPhysical()) {
+                fields.put(name, "#" + position++);
+            }
+        }
+    }
+
     private void noteCalls(String text) {
-        CALL.matcher(text).results().forEach(call -> functions.add(call.group(1).toLowerCase(Locale.ROOT).replaceFirst("_retract$", "")));
+        CALL.matcher(text)
+                .results()
+                .forEach(call ->
+                        functions.add(call.group(1).toLowerCase(Locale.ROOT).replaceFirst("_retract$", "")));
     }
 
     private static boolean isLocalTime(LogicalType type) {
@@ -175,7 +247,9 @@ final class Flow {
     private Origin originOfField(String name) {
         for (Column column : step.table.getResolvedSchema().getColumns()) {
             String path = pathTo(name, column.getName(), column.getDataType().getLogicalType());
-            if (path != null && (path.equals(name) || step.table.getResolvedSchema().getColumn(name).isEmpty())) {
+            if (path != null
+                    && (path.equals(name)
+                            || step.table.getResolvedSchema().getColumn(name).isEmpty())) {
                 return Origin.ofColumn(Tables.name(step.table) + "." + path, 0);
             }
         }

@@ -48,7 +48,7 @@ final class Lineage {
     final String description;
     final List<String> columns = new ArrayList<>();
     private final List<Lineage> inputs;
-    private String origin;
+    String origin;
 
     Lineage(Object node, List<Lineage> inputs, Map<String, Plan.Table> tables) {
         this.node = node;

@@ -62,7 +62,8 @@ final class Origin {
         if (expression.isColumn()) {
             return expression.column < row.size() ? row.get(expression.column).field(expression.path) : ofOperator(-1);
         }
-        Origin origin = anyOf(expression.operands.stream().map(operand -> of(operand, row)).collect(Collectors.toList()));
+        Origin origin = anyOf(
+                expression.operands.stream().map(operand -> of(operand, row)).collect(Collectors.toList()));
         origin.computed |= !expression.kind.equals("CAST");
         origin.constant = origin.sides.isEmpty() ? expression.text.replaceAll("\\$\\d+", "") + origin.constant : "";
         if (expression.isTest()) {
@@ -99,6 +100,8 @@ final class Origin {
 
     /** Whether one of its columns is among the others, contains one of them, or is a field of one. */
     boolean meets(Set<String> others) {
-        return columns.stream().anyMatch(own -> others.stream().anyMatch(other -> (own + ".").startsWith(other + ".") || other.startsWith(own + ".")));
+        return columns.stream()
+                .anyMatch(own -> others.stream()
+                        .anyMatch(other -> (own + ".").startsWith(other + ".") || other.startsWith(own + ".")));
     }
 }

@@ -80,6 +80,9 @@ final class Plan {
         /** By the keys of {@link Premise}. */
         public Map<String, String> premises = new TreeMap<>();
 
+        /** Digests of all filters before it, by the column that they test. {@link Rules#MIXED}: its state has seen several. */
+        public Map<String, String> filters = new TreeMap<>();
+
         /** For each input, the numbers of the nearest steps that can update or delete rows which arrive there. */
         public List<Set<Integer>> changesFrom = new ArrayList<>();
 

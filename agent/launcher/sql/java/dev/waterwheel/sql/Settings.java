@@ -19,12 +19,13 @@ final class Settings {
      * Options that change no result, or that act through the plan, which is compared itself. The time zone and the TTL have
      * rules of their own. Each other option counts.
      */
-    private static final Pattern HARMLESS = Pattern.compile("table\\.(optimizer\\..*|display\\..*|generated-code\\..*|plan\\..*|dml-sync|sql-dialect"
-            + "|local-time-zone|dynamic-table-options\\..*|builtin-.*|catalog-.*|resources\\..*|column-expansion-strategy|rtas-ctas\\..*"
-            + "|exec\\.(mini-batch\\..*|state\\.ttl|source\\..*|resource\\..*|async-(lookup|scalar|table|ml-predict)\\..*|uid\\..*|sort\\..*|spill-.*"
-            + "|simplify-operator-name-enabled|rank\\.topn-cache-size|window-agg\\.buffer-size-limit|interval-join\\.min-cleanup-interval"
-            + "|operator-fusion-codegen\\..*|local-hash-agg\\..*|disabled-operators|deduplicate\\.mini-batch\\..*"
-            + "|sink\\.(not-null-enforcer|type-length-enforcer|keyed-shuffle|upsert-materialize|rowtime-inserter|require-on-conflict)))");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "table\\.(optimizer\\..*|display\\..*|generated-code\\..*|plan\\..*|dml-sync|sql-dialect"
+                    + "|local-time-zone|dynamic-table-options\\..*|builtin-.*|catalog-.*|resources\\..*|column-expansion-strategy|rtas-ctas\\..*"
+                    + "|exec\\.(mini-batch\\..*|state\\.ttl|source\\..*|resource\\..*|async-(lookup|scalar|table|ml-predict)\\..*|uid\\..*|sort\\..*|spill-.*"
+                    + "|simplify-operator-name-enabled|rank\\.topn-cache-size|window-agg\\.buffer-size-limit|interval-join\\.min-cleanup-interval"
+                    + "|operator-fusion-codegen\\..*|local-hash-agg\\..*|disabled-operators|deduplicate\\.mini-batch\\..*"
+                    + "|sink\\.(not-null-enforcer|type-length-enforcer|keyed-shuffle|upsert-materialize|rowtime-inserter|require-on-conflict)))");
 
     private static final Map<String, ConfigOption<?>> KNOWN = new HashMap<>();
 
@@ -38,7 +39,8 @@ final class Settings {
     final Duration ttl;
 
     static {
-        ConfigUtils.getAllConfigOptions(ExecutionConfigOptions.class).forEach(option -> KNOWN.put(option.key(), option));
+        ConfigUtils.getAllConfigOptions(ExecutionConfigOptions.class)
+                .forEach(option -> KNOWN.put(option.key(), option));
         ConfigUtils.getAllConfigOptions(TableConfigOptions.class).forEach(option -> KNOWN.put(option.key(), option));
     }
 

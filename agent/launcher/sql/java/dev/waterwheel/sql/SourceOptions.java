@@ -11,16 +11,19 @@ import java.util.stream.Stream;
 final class SourceOptions {
     static final String BROKERS = "properties.bootstrap.servers";
 
-    private static final Pattern NEVER_HARMLESS = Pattern.compile("properties\\.bootstrap\\.servers|scan\\.(partition\\..*|query|branch|.*key-column)");
+    private static final Pattern NEVER_HARMLESS =
+            Pattern.compile("properties\\.bootstrap\\.servers|scan\\.(partition\\..*|query|branch|.*key-column)");
 
     /** How a source logs in, how fast it reads, and where it begins when it has no position. */
-    private static final Pattern HARMLESS = Pattern.compile("connector|(properties|scan|source|sink|lookup|connect|connection|jdbc|chunk-meta)\\..*"
-            + "|rows-per-second|number-of-rows|fields\\..*\\.(min|max|length|null-rate|max-past|var-len)|server-id|auto-compaction|compaction\\..*"
-            + "|(.*[.-])?(user|username|password|secret|token|credentials?|access[.-]key|auth|ssl|keystore|truststore)([.-].*)?"
-            + "|(.*[.-])?(timeout|interval|retries|retry|backoff|size|parallelism|threads|cache|ignore-parse-errors)([.-].*)?");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "connector|(properties|scan|source|sink|lookup|connect|connection|jdbc|chunk-meta)\\..*"
+                    + "|rows-per-second|number-of-rows|fields\\..*\\.(min|max|length|null-rate|max-past|var-len)|server-id|auto-compaction|compaction\\..*"
+                    + "|(.*[.-])?(user|username|password|secret|token|credentials?|access[.-]key|auth|ssl|keystore|truststore)([.-].*)?"
+                    + "|(.*[.-])?(timeout|interval|retries|retry|backoff|size|parallelism|threads|cache|ignore-parse-errors)([.-].*)?");
 
     /** A table of a lake has all its properties as options. These say which data it is. */
-    private static final Pattern OF_A_LAKE = Pattern.compile("warehouse|uri|location|(scan\\.)?branch|catalog-.*|src-catalog");
+    private static final Pattern OF_A_LAKE =
+            Pattern.compile("warehouse|uri|location|(scan\\.)?branch|catalog-.*|src-catalog");
 
     private SourceOptions() {}
 
@@ -30,15 +33,23 @@ final class SourceOptions {
         boolean lake = connector.isEmpty() || connector.equals("paimon") || connector.equals("iceberg");
         Map<String, String> counting = new TreeMap<>();
         options.forEach((key, value) -> {
-            boolean harmless = HARMLESS.matcher(key).matches() && !NEVER_HARMLESS.matcher(key).matches();
-            boolean onlyForNewRows = !changingRows && isOfFormat(key, options) && !(key.equals("format") && connector.equals("filesystem"));
-            if (lake ? OF_A_LAKE.matcher(key).matches() : !harmless && !onlyForNewRows && !Tables.LOCATION.contains(key)) {
+            boolean harmless = HARMLESS.matcher(key).matches()
+                    && !NEVER_HARMLESS.matcher(key).matches();
+            boolean onlyForNewRows = !changingRows
+                    && isOfFormat(key, options)
+                    && !(key.equals("format") && connector.equals("filesystem"));
+            if (lake
+                    ? OF_A_LAKE.matcher(key).matches()
+                    : !harmless && !onlyForNewRows && !Tables.LOCATION.contains(key)) {
                 counting.put(key, key.equals(BROKERS) ? sorted(value) : value);
             }
         });
         if (connector.equals("filesystem")) { // it remembers files by their whole address
             String path = options.getOrDefault("path", "");
             counting.put("path", path.matches("\\w+:.*") ? path.substring(0, path.indexOf(':')) : "file");
+            counting.put(
+                    "source.monitor-interval",
+                    String.valueOf(options.containsKey("source.monitor-interval"))); // and only if it looks again
         }
         return counting;
     }
@@ -51,7 +62,8 @@ final class SourceOptions {
     }
 
     private static boolean isOfFormat(String key, Map<String, String> options) {
-        return key.matches("format|(key|value)\\..*") || Stream.of(options.get("format")).anyMatch(format -> key.startsWith(format + "."));
+        return key.matches("format|(key|value)\\..*")
+                || Stream.of(options.get("format")).anyMatch(format -> key.startsWith(format + "."));
     }
 
     private static String sorted(String list) {

@@ -112,7 +112,7 @@ public final class Sql {
         Matching matching = new Matching(before, operators.plan, snapshot);
         kafka.identify(matching, checking);
         Verdict verdict = new Verdict(matching, isEdit(before), unreadable(matching), consent);
-        operators.plan.edition = verdict.edition();
+        verdict.record();
         operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
         return verdict;
     }

@@ -54,7 +54,9 @@ final class Usage {
 
     /** Whether the planner can have used a filter for more than dropping rows, as far as one operator's state is concerned. */
     boolean dependsOn(Filter filter, Flow operator, List<Flow> sinks) {
-        return untraced || filter.reads.meets(tested) || filter.pinned != null && isReplaced(filter.pinned, operator, sinks);
+        return untraced
+                || filter.reads.meets(tested)
+                || filter.pinned != null && isReplaced(filter.pinned, operator, sinks);
     }
 
     /** A column with one value does no harm where the optimized plan still has it: in the operator's key, and on its way to the result. */
@@ -65,7 +67,8 @@ final class Usage {
             return false;
         }
         boolean leftOutOfKey = pinned.meets(keys) && !pinned.meets(operator.keys().columns);
-        boolean leftOutOfResult = selected.entrySet().stream().filter(column -> pinned.meets(column.getValue()))
+        boolean leftOutOfResult = selected.entrySet().stream()
+                .filter(column -> pinned.meets(column.getValue()))
                 .anyMatch(column -> !sinks.stream().allMatch(sink -> sink.writes(column.getKey(), pinned)));
         return leftOutOfKey || leftOutOfResult;
     }
@@ -115,20 +118,28 @@ final class Usage {
             case "TableScan":
                 List<String> table = Reflect.call(Reflect.<Object>call(node, "getTable"), "getQualifiedName");
                 String prefix = String.join(".", table.subList(0, Math.min(3, table.size()))) + ".";
-                return namesOf(node).stream().map(name -> Origin.ofColumn(prefix + name, side)).collect(Collectors.toList());
+                return namesOf(node).stream()
+                        .map(name -> Origin.ofColumn(prefix + name, side))
+                        .collect(Collectors.toList());
             case "Project":
                 return project(Expression.all(Reflect.call(node, "getProjects")), row, inputNames);
             case "Filter":
                 conditions(node, row, inputNames, true);
                 return row;
             case "Join":
-                conditions(node, held(row), inputNames, Reflect.call(node, "getJoinType").toString().equals("INNER"));
+                conditions(
+                        node,
+                        held(row),
+                        inputNames,
+                        Reflect.call(node, "getJoinType").toString().equals("INNER"));
                 return held(row);
             case "Correlate":
                 keys(Reflect.call(node, "getRequiredColumns"), row);
                 return held(row);
             case "Aggregate":
-                return keys(Reflect.call(node, "getGroupSet"), row).stream().map(key -> key.onSide(side)).collect(Collectors.toList());
+                return keys(Reflect.call(node, "getGroupSet"), row).stream()
+                        .map(key -> key.onSide(side))
+                        .collect(Collectors.toList());
             case "Sort":
                 keys(Reflect.call(Reflect.<Object>call(node, "getCollation"), "getKeys"), row);
                 return held(row);
@@ -137,7 +148,10 @@ final class Usage {
                     held(row).forEach(this::use);
                 }
                 return IntStream.range(0, inputs.get(0).size())
-                        .mapToObj(i -> Origin.anyOf(inputs.stream().map(input -> input.get(i)).collect(Collectors.toList())).onSide(side))
+                        .mapToObj(i -> Origin.anyOf(inputs.stream()
+                                        .map(input -> input.get(i))
+                                        .collect(Collectors.toList()))
+                                .onSide(side))
                         .collect(Collectors.toList());
             case "WatermarkAssigner":
             case "Snapshot":
@@ -150,7 +164,9 @@ final class Usage {
     /** A function for windows adds columns to its input. Of any other node all input counts. */
     private List<Origin> unknownNode(Object node, List<Origin> row, List<String> inputNames) {
         List<String> names = namesOf(node);
-        if (names.contains("window_start") && names.size() > inputNames.size() && names.subList(0, inputNames.size()).equals(inputNames)) {
+        if (names.contains("window_start")
+                && names.size() > inputNames.size()
+                && names.subList(0, inputNames.size()).equals(inputNames)) {
             return row;
         }
         for (Origin column : held(row)) {
@@ -178,7 +194,11 @@ final class Usage {
         for (Expression expression : expressions) {
             subqueries(expression, row, names);
             if (expression.has(Expression::isOverWindow)) {
-                expression.parts().filter(Expression::isOverWindow).flatMap(window -> window.operands.stream()).forEach(key -> use(Origin.of(key, row)));
+                expression
+                        .parts()
+                        .filter(Expression::isOverWindow)
+                        .flatMap(window -> window.operands.stream())
+                        .forEach(key -> use(Origin.of(key, row)));
                 columns.add(Origin.ofOperator(++sides));
             } else {
                 columns.add(Origin.of(expression, row));
@@ -191,11 +211,14 @@ final class Usage {
     private void conditions(Object node, List<Origin> row, List<String> names, boolean inner) {
         for (Expression condition : Expression.conjuncts(Reflect.call(node, "getCondition"))) {
             subqueries(condition, row, names);
-            if (condition.subquery != null || condition.kind.equals("NOT") && condition.operands.get(0).subquery != null) {
+            if (condition.subquery != null
+                    || condition.kind.equals("NOT") && condition.operands.get(0).subquery != null) {
                 continue;
             }
             Origin whole = Origin.of(condition, row);
-            boolean joins = whole.sides.size() > 1 || !whole.heldConstants.isEmpty() || OUTER_COLUMN.matcher(condition.text).find();
+            boolean joins = whole.sides.size() > 1
+                    || !whole.heldConstants.isEmpty()
+                    || OUTER_COLUMN.matcher(condition.text).find();
             if (joins && condition.operands.size() == 2) {
                 condition.operands.forEach(operand -> use(Origin.of(operand, row)));
             } else if (joins || !inner) {
@@ -212,7 +235,12 @@ final class Usage {
             } else {
                 columnsOf(part.subquery);
             }
-            OUTER_COLUMN.matcher(part.text).results().map(found -> names.indexOf(found.group(1))).filter(i -> i >= 0).forEach(i -> use(row.get(i).held()));
+            OUTER_COLUMN
+                    .matcher(part.text)
+                    .results()
+                    .map(found -> names.indexOf(found.group(1)))
+                    .filter(i -> i >= 0)
+                    .forEach(i -> use(row.get(i).held()));
         });
     }
 }

@@ -54,7 +54,9 @@ final class Verdict {
         doubts.stream().filter(doubt -> doubt.step >= 0).forEach(doubt -> seeds.add(doubt.step));
         emptied.addAll(operatorsOf(withNeighbours(seeds)));
         doubts.stream().filter(doubt -> doubt.operator != null).forEach(doubt -> emptied.add(doubt.operator));
-        keepable = findSubstitutes() && doubts.stream().noneMatch(doubt -> doubt.kind == Doubt.Kind.UNREADABLE) && !(emptied.isEmpty() && substitutes.isEmpty());
+        keepable = findSubstitutes()
+                && doubts.stream().noneMatch(doubt -> doubt.kind == Doubt.Kind.UNREADABLE)
+                && !(emptied.isEmpty() && substitutes.isEmpty());
 
         accepted = choose(consent);
         predecessors = new HashMap<>(matching.predecessors);
@@ -73,13 +75,27 @@ final class Verdict {
         return !isProven() && accepted.isEmpty();
     }
 
-    /** Of the new plan. */
-    String edition() {
+    /** Writes into the new plan what later verdicts have to know of this one. Call it once. */
+    void record() {
+        matching.after.edition = edition();
+        predecessors.forEach((now, old) -> {
+            if (now.stateful && now.step >= 0 && old.step >= 0) {
+                Plan.Step is = steps.get(now.step);
+                Plan.Step was = matching.before.steps.get(old.step);
+                is.filters.replaceAll(
+                        (column, digest) -> Rules.hasOneFilter(column, was, is) ? digest : Rules.MIXED + digest);
+            }
+        });
+    }
+
+    private String edition() {
         String before = editionOf(matching.before);
         if (before.isEmpty() || matching.before.fingerprint.isEmpty() && isProven()) {
             return matching.after.fingerprint;
         }
-        return isProven() && matching.before.fingerprint.equals(matching.after.fingerprint) ? before : Plan.digest(before, id);
+        return isProven() && matching.before.fingerprint.equals(matching.after.fingerprint)
+                ? before
+                : Plan.digest(before, id);
     }
 
     private static String editionOf(Plan plan) {
@@ -102,12 +118,19 @@ final class Verdict {
         Set<Integer> replacing = newSteps();
         replacing.removeIf(number -> !losingTables.containsAll(steps.get(number).tables));
         Set<Integer> affected = withNeighbours(replacing);
-        return doubts.stream().allMatch(doubt -> affected.contains(doubt.step)) && emptied.stream().allMatch(now -> losingTables.containsAll(now.feeds.keySet()));
+        return doubts.stream().allMatch(doubt -> affected.contains(doubt.step))
+                && emptied.stream().allMatch(now -> losingTables.containsAll(now.feeds.keySet()));
     }
 
     private Set<Integer> newSteps() {
-        Set<Integer> kept = matching.predecessors.keySet().stream().filter(now -> now.stateful).map(now -> now.step).collect(Collectors.toSet());
-        return IntStream.range(0, steps.size()).filter(number -> !steps.get(number).sink && !kept.contains(number)).boxed().collect(Collectors.toSet());
+        Set<Integer> kept = matching.predecessors.keySet().stream()
+                .filter(now -> now.stateful)
+                .map(now -> now.step)
+                .collect(Collectors.toSet());
+        return IntStream.range(0, steps.size())
+                .filter(number -> !steps.get(number).sink && !kept.contains(number))
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     /** Steps that pass changing rows to each other agree only if all of them start empty, or none. */
@@ -124,7 +147,9 @@ final class Verdict {
         Set<Integer> found = new HashSet<>(seeds);
         Deque<Integer> open = new ArrayDeque<>(seeds);
         while (!open.isEmpty()) {
-            neighbours.getOrDefault(open.pop(), List.of()).stream().filter(found::add).forEach(open::push);
+            neighbours.getOrDefault(open.pop(), List.of()).stream()
+                    .filter(found::add)
+                    .forEach(open::push);
         }
         return found;
     }
@@ -145,7 +170,9 @@ final class Verdict {
                 return false;
             }
             Plan.Operator now = matching.substitute(old).orElse(null);
-            if (now != null && Rules.survivesChangeOfTtl(matching.before.steps.get(old.step), steps.get(now.step), matching.after.flinkVersion)) {
+            if (now != null
+                    && Rules.survivesChangeOfTtl(
+                            matching.before.steps.get(old.step), steps.get(now.step), matching.after.flinkVersion)) {
                 substitutes.put(now, old);
             } else if (!matching.isRemoved(old, loss.table)) {
                 return false;

@@ -1,0 +1,159 @@
+package dev.waterwheel.sql;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.jobgraph.OperatorID;
+import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
+import org.apache.flink.util.StringUtils;
+
+/** Plans a script before and after an edit, and runs nothing. {A|B} is A before the edit and B after it. */
+final class Edit {
+    static final Consent NO_CONSENT = new Consent("", "", false);
+
+    private static final Pattern CHANGE = Pattern.compile("\\{([^|}]*)\\|([^|}]*)}");
+    private static final String COLUMNS = "firm STRING, id BIGINT, status STRING, cents BIGINT";
+    private static final String TIMES = ", p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(id, 0), WATERMARK FOR ts AS ts";
+
+    /** A script gets those that it names and does not declare. */
+    private static final Map<String, String> TABLES = Map.of(
+            "orders",
+            "(" + COLUMNS + TIMES + ") WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1')",
+            "refunds",
+            "(" + COLUMNS + TIMES + ") WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '2')",
+            "changes",
+            "(" + COLUMNS + ") WITH ('connector' = 'oracle', 'input' = 'CHANGELOG', 'seed' = '3')",
+            "stock",
+            "(" + COLUMNS
+                    + ", PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'oracle', 'input' = 'UPSERTS', 'seed' = '4')",
+            "printed",
+            "(k STRING, v BIGINT) WITH ('connector' = 'print')",
+            "dropped",
+            "(k STRING, v BIGINT) WITH ('connector' = 'blackhole')",
+            "by_key",
+            "(k STRING, v BIGINT, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'oracle', 'table-name' = 'by_key')",
+            "by_row",
+            "(k STRING, v BIGINT) WITH ('connector' = 'oracle', 'table-name' = 'by_row')");
+
+    final Plan before;
+    final Plan after;
+    final Snapshot snapshot;
+    private final Session session;
+
+    Edit(String script) {
+        this(
+                saved(CHANGE.matcher(script).replaceAll("$1")),
+                CHANGE.matcher(script).replaceAll("$2"));
+    }
+
+    Edit(Plan before, String script) {
+        this.before = before;
+        snapshot = snapshotOf(before);
+        session = session(script);
+        after = new Operators(session, before).plan;
+    }
+
+    static List<Statement> statements(String script) {
+        List<String> all = new ArrayList<>();
+        TABLES.keySet().stream()
+                .sorted()
+                .filter(name ->
+                        script.matches("(?s).*\\b" + name + "\\b.*") && !script.contains("CREATE TABLE " + name))
+                .forEach(name -> all.add("CREATE TABLE " + name + " " + TABLES.get(name)));
+        Matcher statement = Pattern.compile("\\s*((?:'[^']*'|[^;'])+)").matcher(script);
+        statement
+                .results()
+                .map(found -> found.group(1).trim())
+                .filter(text -> !text.isEmpty())
+                .forEach(all::add);
+        return Scripts.of(all.toArray(String[]::new));
+    }
+
+    private static Session session(String script) {
+        Configuration config = new Configuration();
+        config.setString("parallelism.default", "1");
+        config.setString("table.local-time-zone", "UTC");
+        config.setString("table.exec.sink.require-on-conflict", "false");
+        return new Session(config, statements(script), CatalogChanges.dryRun(Set.of()));
+    }
+
+    /** The plan of a first start, as the next one reads it. */
+    static Plan saved(String script) {
+        Plan plan = new Operators(session(script), new Plan()).plan;
+        Uids.generate(plan.operators, Set.of());
+        return throughJson(plan);
+    }
+
+    /** The plan that a start with this verdict saves. */
+    Plan saved(Verdict verdict) {
+        verdict.record();
+        Uids.assign(after.operators, verdict.predecessors, snapshot);
+        return throughJson(after);
+    }
+
+    private static Plan throughJson(Plan plan) {
+        try {
+            return PlanStore.JSON.readValue(PlanStore.JSON.writeValueAsBytes(plan), Plan.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sources and operators with keys have state. */
+    private static Snapshot snapshotOf(Plan plan) {
+        Snapshot snapshot = new Snapshot();
+        for (Plan.Operator operator : plan.operators) {
+            OperatorState state = emptyState(new OperatorID(StringUtils.hexStringToByte(operator.id)));
+            if (operator.label.matches("source .*|(?!Local).*(Aggregate|Join|Rank|Deduplicate|Normalize|Match)")) {
+                state.setCoordinatorState(new ByteStreamStateHandle(operator.id, new byte[1]));
+            }
+            snapshot.operators.put(operator.id, state);
+        }
+        return snapshot;
+    }
+
+    /** Flink 2 takes a name and a uid first. */
+    private static OperatorState emptyState(OperatorID id) {
+        Constructor<?> constructor = OperatorState.class.getConstructors()[0];
+        try {
+            return (OperatorState)
+                    (constructor.getParameterCount() == 3
+                            ? constructor.newInstance(id, 1, 128)
+                            : constructor.newInstance(null, null, id, 1, 128));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    Matching matching() {
+        return new Matching(before, after, snapshot);
+    }
+
+    Verdict verdict(Consent consent) {
+        return new Verdict(matching(), true, Map.of(), consent);
+    }
+
+    /** Empty: the edit keeps all state. */
+    String refusal() {
+        Verdict verdict = verdict(NO_CONSENT);
+        return verdict.refuses() ? new Report(session, verdict).refusal().getMessage() : "";
+    }
+
+    /** The sources and operators with keys that continue from state, sorted. */
+    static List<String> kept(Verdict verdict) {
+        return verdict.predecessors.keySet().stream()
+                .filter(now -> now.stateful)
+                .map(now -> now.label)
+                .sorted()
+                .collect(Collectors.toList());
+    }
+}
