@@ -152,24 +152,30 @@ scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
 scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
-PARTS := packages console postgres explore release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence
+PARTS := packages console postgres explore oracle release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter host-state,$(PART)),maven) $(if $(filter spire,$(PART)),cc)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle host-state,$(PART)),maven) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release long-spire long-console
+.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle
 long-console: test-console
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
 long-explore: explore
+# The last run continues from the savepoints of the first.
+ORACLE := -Dtest=OracleTest -Doracle.triples=300 -Doracle.seed=$(or $(SEED),1)
+long-oracle:
+	@dir=$$(mktemp -d); trap 'rm -r "$$dir"' EXIT; first=$(firstword $(LONG_VERSIONS))
+	for v in $(LONG_VERSIONS); do $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$v"; done
+	[[ $$v == $$first ]] || $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$first"
 long-release:
 	@$(STEPS) package test-package 'bench-hub FLAGS=-quick'
 # SPIRE's server needs cgo for SQLite. It compiles faster without optimization.

@@ -32,7 +32,7 @@ INSERT INTO {big|small|big} SELECT k, COUNT({*|*|DISTINCT a}), 0 FROM orders WHE
 INSERT INTO {small|big|small} SELECT k, COUNT(*), 0 FROM orders WHERE a {< 9|> 8|< 9} GROUP BY k;
 INSERT INTO windows SELECT k, SUM(a), COUNT(*) FROM TABLE(TUMBLE(TABLE orders, DESCRIPTOR(ts), INTERVAL '{1|1|2}' HOUR))
   {|WHERE b > 0|} GROUP BY k, window_start, window_end;
-INSERT INTO joined SELECT o.k, o.{a|a|b}, r.b FROM orders o JOIN back r ON o.k = r.k WHERE r.b = {1|2|1} {|AND o.a > r.k|};
+INSERT INTO joined SELECT o.k, o.{a|a|b}, r.b FROM orders o JOIN back r ON o.k = r.k WHERE r.a = {1|2|1} {|AND o.a > r.k|};
 INSERT INTO nearby SELECT o.k, o.a, r.a FROM orders o, back r
   WHERE o.{k|k|a} = r.k AND o.p BETWEEN r.p - INTERVAL '5' SECOND AND r.p {|AND o.b > 0|};
 INSERT INTO top_two SELECT k, a, n
