@@ -20,16 +20,13 @@ public final class Check {
     /** Is "true" in the configuration of a program that is being checked. */
     static final String OPTION = "waterwheel.check";
 
-    /** This program compares the state itself. */
-    private static final String SQL = "dev.waterwheel.sql.Sql";
-
     private Check() {}
 
     public static void main(String[] args) throws Exception {
         check(args, null);
     }
 
-    /** With a snapshot, the name of the job in the plan is what of its state the program cannot take, see {@link State}. */
+    /** With a snapshot, the name of the job in the plan is what of its state the program cannot take, see {@link Comparison}. */
     static void check(String[] args, String snapshot) throws Exception {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Configuration config = new Configuration((Configuration) env.getConfiguration());
@@ -45,8 +42,9 @@ public final class Check {
         }
         if (pipeline[0] instanceof StreamGraph) {
             StreamGraph graph = (StreamGraph) pipeline[0];
-            if (snapshot != null && !args[0].equals(SQL)) {
-                graph.setJobName(Answer.JSON.writeValueAsString(State.compare(snapshot, graph, program.getUserCodeClassLoader())));
+            StateGuard guard = new StateGuard(config, args);
+            if (snapshot != null && guard.applies()) {
+                graph.setJobName(Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
             }
             FenceSetup.noteChecked(graph, env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY));
             compileOperators(graph, program.getUserCodeClassLoader());

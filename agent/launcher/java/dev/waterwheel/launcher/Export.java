@@ -49,6 +49,7 @@ public final class Export {
             return Map.of("occupied", true);
         }
         copyPlan(from, to);
+        copyGraph(from, to);
         copy(metadata.getFileSystem().getFileStatus(metadata), copied); // last: without it, nothing takes the copy for complete
         return Map.of("done", true);
     }
@@ -60,6 +61,18 @@ public final class Export {
         copy.getFileSystem().delete(copy, false); // of an export that was interrupted
         if (!plan.equals(savepoint) && plan.getFileSystem().exists(plan)) {
             copy(plan.getFileSystem().getFileStatus(plan), copy);
+        }
+    }
+
+    /** The same for a jar or Python. */
+    private static void copyGraph(Path savepoint, Path to) throws IOException {
+        Path copy = new Path(to, GraphStore.EXPORTED);
+        Path graph = GraphStore.fileOf(savepoint.toString());
+        if (graph != null) {
+            copy.getFileSystem().delete(copy, false);
+            if (graph.getFileSystem().exists(graph)) {
+                copy(graph.getFileSystem().getFileStatus(graph), copy);
+            }
         }
     }
 

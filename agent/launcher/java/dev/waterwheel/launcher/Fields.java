@@ -19,7 +19,34 @@ import java.util.function.Predicate;
 final class Fields {
     private static final int MOST_OBJECTS = 20_000;
 
+    private static final ClassValue<List<Field>> SERIALIZED = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return serialized(type);
+        }
+    };
+
     private Fields() {}
+
+    static void set(Object owner, String name, Object value) {
+        Field field = of(owner.getClass()).stream()
+                .filter(any -> any.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+        try {
+            field.setAccessible(true);
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** An object and all that can be reached from it. */
+    static List<Object> all(Object root) {
+        List<Object> all = new ArrayList<>();
+        find(root, part -> !all.add(part));
+        return all;
+    }
 
     /** The value of a field; null if the object is null or has no such field. */
     static Object get(Object owner, String name) {
@@ -56,14 +83,27 @@ final class Fields {
 
     /** The fields that are serialized with an object of a class, in a fixed order. */
     static List<Field> of(Class<?> type) {
+        return SERIALIZED.get(type);
+    }
+
+    private static List<Field> serialized(Class<?> type) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-            Arrays.stream(owner.getDeclaredFields())
+            Arrays.stream(declared(owner))
                     .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
                     .sorted(Comparator.comparing(Field::getName))
                     .forEach(fields::add);
         }
         return fields;
+    }
+
+    /** None if the type of a field is of a library that is not there. */
+    private static Field[] declared(Class<?> type) {
+        try {
+            return type.getDeclaredFields();
+        } catch (NoClassDefFoundError e) {
+            return new Field[0];
+        }
     }
 
     private static Collection<?> parts(Object whole) {

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -25,16 +26,18 @@ import org.apache.flink.util.ExceptionUtils;
 final class Jobs extends Submitter {
     private final JobID run;
     private final boolean again;
+    private final StateGuard guard;
     private final CompletableFuture<JobID> first;
     private final Runnable begun;
     private final List<JobID> ids = new CopyOnWriteArrayList<>();
     private Thread environment;
 
     /** With again the first job must be there. Each job that began calls begun. */
-    Jobs(Cluster cluster, JobID run, boolean again, CompletableFuture<JobID> first, Runnable begun) {
+    Jobs(Cluster cluster, JobID run, boolean again, StateGuard guard, CompletableFuture<JobID> first, Runnable begun) {
         super(cluster);
         this.run = run;
         this.again = again;
+        this.guard = guard;
         this.first = first;
         this.begun = begun;
     }
@@ -93,12 +96,25 @@ final class Jobs extends Submitter {
             if (again && ids.isEmpty()) {
                 throw new IllegalStateException("The first job of the program has ended, and this JobManager was restarted since");
             }
+            if (ids.isEmpty()) {
+                guardState(pipeline, config, classes);
+            }
             super.execute(pipeline, config, classes).get();
         }
         ids.add(id);
         begun.run();
         first.complete(id);
         return CompletableFuture.completedFuture(client(id, classes));
+    }
+
+    /** The agent gets a refusal as it is, whatever main() or Python makes of the exception. */
+    private void guardState(Pipeline pipeline, Configuration config, ClassLoader classes) throws IOException {
+        try {
+            guard.start(pipeline, config, classes);
+        } catch (StateRefused e) {
+            first.completeExceptionally(e);
+            throw e;
+        }
     }
 
     /** Since Flink 2 the graph has an id of its own, which comes before the configured one. */

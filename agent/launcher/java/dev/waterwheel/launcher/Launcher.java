@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher;
 
-import java.util.Arrays;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -24,8 +23,7 @@ public final class Launcher {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Cluster cluster = new Cluster(env);
         Configuration config = new Configuration((Configuration) env.getConfiguration());
-        String[] own = Arrays.copyOfRange(args, 1, args.length);
-        JobID first = Program.start(cluster, config, args[0], own, again).firstJob();
+        JobID first = Program.start(cluster, config, args, again).firstJob();
         cluster.submitted.add(first);
     }
 }

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,10 +39,10 @@ final class Program {
     private Main main = Main.RUNNING;
     private Throwable cause;
 
-    private Program(Cluster cluster, Configuration config, JobID run, boolean again) {
+    private Program(Cluster cluster, Configuration config, JobID run, String[] command, boolean again) {
         this.run = run;
         record = new MainRecord(config, run);
-        jobs = new Jobs(cluster, run, again, first, () -> record.write(answer()));
+        jobs = new Jobs(cluster, run, again, new StateGuard(config, command), first, () -> record.write(answer()));
     }
 
     /** The program that was started last, null when this JobManager has started none. */
@@ -51,14 +52,13 @@ final class Program {
 
     /**
      * Starts main(). Called again while main() is at work, or after it handed in its first job, it returns the same program:
-     * the agent asks again when it missed an answer.
+     * the agent asks again when it missed an answer. The command is the entry class, followed by the arguments.
      */
-    static synchronized Program start(Cluster cluster, Configuration config, String entryClass, String[] args, boolean again)
-            throws Exception {
+    static synchronized Program start(Cluster cluster, Configuration config, String[] command, boolean again) throws Exception {
         JobID run = Jobs.idOf(config);
         if (last == null || !last.run.equals(run) || last.first.isCompletedExceptionally()) {
-            Program next = new Program(cluster, config, run, again);
-            PackagedProgram program = UserCode.program(config, entryClass, args);
+            Program next = new Program(cluster, config, run, command, again);
+            PackagedProgram program = UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
             last = next;
             Cluster.daemon(() -> next.run(config, program), "main() of the program").start();
         }

@@ -2,9 +2,12 @@ package dev.waterwheel.launcher;
 
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.ClientUtils;
 import org.apache.flink.client.program.PackagedProgram;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
@@ -22,7 +25,20 @@ public final class Shared {
         }
         Configuration config = new Configuration((Configuration) env.getConfiguration());
         try (PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length))) {
-            ClientUtils.executeProgram(new Submitter(new Cluster(env)), config, program, true, true);
+            ClientUtils.executeProgram(guarded(new Cluster(env), new StateGuard(config, args)), config, program, true, true);
         }
+    }
+
+    private static Submitter guarded(Cluster cluster, StateGuard guard) {
+        return new Submitter(cluster) {
+            @Override
+            CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes) throws Exception {
+                Configuration config = new Configuration(given);
+                if (guard.applies() && !cluster.knows(Jobs.idOf(config))) { // the agent asks again when it missed an answer
+                    guard.start(pipeline, config, classes);
+                }
+                return super.execute(pipeline, config, classes);
+            }
+        };
     }
 }

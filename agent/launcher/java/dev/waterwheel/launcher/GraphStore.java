@@ -1,0 +1,63 @@
+package dev.waterwheel.launcher;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.flink.core.fs.EntropyInjector;
+import org.apache.flink.core.fs.FileSystem;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.DeserializationFeature;
+
+/** The directory "graphs" in a job's state storage: a {@link ProgramGraph} for each run of a jar or of Python. */
+final class GraphStore {
+    /** The graph's name in an exported savepoint. */
+    static final String EXPORTED = "_graph.json";
+
+    private static final int MOST_BYTES = 16 << 20;
+
+    /** The job's directory, term and run in the path of checkpoints or of a savepoint. */
+    private static final Pattern RUN =
+            Pattern.compile("(.*)/(?:(t\\d+)/(r\\d+)/checkpoints|savepoints/(t\\d+)-(r\\d+)-[^/]+)(?:/.*)?");
+
+    private GraphStore() {}
+
+    /** The graph of the run that wrote a snapshot of any job; null if none was saved. */
+    static ProgramGraph read(String snapshot) throws IOException {
+        Path exported = new Path(snapshot.replaceFirst("/_metadata$", ""), EXPORTED);
+        for (Path file : Arrays.asList(fileOf(snapshot), exported)) {
+            if (file != null && file.getFileSystem().exists(file)) {
+                try (InputStream in = file.getFileSystem().open(file)) {
+                    return Answer.JSON
+                            .readerFor(ProgramGraph.class)
+                            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                            .readValue(in.readNBytes(MOST_BYTES));
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Saves the graph of the run with a directory of checkpoints. A job without state storage has none. */
+    static void write(String checkpoints, ProgramGraph graph) throws IOException {
+        Path file = checkpoints == null ? null : fileOf(checkpoints);
+        if (file == null) {
+            return;
+        }
+        try (OutputStream out = file.getFileSystem().create(file, FileSystem.WriteMode.OVERWRITE)) {
+            out.write(Answer.JSON.writeValueAsBytes(graph));
+        }
+    }
+
+    /** Null: the path is not in the state storage of a job. */
+    static Path fileOf(String path) throws IOException {
+        Matcher run = RUN.matcher(path);
+        if (!run.matches()) {
+            return null;
+        }
+        Path file = new Path(run.replaceFirst("$1/graphs/$2$4-$3$5.json"));
+        return EntropyInjector.removeEntropyMarkerIfPresent(file.getFileSystem(), file);
+    }
+}

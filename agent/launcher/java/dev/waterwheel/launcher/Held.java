@@ -1,0 +1,57 @@
+package dev.waterwheel.launcher;
+
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
+
+/** What a snapshot holds of one operator. */
+final class Held {
+    final String id;
+
+    /** For people. A snapshot of Flink 1 has no names, so the saved graph gives it. */
+    final String label;
+
+    final long bytes;
+
+    /** False: the operator is new, or has read all its input and will not run again. */
+    final boolean hasState;
+
+    final boolean fromFlink1;
+
+    /** Null: the run that wrote the snapshot saved no graph. */
+    final ProgramGraph.Operator writer;
+
+    StateHeaders headers = StateHeaders.notRead("its state was not read");
+
+    Held(OperatorState state, ProgramGraph before) {
+        id = state.getOperatorID().toHexString();
+        writer = before == null ? null : before.operator(id);
+        label = writer != null ? writer.label : label(state);
+        bytes = state.getStateSize();
+        hasState = hasState(state);
+        fromFlink1 = Restorable.isFromFlink1(state);
+    }
+
+    /** Stands for the state that a new operator lacks. */
+    Held(ProgramGraph.Operator lacking) {
+        id = "";
+        writer = null;
+        label = lacking.label;
+        bytes = 0;
+        hasState = false;
+        fromFlink1 = false;
+    }
+
+    static boolean hasState(OperatorState state) {
+        return state.getCoordinatorState() != null
+                || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState);
+    }
+
+    private static String label(OperatorState state) {
+        Object name = Fields.get(state, "operatorName");
+        Object uid = Fields.get(state, "operatorUid");
+        if (name == null) {
+            return "operator " + state.getOperatorID().toHexString();
+        }
+        return name + (uid == null ? "" : " (uid " + uid + ")");
+    }
+}

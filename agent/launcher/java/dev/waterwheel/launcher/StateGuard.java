@@ -1,0 +1,186 @@
+package dev.waterwheel.launcher;
+
+import dev.waterwheel.launcher.ProgramGraph.Operator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.StateRecoveryOptions;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a jar or a program in Python with its snapshot: in a check, and again at the start. A comparison that fails means
+ * "not known", and never keeps a program from starting.
+ */
+final class StateGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(StateGuard.class);
+
+    /** This program compares the state itself. */
+    private static final String SQL = "dev.waterwheel.sql.Sql";
+
+    private static final Duration CHECK_PATIENCE = Duration.ofSeconds(20);
+
+    /** The job is down while a start waits for headers. */
+    private static final Duration START_PATIENCE = Duration.ofSeconds(3);
+
+    private final Configuration config;
+    private final List<String> command;
+    private final Consent consent;
+
+    /** Takes the run's configuration, and the entry class followed by the arguments. */
+    StateGuard(Configuration config, String[] command) {
+        this.config = config;
+        this.command = List.of(command);
+        consent = new Consent(config);
+    }
+
+    boolean applies() {
+        return !command.get(0).equals(SQL);
+    }
+
+    /** The answer of a check. */
+    Map<String, Object> check(String snapshot, StreamGraph graph, ClassLoader classes) {
+        try {
+            CheckpointMetadata metadata = State.read(snapshot, classes);
+            ProgramGraph before = savedGraph(snapshot);
+            ProgramGraph now = describe(graph);
+            return new Comparison(before, now, held(metadata, before, now, classes, CHECK_PATIENCE), consent).answer();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LOG.warn("The program was not compared with {}", snapshot, e);
+            return Map.of(
+                    "unknown", String.valueOf(e), "statements", List.of("not known: the state was not compared: " + e));
+        }
+    }
+
+    /** Throws {@link StateRefused}, or prepares the restore of the run's first job and saves its graph. */
+    void start(Pipeline pipeline, Configuration given, ClassLoader classes) throws IOException {
+        if (!applies() || !(pipeline instanceof StreamGraph)) {
+            return;
+        }
+        long began = System.nanoTime();
+StreamGraph graph = (StreamGraph) pipeline;
+        SavepointRestoreSettings restore = SavepointRestoreSettings.fromConfiguration(given);
+        ProgramGraph now = null;
+        CheckpointMetadata metadata = null;
+        Comparison comparison = null;
+        try {
+            now = describe(graph);
+            if (restore.restoreSavepoint()) {
+                metadata = State.readExactly(restore.getRestorePath(), classes);
+                ProgramGraph before = savedGraph(restore.getRestorePath());
+                // The id of a change must not depend on how fast the storage is.
+                Duration patience = consent.id.isEmpty() ? START_PATIENCE : CHECK_PATIENCE;
+                comparison = new Comparison(before, now, held(metadata, before, now, classes, patience), consent);
+                IdleState.inherit(comparison.restored(), before != null && before.isSameProgram(now));
+            }
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LOG.warn("It is not known whether the program can take its state", e);
+        }
+        if (comparison != null) {
+            comparison.refuseUnlessAccepted();
+            String path = pathToRestore(restore.getRestorePath(), metadata, comparison, now);
+            boolean drops =
+                    restore.allowNonRestoredState() || !comparison.accepted().isEmpty();
+            given.set(StateRecoveryOptions.SAVEPOINT_PATH, path);
+            given.set(StateRecoveryOptions.SAVEPOINT_IGNORE_UNCLAIMED_STATE, drops);
+            graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(given));
+        }
+        save(now);
+if (comparison != null) {
+LOG.info("Compared the state in {} ms: {}", Duration.ofNanos(System.nanoTime() - began).toMillis(), comparison.lines());
+}
+}
+
+    private ProgramGraph describe(StreamGraph graph) throws IOException {
+        return GraphReader.read(graph, ProgramDigest.of(config, command));
+    }
+
+    /** Null: none was saved, or it cannot be read. */
+    private static ProgramGraph savedGraph(String snapshot) {
+        try {
+            return GraphStore.read(snapshot);
+        } catch (IOException e) {
+            LOG.warn("The graph of the run that wrote {} cannot be read", snapshot, e);
+            return null;
+        }
+    }
+
+    private void save(ProgramGraph graph) {
+        try {
+            if (graph != null) {
+                GraphStore.write(config.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY), graph);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("The graph of this run was not saved, so the next change cannot be compared with it", e);
+        }
+    }
+
+    /** The same program needs no headers, so a restart reads none. */
+    private static List<Held> held(
+            CheckpointMetadata metadata,
+            ProgramGraph before,
+            ProgramGraph now,
+            ClassLoader classes,
+            Duration patience) {
+        boolean sameProgram = before != null && before.isSameProgram(now);
+        List<Held> held = new ArrayList<>();
+        Map<Held, CompletableFuture<StateHeaders>> reading = new HashMap<>();
+        for (OperatorState state : metadata.getOperatorStates()) {
+            if (Held.hasState(state) || state.isFullyFinished()) {
+                Held next = new Held(state, before);
+                held.add(next);
+                if (!sameProgram) {
+                    reading.put(next, StateHeaders.read(state, classes));
+                }
+            }
+        }
+        long deadline = System.nanoTime() + patience.toNanos();
+        reading.forEach((state, headers) -> state.headers = StateHeaders.await(headers, deadline));
+        return held;
+    }
+
+    /** The snapshot itself if Flink, which goes by ids, would restore just what the comparison has decided. */
+    private static String pathToRestore(
+            String snapshot, CheckpointMetadata metadata, Comparison comparison, ProgramGraph now) throws IOException {
+        Map<String, String> ids = new HashMap<>();
+        comparison
+                .restored()
+                .forEach((state, taker) -> ids.put(state.id, state.id.equals(taker.uidHash) ? state.id : taker.id));
+        Set<String> taken = new HashSet<>();
+        for (Operator operator : now.operators) {
+            taken.addAll(List.of(operator.id, operator.uidHash));
+        }
+        List<OperatorState> differing = new ArrayList<>();
+        for (OperatorState state : metadata.getOperatorStates()) {
+            String id = state.getOperatorID().toHexString();
+            boolean counts = Held.hasState(state) || state.isFullyFinished();
+            if (counts && !Objects.equals(ids.get(id), taken.contains(id) ? id : null)) {
+                differing.add(state);
+            }
+        }
+        if (differing.isEmpty()) {
+            return snapshot;
+        }
+        if (differing.stream().anyMatch(SnapshotView::hasRowsInFlight)) {
+            throw new StateRefused(
+                    "the checkpoint has rows in flight between operators that change; start from a savepoint",
+                    comparison.id(),
+                    List.of());
+        }
+        return SnapshotView.write(snapshot, metadata, ids);
+    }
+}
