@@ -33,12 +33,13 @@ type Program struct {
 	// StateChange and AllowLoss are what its spec allows to happen to the job's state.
 	StateChange StateChange
 	AllowLoss   bool
+	Inputs      string // see Spec.ProgramInputs
 }
 
 // ProgramOf is the program of a spec.
 func ProgramOf(s Spec) Program {
 	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
-	p.StateChange, p.AllowLoss = s.StateChange, s.AllowNonRestoredState
+	p.StateChange, p.AllowLoss, p.Inputs = s.StateChange, s.AllowNonRestoredState, s.ProgramInputs()
 	if s.SQL != "" {
 		p.Args = []string{readScript(s.SQL).Argument()}
 	}
@@ -76,6 +77,7 @@ type RESTQuery struct {
 	Retention bool   // ask how the job takes checkpoints, and what becomes of them when it is canceled
 	State     bool   // ask which vertices have state
 	Commits   bool   // ask what the job's sinks could not commit
+	IdleState bool   // ask which restored state the program seems not to read
 	Fence     bool   // ask whether the job has a fence
 	Canceler  bool   // if the job is canceled, ask whether its fence did that
 	Shared    bool   // the JobManager has other jobs too: what it says of a main() may be about theirs

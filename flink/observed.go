@@ -233,7 +233,8 @@ type JobObserved struct {
 	// Uncommitted is what the job's sinks gave up since its tasks started; asked for alone. CommitsTold: they all answered.
 	Uncommitted []FailedCommits
 	CommitsTold bool
-	Fence       Fence // asked for alone; zero: not asked, or not answered
+	Fence       Fence      // asked for alone; zero: not asked, or not answered
+	IdleState   *IdleState // nil: not asked
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

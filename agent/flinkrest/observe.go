@@ -165,6 +165,9 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 	if q.Fence && job.State == flink.JobRunning || q.Canceler && (job.State == flink.JobCanceled || job.Cause.IsSaved()) {
 		errs[3] = c.fence(ctx, endpoint, job)
 	}
+	if q.IdleState && job.State == flink.JobRunning && job.Latest.Path != "" {
+		c.idleState(ctx, endpoint, job)
+	}
 	return cmp.Or(errs[:]...)
 }
 

@@ -20,12 +20,18 @@ const (
 	keyAllowLoss   = "waterwheel.state-change.allow-loss"
 )
 
+// keyInputs has flink.Spec.ProgramInputs.
+const keyInputs = "waterwheel.program-inputs"
+
 // withConsent is a job's own settings, and what its spec allows.
 func withConsent(settings map[string]string, p flink.Program) map[string]string {
 	all := map[string]string{}
 	maps.Copy(all, settings)
 	if p.StateChange != (flink.StateChange{}) {
 		all[keyChangeID], all[keyChangeState] = p.StateChange.ID, p.StateChange.State
+	}
+	if p.Inputs != "" {
+		all[keyInputs] = p.Inputs
 	}
 	if p.AllowLoss {
 		all[keyAllowLoss] = "true"

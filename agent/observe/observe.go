@@ -56,7 +56,7 @@ func (o *Observer) Observe(ctx context.Context, order flink.Order, m plan.Memory
 	for i := range runs {
 		run := runs[i].Run
 		ask := flink.RESTQuery{JobID: run.JobID(), TriggerID: q.Triggers[run], Retention: run == q.Retention, State: run == q.State, Commits: run == q.Commits, Shared: runs[i].Shared != nil}
-		ask.Fence, ask.Canceler = run == q.Fence, run == q.Canceler
+		ask.Fence, ask.Canceler, ask.IdleState = run == q.Fence, run == q.Canceler, run == q.IdleState
 		ask.Replaced = m.Previous != nil && m.Previous.Run == run
 		if alive := runs[i].JobManager.Exists(); q.WantsEnd(run) && (!alive || q.Had && !bringsBack(runs[i])) {
 			ask.Archive = runs[i].Archive

@@ -26,7 +26,7 @@ func TestProgramSeesChecksAndCanRefuseThem(t *testing.T) {
 	job.WaitCheckpoint(t)
 
 	changed := logging.Replace(program.Changed())
-	env.RunFails(t, "can take the job's state", changed, "diff", "--check", "-f", "-", timeout)
+	env.RunFails(t, "(uid count): not known: only its running code declares the state seen", changed, "diff", "--check", "-f", "-", timeout)
 	env.RunWith(t, changed+"  check: never\n", "apply", "-f", "-", "--wait", timeout)
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], "--dry-run", timeout)
 

@@ -14,6 +14,7 @@ type Questions struct {
 	Retention    flink.Run            // how does this run's job take checkpoints, and what becomes of them when it is canceled? The zero Run: not asked
 	State        flink.Run            // which vertices of this run's job have state? The zero Run: not asked
 	Commits      flink.Run            // what could the sinks of this run's job not commit? The zero Run: not asked
+	IdleState    flink.Run            // which restored state does this run's program seem not to read? The zero Run: not asked
 	Fence        flink.Run            // does this run's job have a fence? The zero Run: not asked
 	Canceler     flink.Run            // if this run's job is canceled, did its fence do that? The zero Run: not asked
 	SnapshotPath string               // does this path exist?
@@ -53,6 +54,9 @@ func Ask(o flink.Order, m Memory) Questions {
 	}
 	if live(c) && !c.Commits.Since.IsZero() {
 		q.Commits = c.Run
+	}
+	if live(c) && c.wantsIdleState() {
+		q.IdleState = c.Run
 	}
 	q.Fence, q.Canceler = m.askOfFence()
 	if c != nil && c.End != nil && !c.End.Listed {

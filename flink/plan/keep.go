@@ -223,7 +223,7 @@ func (p *facts) worksSince(c *RunRecord) string {
 	if p.m.Loss != nil {
 		msg += ". " + p.lossWords()
 	}
-	return msg
+	return msg + c.Idle.words()
 }
 
 // lately tells of what a job that runs again has just come through: it may do so every other minute.

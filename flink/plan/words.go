@@ -357,3 +357,12 @@ const (
 	takenOver      = "a failover has taken the job over"
 	stoppedByFence = "A failover to another cluster has stopped the job here. If it does not run there: `waterwheel restart %s`"
 )
+
+// State that a program seems not to read.
+const (
+	idleAbandoned  = "State may be unread: the code of %s no longer names its state %s"
+	idleReplacedBy = ", and %s started empty"
+	idleBesideNew  = "State may be unread: in %s, the new state %s started empty beside %s"
+	idleOthers     = " (other operators like it: %d)"
+	idleAdvice     = ". Flink keeps the old state: if it was renamed by mistake, set the name back"
+)
