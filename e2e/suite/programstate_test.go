@@ -37,8 +37,8 @@ func newBaskets(t *testing.T, env *framework.Env) *framework.Job {
 	return job
 }
 
-// waitPrinted returns the groups of the first match of a pattern in what the job's current run has printed.
-func waitPrinted(t *testing.T, env *framework.Env, job *framework.Job, pattern string) (groups []string) {
+// waitMatchInLog returns the groups of the first match of a pattern in what the job's current run has printed.
+func waitMatchInLog(t *testing.T, env *framework.Env, job *framework.Job, pattern string) (groups []string) {
 	t.Helper()
 	framework.Eventually(t, "a line like "+pattern, func(ctx context.Context) error {
 		out, err := env.Client.Run(ctx, "", "logs", job.Name, "--tail", "1000")
@@ -51,7 +51,7 @@ func waitPrinted(t *testing.T, env *framework.Env, job *framework.Job, pattern s
 // hasCountedAll reports whether a count of Baskets in the current run includes the numbers of all earlier runs.
 func hasCountedAll(t *testing.T, env *framework.Env, job *framework.Job, count string) bool {
 	t.Helper()
-	printed := waitPrinted(t, env, job, count+`> (\d+) (\d+)\n`)
+	printed := waitMatchInLog(t, env, job, count+`> (\d+) (\d+)\n`)
 	number, err := strconv.Atoi(printed[0])
 	framework.Must(t, err)
 	if number == 0 {
@@ -152,7 +152,7 @@ spec:
 	}
 	scan("1")
 	apply("pieces,cents", "")
-	waitPrinted(t, env, job, `\[box, 1, 1000]`)
+	waitMatchInLog(t, env, job, `\[box, 1, 1000]`)
 	job.WaitCheckpoint(t)
 
 	const refusal = "GroupAggregate, whose query differs"
@@ -161,7 +161,7 @@ spec:
 
 	apply("pieces,cents", "parallelism: 2")
 	scan("2")
-	waitPrinted(t, env, job, `\[box, 2, 2000]`)
+	waitMatchInLog(t, env, job, `\[box, 2, 2000]`)
 
 	// Without a check, the start refuses the same change, and the job rolls back.
 	env.RunFails(t, refusal, manifest("cents,pieces", "check: never"), "apply", "-f", "-", "--settled", timeout)
@@ -171,7 +171,7 @@ spec:
 
 	apply("cents,pieces", fmt.Sprintf("stateChange: {id: %q, state: empty}", checked))
 	scan("3")
-	if sums := waitPrinted(t, env, job, `\[box, (\d+, \d+)]`); sums[0] != "1000, 1" {
+	if sums := waitMatchInLog(t, env, job, `\[box, (\d+, \d+)]`); sums[0] != "1000, 1" {
 		t.Errorf("the first sums are %s, want those of the last scan alone", sums[0])
 	}
 }
