@@ -79,10 +79,11 @@ func (r RefusedChange) advice(how func(StateChange) string) (sentences []string)
 			sentences = append(sentences, "To keep the state, at the risk of wrong results: "+how(way))
 			continue
 		}
-		sentences = append(sentences, "To let operators start empty: "+how(way))
-		if r.Operators != "" {
-			sentences = append(sentences, "These start empty then: "+r.Operators)
+		if r.Operators == "" {
+			sentences = append(sentences, "To let the named operators start empty: "+how(way))
+			continue
 		}
+		sentences = append(sentences, "To let operators start empty: "+how(way), "These start empty then: "+r.Operators)
 	}
 	return sentences
 }

@@ -61,7 +61,7 @@ func TestUpgradeIsCheckedBesideTheJob(t *testing.T) {
 		code int
 		edit func(*framework.Spec)
 	}{
-		{"can take the job's state", 1, (*framework.Spec).Rescale},
+		{"The new version starts beside the old one, and ", 1, (*framework.Spec).Rescale},
 		{"com.example.Missing", 2, func(s *framework.Spec) { s.Class = "com.example.Missing" }},
 		{"no file system for an address", 2, func(s *framework.Spec) { s.Extra = `  stateStorage: {root: "hdfs://localhost/state"}` }},
 	} {
