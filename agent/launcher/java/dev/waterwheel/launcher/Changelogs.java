@@ -9,7 +9,8 @@ final class Changelogs {
             + "|(Lookup|Interval|Temporal)Join|(Over|LocalGroup)Aggregate");
 
     private static final Pattern APPENDING_SOURCE = Pattern.compile("(File|Kafka|DataGenerator|NumberSequence)Source");
-    private static final Pattern CHANGELOG_FORMAT = Pattern.compile("(?i).*(debezium|canal|maxwell|\\.ogg|changelog).*");
+    private static final Pattern CHANGELOG_FORMAT =
+            Pattern.compile("(?i).*(debezium|canal|maxwell|\\.ogg|changelog).*");
 
     private Changelogs() {}
 
@@ -21,7 +22,9 @@ final class Changelogs {
     /** Takes the first word of the operator's description, and the operator. */
     static boolean operatorChangesRows(String kind, Object code) {
         Object insertOnly = Fields.get(code, "isInsertOnly"); // of a DataStream that becomes a table
-        return insertOnly != null ? insertOnly.equals(false) : !APPENDING.matcher(kind).matches();
+        return insertOnly != null
+                ? insertOnly.equals(false)
+                : !APPENDING.matcher(kind).matches();
     }
 
     private static boolean readsChanges(Object part) {

@@ -17,7 +17,7 @@ final class Comparison {
     private static final int ID_DIGITS = 12;
 
     private final ProgramGraph before;
-private final ProgramGraph now;
+    private final ProgramGraph now;
     private final Consent consent;
     private final Map<Held, Operator> takers;
     private final Map<Held, Verdict> verdicts = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ private final ProgramGraph now;
     /** The graph before is null if none was saved. */
     Comparison(ProgramGraph before, ProgramGraph now, List<Held> held, Consent consent) {
         this.before = before;
-this.now = now;
+        this.now = now;
         this.consent = consent;
         takers = Pairing.of(held, now);
         for (Held state : held) {
@@ -39,7 +39,10 @@ this.now = now;
             }
         }
         if (before != null && !before.isSameProgram(now)) {
-            now.operators.stream().filter(this::joinsChangesLate).collect(Collectors.toList()).forEach(this::refuseNew);
+            now.operators.stream()
+                    .filter(this::joinsChangesLate)
+                    .collect(Collectors.toList())
+                    .forEach(this::refuseNew);
         }
         refused.sort(Comparator.comparing(state -> state.label));
     }
@@ -48,14 +51,16 @@ this.now = now;
     private boolean joinsChangesLate(Operator operator) {
         boolean isNew = !takers.containsValue(operator)
                 && before.operators.stream().noneMatch(old -> old.lineage.equals(operator.lineage));
-        boolean getsChanges = operator.upstream.stream().anyMatch(input -> input.changesRows && takers.containsValue(input));
+        boolean getsChanges =
+                operator.upstream.stream().anyMatch(input -> input.changesRows && takers.containsValue(input));
         return operator.holdsRows() && operator.stateful && isNew && getsChanges;
     }
 
     private void refuseNew(Operator operator) {
         Held lacking = new Held(operator);
         takers.put(lacking, operator);
-        verdicts.put(lacking, new Verdict(Kind.DROPPED, "which is new, and may get changes of rows that it has not seen"));
+        verdicts.put(
+                lacking, new Verdict(Kind.DROPPED, "which is new, and may get changes of rows that it has not seen"));
         refused.add(lacking);
     }
 
@@ -70,7 +75,7 @@ this.now = now;
             facts.add(Digest.of(from, identity(takers.get(state)), verdicts.get(state).reason));
         }
         Object was = before == null ? "" : List.of(before.flink, before.settings);
-return Digest.of(facts, was, now.flink, now.settings).substring(0, ID_DIGITS);
+        return Digest.of(facts, was, now.flink, now.settings).substring(0, ID_DIGITS);
     }
 
     /** A rescale can shift the ids of operators without a uid. */

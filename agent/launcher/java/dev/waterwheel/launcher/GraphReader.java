@@ -46,8 +46,8 @@ final class GraphReader {
     private static final Pattern PART_OF_SINK = Pattern.compile(".*\\[\\d+]: .*");
 
     /** Numbers that the planner takes from counters of its JVM. */
-    private static final Pattern COUNTED =
-            Pattern.compile("^\\[\\d+]:|\\[\\d+](?=: [\\w ]+$)" + "|(?<=\\*anonymous_\\w{1,60})\\$\\d+|(?<=Unregistered_\\w{1,60}_)\\d+");
+    private static final Pattern COUNTED = Pattern.compile("^\\[\\d+]:|\\[\\d+](?=: [\\w ]+$)"
+            + "|(?<=\\*anonymous_\\w{1,60})\\$\\d+|(?<=Unregistered_\\w{1,60}_)\\d+");
 
     /** The name of an aggregate's result, which is not in its state. */
     private static final Pattern ALIAS = Pattern.compile(" AS [\\w$]+(?=[,\\]])");
@@ -133,8 +133,7 @@ final class GraphReader {
     }
 
     private static boolean isPlanned(StreamNode node) {
-        boolean ofSink = Arrays.stream(node.getTypeSerializersIn()).anyMatch(GraphReader::isOfTableRows)
-                && PART_OF_SINK.matcher(node.getOperatorName()).matches();
+        boolean ofSink = PART_OF_SINK.matcher(node.getOperatorName()).matches();
         return ofSink || PLANNED.matcher(description(node)).matches() || isOfFileTable(code(node));
     }
 
@@ -189,11 +188,15 @@ final class GraphReader {
         boolean byDescription = operator.table && operator.role != Role.SOURCE && connector == null;
         String part = operator.role == Role.SINK ? node.getOperatorName().replaceFirst("(?s).*: |.*", "") : "";
         if (operator.table) {
-operator.changesRows = operator.role == Role.SOURCE ? Changelogs.sourceChangesRows(main) : Changelogs.operatorChangesRows(kindOf(node), code);
-}
-operator.kind = Digest.of(byDescription ? kindOf(node) : className(main), part);
-        operator.stateful =
-                operator.key != null || operator.role == Role.SOURCE || function instanceof CheckpointedFunction || isOfFileTable(code);
+            operator.changesRows = operator.role == Role.SOURCE
+                    ? Changelogs.sourceChangesRows(main)
+                    : Changelogs.operatorChangesRows(kindOf(node), code);
+        }
+        operator.kind = Digest.of(byDescription ? kindOf(node) : className(main), part);
+        operator.stateful = operator.key != null
+                || operator.role == Role.SOURCE
+                || function instanceof CheckpointedFunction
+                || isOfFileTable(code);
         if (connector != null) {
             operator.layout = Connectors.layout(connector);
             operator.stateful |= !operator.layout.isEmpty();
@@ -208,7 +211,7 @@ operator.kind = Digest.of(byDescription ? kindOf(node) : className(main), part);
             operator.layout = types.isEmpty() ? "" : Digest.of(types);
         } else {
             readDeclared(code, operator);
-operator.layout = serializers(operator);
+            operator.layout = serializers(operator);
             operator.words = ownCode ? Words.of(code, parts) : Set.of();
         }
     }
@@ -306,9 +309,9 @@ operator.layout = serializers(operator);
         for (StreamEdge edge : node.getInEdges()) {
             Operator input = operator(graph.getSourceVertex(edge));
             operator.upstream.add(input);
-operator.upstream.addAll(input.upstream);
-operator.changesRows |= operator.table && input.changesRows;
-inputs.add(outputs.get(input));
+            operator.upstream.addAll(input.upstream);
+            operator.changesRows |= operator.table && input.changesRows;
+            inputs.add(outputs.get(input));
             numbered.add(edge.getTypeNumber() + outputs.get(input));
             operator.opaque |= input.opaque || !input.table;
         }

@@ -72,7 +72,7 @@ final class StateGuard {
             return;
         }
         long began = System.nanoTime();
-StreamGraph graph = (StreamGraph) pipeline;
+        StreamGraph graph = (StreamGraph) pipeline;
         SavepointRestoreSettings restore = SavepointRestoreSettings.fromConfiguration(given);
         ProgramGraph now = null;
         CheckpointMetadata metadata = null;
@@ -100,10 +100,13 @@ StreamGraph graph = (StreamGraph) pipeline;
             graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(given));
         }
         save(now);
-if (comparison != null) {
-LOG.info("Compared the state in {} ms: {}", Duration.ofNanos(System.nanoTime() - began).toMillis(), comparison.lines());
-}
-}
+        if (comparison != null) {
+            LOG.info(
+                    "Compared the state in {} ms: {}",
+                    Duration.ofNanos(System.nanoTime() - began).toMillis(),
+                    comparison.lines());
+        }
+    }
 
     private ProgramGraph describe(StreamGraph graph) throws IOException {
         return GraphReader.read(graph, ProgramDigest.of(config, command));

@@ -228,7 +228,8 @@ class StateGuardTest {
 
         run(otherKey, second, SavepointFormatType.NATIVE, "id", id, "state", "empty");
         assertEquals(missed, MISSED.get("fill").get(), "the consent is used up");
-assertNotEquals(id, check(new Edit(), second, CLASSES).at("/change/id").asText(), "the way back is another change");
+        assertNotEquals(
+                id, check(new Edit(), second, CLASSES).at("/change/id").asText(), "the way back is another change");
     }
 
     @ParameterizedTest

@@ -120,14 +120,16 @@ class TableProgramTest {
 
     @Test
     void aNewTotalIsRefusedOnlyOverRowsThatChange() {
-        String overSums = SUMS.replace("INSERT INTO sums", "INSERT INTO sums SELECT 'all', SUM(a), SUM(b) FROM (") + ") AS t (thing, a, b)";
+        String overSums = SUMS.replace("INSERT INTO sums", "INSERT INTO sums SELECT 'all', SUM(a), SUM(b) FROM (")
+                + ") AS t (thing, a, b)";
         ProgramGraph before = program(SUMS);
 
         JsonNode appended = compare(before, program(SUMS, SUMS.replace("SUM(", "MAX(")));
         JsonNode changing = compare(before, program(overSums));
 
         assertEquals("[]", appended.get("lost").toString());
-        assertEquals("GroupAggregate #2: starts empty", appended.at("/statements/2").asText());
+        assertEquals(
+                "GroupAggregate #2: starts empty", appended.at("/statements/2").asText());
         assertEquals(
                 List.of("GroupAggregate #2, which is new, and may get changes of rows that it has not seen"),
                 changing.findValuesAsText("name"));
@@ -153,7 +155,9 @@ class TableProgramTest {
     private static ProgramGraph mixed(String query, String word) {
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(new Configuration());
         StreamTableEnvironment tables = StreamTableEnvironment.create(env);
-        tables.createTemporaryView("numbers", env.fromSequence(1, 9).uid("numbers").map(n -> n + word).name(word));
+        tables.createTemporaryView(
+                "numbers",
+                env.fromSequence(1, 9).uid("numbers").map(n -> n + word).name(word));
         tables.toChangelogStream(tables.sqlQuery(query)).map(row -> word).print();
         return GraphReader.read(env.getStreamGraph(), query + word);
     }
@@ -167,7 +171,9 @@ class TableProgramTest {
         JsonNode otherQuery = compare(before, mixed("SELECT MAX(f0), MIN(f0) FROM numbers", "first"));
 
         assertEquals("[]", otherFunctions.get("lost").toString());
-        assertTrue(otherFunctions.at("/statements/1").asText().startsWith("GroupAggregate: not known"), otherFunctions.toString());
+        assertTrue(
+                otherFunctions.at("/statements/1").asText().startsWith("GroupAggregate: not known"),
+                otherFunctions.toString());
         assertEquals(List.of("GroupAggregate, whose query differs"), otherQuery.findValuesAsText("name"));
     }
 
