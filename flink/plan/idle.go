@@ -23,8 +23,8 @@ func (c *RunRecord) wantsIdleState() bool {
 	return restoredProgram && due && c.StopTrigger == ""
 }
 
-// note takes the answer for a checkpoint. What was found stays if a later answer is missing.
-func (w *IdleWatch) note(answer *flink.IdleState, checkpoint int64) {
+// recordAnswer takes the answer for a checkpoint. What was found stays if a later answer is missing.
+func (w *IdleWatch) recordAnswer(answer *flink.IdleState, checkpoint int64) {
 	if answer == nil {
 		return
 	}

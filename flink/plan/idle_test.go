@@ -13,7 +13,7 @@ func TestARunIsAskedForIdleStateEverMoreRarely(t *testing.T) {
 		for c.Checkpoint.ID = 10; c.Checkpoint.ID < 30; c.Checkpoint.ID++ {
 			if c.wantsIdleState() {
 				checkpoints = append(checkpoints, c.Checkpoint.ID)
-				c.Idle.note(&answer, c.Checkpoint.ID)
+				c.Idle.recordAnswer(&answer, c.Checkpoint.ID)
 			}
 		}
 		return checkpoints
@@ -41,8 +41,8 @@ func TestIdleStateIsNamedByWhatIsKnown(t *testing.T) {
 		"in Map, the new state cart started empty beside basket":       {Name: "Map", States: "basket", Added: "cart"},
 	} {
 		var w IdleWatch
-		w.note(&flink.IdleState{Operators: []flink.IdleOperator{operator}}, 1)
-		w.note(&flink.IdleState{}, 2)
+		w.recordAnswer(&flink.IdleState{Operators: []flink.IdleOperator{operator}}, 1)
+		w.recordAnswer(&flink.IdleState{}, 2)
 		if got := w.words(); !strings.Contains(got, want) {
 			t.Errorf("the message ends with %q, want %q in it", got, want)
 		}

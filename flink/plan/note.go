@@ -137,7 +137,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	}
 	p.noteTasks(c, j.AllRunning())
 	p.noteCommits(c, *j)
-	c.Idle.note(j.IdleState, c.Checkpoint.ID)
+	c.Idle.recordAnswer(j.IdleState, c.Checkpoint.ID)
 	switch reduced := j.AllRunning() && j.Parallelism > 0 && j.Parallelism < j.Wanted && int(s.REST.TaskManagers) < working(s); {
 	case !reduced || c.Phase != PhaseProven:
 		c.ReducedSince = time.Time{}
