@@ -56,6 +56,17 @@ func TestAnUncheckedProgramNeverRuns(t *testing.T) {
 	}
 }
 
+func TestTheSQLRunnerIsToldThatItChecksAnEdit(t *testing.T) {
+	for _, edit := range []bool{true, false} {
+		w := newWorld(t, "2.3.0").says(plan, 200, `{"plan":{"name":"{}"}}`).says(run, 200, `{}`)
+		_, err := client().Plan(t.Context(), w.URL, flink.Program{EntryClass: flink.SQLRunner, Edit: edit}, "")
+		settings, _ := w.body(plan)["flinkConfiguration"].(map[string]any)
+		if told := settings["waterwheel.check-of-edit"] == "true"; err != nil || told != edit {
+			t.Errorf("edit: %v, settings: %v, %v", edit, settings, err)
+		}
+	}
+}
+
 func TestTheReportOfSQLIsBounded(t *testing.T) {
 	lines := strings.Repeat(`\"line 7: keeps\\nits state\",`, 1000) + `\"last\"`
 	w := newWorld(t, "2.3.0").says(plan, 200, `{"plan":{"name":"{\"statements\":[`+lines+`]}"}}`).says(run, 200, `{}`)
