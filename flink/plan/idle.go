@@ -37,7 +37,8 @@ func (w *IdleWatch) recordAnswer(answer *flink.IdleState, checkpoint int64) {
 
 // words are sentences to append to a message; empty: nothing was found.
 func (w *IdleWatch) words() string {
-	o, text := w.First, ""
+	o := w.First
+	var text string
 	switch {
 	case o.States == "":
 		return ""
