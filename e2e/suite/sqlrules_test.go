@@ -184,6 +184,8 @@ INSERT INTO leaks SELECT tank, lowest FROM levels MATCH_RECOGNIZE (PARTITION BY 
 	job := sqlJob(env, "upgraded", script)
 	addFile(t, env, job, "levels", "1,50")
 	waitPrinted(t, env, job.Start(t), "sums> +I[1, 50]")
+	env.Run(t, "restart", job.Name) // from then on, Flink 1.20 saves the state of patterns in a form that Flink 2 cannot read
+	job.WaitNewRun(t)
 	before := job.WaitCheckpoint(t)
 
 	job.Spec.SQL = "SET 'table.exec.state.ttl' = '7 d'; " + script
