@@ -63,7 +63,7 @@ var refusedStart = regexp.MustCompile(`(?s)cannot take all state of the job: (.*
 // readStateRefusal reads such a message from the body of an error; nil: it has none.
 func readStateRefusal(raw []byte) *flink.Refusal {
 	var body struct{ Errors []string }
-	if json.Unmarshal(raw, &body) != nil {
+	if isJSON := json.Unmarshal(raw, &body) == nil; !isJSON {
 		return nil
 	}
 	found := refusedStart.FindStringSubmatch(strings.Join(body.Errors, "\n"))
