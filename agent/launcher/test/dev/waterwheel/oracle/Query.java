@@ -66,7 +66,7 @@ final class Query {
                     "union",
                     1,
                     3,
-                    "SELECT shop, COUNT(*), SUM(cents) FROM (SELECT shop, cents FROM {l} UNION ALL SELECT shop, cents FROM {r}) GROUP BY shop"),
+                    "SELECT shop, COUNT(*), SUM(cents) FROM (SELECT firm, shop, cents FROM {l} UNION ALL SELECT firm, shop, cents FROM {r}) GROUP BY shop"),
             totals(
                     "grouping sets",
                     0,

@@ -28,7 +28,7 @@ final class Triple {
     private static final List<String> HAVING = List.of("TRUE", "{last} > 90", "{last} < 300");
 
     private static final List<List<String>> OTHER_PARTS = List.of(
-            List.of("SUM(cents)", "SUM(status)"),
+            List.of("SUM(cents)", "SUM(firm)"),
             List.of("MAX(", "MIN("),
             List.of("cents DESC", "cents ASC"),
             List.of("shop", "status"),
