@@ -43,6 +43,7 @@ final class Comparison {
                     .filter(this::joinsChangesLate)
                     .collect(Collectors.toList())
                     .forEach(this::refuseNew);
+            refuseNeighbours();
         }
         refused.sort(Comparator.comparing(state -> state.label));
     }
@@ -62,6 +63,28 @@ final class Comparison {
         verdicts.put(
                 lacking, new Verdict(Kind.DROPPED, "which is new, and may get changes of rows that it has not seen"));
         refused.add(lacking);
+    }
+
+    /** Operators that pass changing rows to each other agree only if all of them start empty, or none. */
+    private void refuseNeighbours() {
+        for (int next = 0; next < refused.size(); next++) {
+            Operator emptied = takers.get(refused.get(next));
+            takers.forEach((state, other) -> {
+                if (emptied != null && state.hasState && !refused.contains(state) && passChanges(emptied, other)) {
+                    verdicts.put(
+                            state, new Verdict(Kind.DOUBTFUL, "which shares changing rows with a refused operator"));
+                    refused.add(state);
+                }
+            });
+        }
+    }
+
+    private static boolean passChanges(Operator one, Operator other) {
+        return sendsChanges(one, other) || sendsChanges(other, one);
+    }
+
+    private static boolean sendsChanges(Operator from, Operator to) {
+        return from.table && from.changesRows && to.holdsRows() && to.upstream.contains(from);
     }
 
     /**

@@ -23,7 +23,7 @@ class TableProgramTest {
             "INSERT INTO sums SELECT thing, SUM(pieces), SUM(cents) FROM scans WHERE cents > 5 GROUP BY thing";
     private static final String SWAPPED = SUMS.replace("SUM(pieces), SUM(cents)", "SUM(cents), SUM(pieces)");
 
-    /** Takes statements, and settings as key=value. The setting "path" is that of the source. */
+    /** Takes statements, and settings as key=value. The settings "path" and "format" are those of the source. */
     private static ProgramGraph program(String... parts) {
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(new Configuration());
         env.setParallelism(1);
@@ -33,9 +33,10 @@ class TableProgramTest {
                 .map(part -> part.split("="))
                 .forEach(pair -> tables.getConfig().set(pair[0], pair[1]));
         String path = tables.getConfig().getConfiguration().getString("path", "/scans");
+        String format = tables.getConfig().getConfiguration().getString("format", "csv");
         tables.executeSql(
                 "CREATE TABLE scans (thing STRING, pieces BIGINT, cents BIGINT) WITH ('connector' = 'filesystem',"
-                        + " 'source.monitor-interval' = '1s', 'format' = 'csv', 'path' = '" + path + "')");
+                        + " 'source.monitor-interval' = '1s', 'format' = '" + format + "', 'path' = '" + path + "')");
         tables.executeSql("CREATE TABLE sums (thing STRING, a BIGINT, b BIGINT) WITH ('connector' = 'blackhole')");
         StreamStatementSet inserts = tables.createStatementSet();
         Stream.of(parts).filter(part -> part.startsWith("INSERT")).forEach(inserts::addInsertSql);
@@ -115,7 +116,9 @@ class TableProgramTest {
 
         JsonNode answer = compare(program(String.format(nested, "x", "y")), program(String.format(nested, "y", "x")));
 
-        assertEquals("[\"GroupAggregate #2\"]", answer.at("/change/empty").toString());
+        assertEquals(
+                "[\"GroupAggregate\",\"GroupAggregate #2\"]",
+                answer.at("/change/empty").toString());
     }
 
     @Test
@@ -131,8 +134,23 @@ class TableProgramTest {
         assertEquals(
                 "GroupAggregate #2: starts empty", appended.at("/statements/2").asText());
         assertEquals(
-                List.of("GroupAggregate #2, which is new, and may get changes of rows that it has not seen"),
+                List.of(
+                        "GroupAggregate, which shares changing rows with a refused operator",
+                        "GroupAggregate #2, which is new, and may get changes of rows that it has not seen"),
                 changing.findValuesAsText("name"));
+    }
+
+    @Test
+    void aTotalOfAChangelogStartsEmptyWithItsSource() {
+        ProgramGraph before = program(SUMS, "format=debezium-json");
+        ProgramGraph now = program(SUMS.replace("> 5", "> 1"), "format=debezium-json");
+        String id = id(before, now);
+
+        assertEquals(
+                Map.of(), Runs.compare(before, now, "id", id, "state", "empty").restored());
+        assertEquals(
+                2,
+                Runs.compare(before, now, "id", id, "state", "keep").restored().size());
     }
 
     @Test
