@@ -67,6 +67,14 @@ class RulesTest {
     }
 
     @Test
+    void noFlinkAddsTimeStampsToATopN() {
+        Edit edit = new Edit("{|SET 'table.exec.state.ttl' = '7 d';} INSERT INTO printed SELECT firm, cents FROM "
+                + "(SELECT *, ROW_NUMBER() OVER (PARTITION BY firm ORDER BY cents) AS n FROM orders) WHERE n <= 3");
+
+        assertTrue(edit.refusal().matches(".*Rank.*TTL.*ways: empty]"), edit.refusal());
+    }
+
+    @Test
     void anotherAddressKeepsThePositionOnlyInTheSameKafka() {
         Edit edit = new Edit(OTHER_BROKERS);
         assertTrue(edit.refusal().contains("'properties.bootstrap.servers' differs"), edit.refusal());

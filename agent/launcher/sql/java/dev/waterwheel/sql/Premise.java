@@ -28,8 +28,7 @@ enum Premise {
     COLUMN("whose state was computed when the column %s was read from another field"),
 
     /** Whether entries of the state have a time stamp. */
-    TTL(
-            "whose state this Flink cannot restore when a TTL (table.exec.state.ttl, STATE_TTL) is added or removed; Flink 2.2 and later can"),
+    TTL("whose state this Flink cannot restore when a TTL (table.exec.state.ttl, STATE_TTL) is added or removed"),
 
     /** An option of a source. */
     OPTION("whose position may point into other data, since the option '%s' differs");

@@ -22,6 +22,9 @@ final class Rules {
 
     private static final String BROKERS = Premise.OPTION.key(SourceOptions.BROKERS);
 
+    private static final Set<String> MIGRATE_TTL =
+            Set.of("GroupAggregate", "GlobalGroupAggregate", "Join", "Deduplicate", "ChangelogNormalize");
+
     /** These name the data itself, not the way to it. */
     private static final Set<String> NAMES_OF_DATA =
             Set.of(Premise.OPTION.key("topic-pattern"), Premise.OPTION.key("table"));
@@ -54,10 +57,10 @@ final class Rules {
         matching.after.inserts.keySet().forEach(this::judgeSinks);
     }
 
-    /** Flink restores state with and without time stamps into each other since 2.2, with each of its backends. */
+    /** Since 2.2, Flink can add time stamps to state and remove them. It fails where the values are lists, as those of a top-N are. */
     static boolean survivesChangeOfTtl(Plan.Step old, Plan.Step now, String flinkVersion) {
-        return !flinkVersion.matches("(1|2\\.[01])\\..*")
-                || Objects.equals(old.premises.get(Premise.TTL.key()), now.premises.get(Premise.TTL.key()));
+        boolean migrates = !flinkVersion.matches("(1|2\\.[01])\\..*") && MIGRATE_TTL.contains(now.label);
+        return migrates || Objects.equals(old.premises.get(Premise.TTL.key()), now.premises.get(Premise.TTL.key()));
     }
 
     /** Whether all rows in the state that a step takes have passed the filters that it has on a column. */
