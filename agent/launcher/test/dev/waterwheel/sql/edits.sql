@@ -147,3 +147,11 @@ INSERT INTO printed SELECT a.firm, b.cents FROM orders a JOIN orders b ON a.id =
 
 -- kept: a filter beside a subquery
 INSERT INTO printed SELECT firm, cents FROM orders o WHERE cents > {1|2} AND cents IN (SELECT cents FROM refunds r WHERE r.firm = o.firm)
+
+-- kept: a filter on unnested values, and another such statement before it
+{|INSERT INTO dropped SELECT firm, MIN(e) FROM orders, UNNEST(ARRAY[id, 1]) AS t(e) GROUP BY firm;}
+INSERT INTO printed SELECT firm, MAX(e) FROM orders, UNNEST(ARRAY[id, cents]) AS t(e) {|WHERE e > 0} GROUP BY firm
+
+-- kept: a filter before a pattern
+CREATE VIEW large AS SELECT * FROM orders WHERE cents > {1|2};
+INSERT INTO printed SELECT firm, low FROM large MATCH_RECOGNIZE (PARTITION BY firm ORDER BY p MEASURES B.id AS low PATTERN (A B) DEFINE B AS B.id < A.id)

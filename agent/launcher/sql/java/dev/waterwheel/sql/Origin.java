@@ -59,6 +59,9 @@ final class Origin {
 
     /** The value of an expression over a row. */
     static Origin of(Expression expression, List<Origin> row) {
+        if (expression.kind.equals("CORREL_VARIABLE")) { // a row of the outer query, and no constant
+            return ofOperator(-1);
+        }
         if (expression.isColumn()) {
             return expression.column < row.size() ? row.get(expression.column).field(expression.path) : ofOperator(-1);
         }

@@ -169,10 +169,7 @@ final class Usage {
                 && names.subList(0, inputNames.size()).equals(inputNames)) {
             return row;
         }
-        for (Origin column : held(row)) {
-            column.tested.addAll(column.columns);
-            use(column);
-        }
+        held(row).forEach(this::use);
         return List.of();
     }
 
