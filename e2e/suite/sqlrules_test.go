@@ -176,7 +176,7 @@ func TestSQLTakesItsStateFromFlink1ToFlink2(t *testing.T) {
 	}
 	env := host.New(t, bin, "1.20")
 	script := watchedFiles("levels", "tank INT, litres INT, seen AS PROCTIME()", "csv") +
-		printedTable("sums", "tank INT, litres INT") + printedTable("pairs", "one INT, other INT") + printedTable("leaks", "tank INT, litres INT") +
+		printedTable("sums", "tank INT, litres INT") + printedTable("pairs", "a INT, b INT") + printedTable("leaks", "tank INT, litres INT") +
 		`INSERT INTO sums SELECT tank, SUM(litres) FROM levels GROUP BY tank;
 INSERT INTO pairs SELECT a.litres, b.litres FROM levels a JOIN levels b ON a.tank = b.tank;
 INSERT INTO leaks SELECT tank, lowest FROM levels MATCH_RECOGNIZE (PARTITION BY tank ORDER BY seen MEASURES LOW.litres AS lowest

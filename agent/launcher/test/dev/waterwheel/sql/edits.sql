@@ -153,5 +153,5 @@ INSERT INTO printed SELECT firm, cents FROM orders o WHERE cents > {1|2} AND cen
 INSERT INTO printed SELECT firm, MAX(e) FROM orders, UNNEST(ARRAY[id, cents]) AS t(e) {|WHERE e > 0} GROUP BY firm
 
 -- kept: a filter before a pattern
-CREATE VIEW large AS SELECT * FROM orders WHERE cents > {1|2};
-INSERT INTO printed SELECT firm, low FROM large MATCH_RECOGNIZE (PARTITION BY firm ORDER BY p MEASURES B.id AS low PATTERN (A B) DEFINE B AS B.id < A.id)
+CREATE VIEW costly AS SELECT * FROM orders WHERE cents > {1|2};
+INSERT INTO printed SELECT firm, lowest FROM costly MATCH_RECOGNIZE (PARTITION BY firm ORDER BY p MEASURES B.id AS lowest PATTERN (A B) DEFINE B AS B.id < A.id)
