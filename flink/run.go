@@ -4,8 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"path"
-	"strings"
 	"time"
 )
 
@@ -64,40 +62,17 @@ type Snapshot struct {
 // IsZero reports whether there is no snapshot.
 func (s Snapshot) IsZero() bool { return s.Path == "" }
 
-// NormalizePath brings a snapshot path to the one form in which paths are
-// compared, that of Flink's answers: file:///a/b, /a/b and file:/a/b/_metadata
-// are all file:/a/b, and s3://c//d/ is s3://c/d.
+// NormalizePath spells a snapshot path as Address.String does: file:///a/b, /a/b and file:/a/b/_metadata are all file:/a/b,
+// and s3://c//d/ is s3://c/d. A relative path stays as it is. To compare paths, use Address.
 func NormalizePath(p string) string {
-	place, below := "file:", p
-	if scheme, rest, ok := strings.Cut(p, ":"); ok && !strings.Contains(scheme, "/") {
-		place, below = scheme+":", rest
-		if rest, ok := strings.CutPrefix(rest, "//"); ok {
-			authority, _, _ := strings.Cut(rest, "/")
-			below = rest[len(authority):]
-			if authority != "" {
-				place += "//" + authority
-			}
-		}
-	} else if !strings.HasPrefix(p, "/") {
-		return p // no path of a snapshot
+	scheme, authority, rest := splitAddress(p)
+	if scheme == "" {
+		return p
 	}
-	below = strings.TrimSuffix(path.Clean("/"+below), "/_metadata")
-	return place + strings.TrimSuffix(below, "/")
+	return cleanAddress(scheme, authority, rest).String()
 }
 
-// CheckpointID reads N from a path …/chk-N. ok is false for any other path.
+// CheckpointID reads N from a path …/chk-N, which may be relative. ok is false for any other path.
 func CheckpointID(path string) (n int64, ok bool) {
-	p := NormalizePath(path)
-	base := p[strings.LastIndexByte(p, '/')+1:]
-	digits, found := strings.CutPrefix(base, "chk-")
-	if !found || digits == "" || len(digits) > 18 {
-		return 0, false
-	}
-	for _, c := range digits {
-		if c < '0' || c > '9' {
-			return 0, false
-		}
-		n = n*10 + int64(c-'0')
-	}
-	return n, true
+	return cleanAddress(splitAddress(path)).CheckpointID()
 }
