@@ -1,11 +1,9 @@
 package snapshots
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -65,7 +63,7 @@ func (k *Keeper) survey(ctx context.Context, o flink.Order, m plan.Memory, seen 
 // inspect does what a request asks for: it watches a term, or fences it and then lists the snapshots.
 func (k *Keeper) inspect(ctx context.Context, j *job, r flink.Request, run flink.Run, endpoint string) (pause time.Duration, trouble string) {
 	if w, ok := k.flink.(Witness); ok && r.Watch > 0 {
-		if !strings.HasSuffix(r.Below, "/"+run.UID) {
+		if flink.AddressOf(r.Below).Name() != run.UID {
 			return never, r.Below + " is not a directory of this job"
 		}
 		look, err := w.Witness(ctx, endpoint, r.Below, r.Watch, run.Term, r.Fence)
@@ -95,9 +93,12 @@ func (k *Keeper) inspect(ctx context.Context, j *job, r flink.Request, run flink
 
 // newestFirst puts the snapshots that a job can continue from before the others, since the hub gets only the first ones.
 func newestFirst(stored []flink.Stored) []flink.Stored {
-	newest := retain.Newest(stored)
-	first := slices.SortedFunc(maps.Values(newest), func(a, b flink.Stored) int { return cmp.Compare(b.Term(), a.Term()) })
-	return append(first, slices.DeleteFunc(stored, func(s flink.Stored) bool { return s.Name == newest[s.Term()].Name })...)
+	candidates := retain.Candidates(stored)
+	var first []flink.Stored
+	for _, term := range slices.Backward(slices.Sorted(maps.Keys(candidates))) {
+		first = append(first, candidates[term]...)
+	}
+	return append(first, slices.DeleteFunc(stored, func(s flink.Stored) bool { return slices.Contains(candidates[s.Term()], s) })...)
 }
 
 // done notes a request whose result is not to be seen in the storage.
