@@ -12,12 +12,18 @@ import (
 type SQLWriter struct {
 	Snapshot string
 	SQL      string
+	// WriterSetup is behind a pointer so that == can compare writers. nil: an older agent saved this one.
+	*WriterSetup
+}
+
+// WriterSetup is what the plan of an SQLWriter depends on besides its SQL.
+type WriterSetup struct {
 	Settings map[string]string `json:",omitzero"`  // see flink.Spec.PlannerSettings; nil: not known
 	Env      map[string]string `json:",omitempty"` // see flink.Spec.SQLVariables
 }
 
 func newSQLWriter(snapshot string, s flink.Spec) *SQLWriter {
-	w := &SQLWriter{Snapshot: snapshot, SQL: s.SQL, Settings: s.PlannerSettings()}
+	w := &SQLWriter{Snapshot: snapshot, SQL: s.SQL, WriterSetup: &WriterSetup{Settings: s.PlannerSettings()}}
 	if env := s.SQLVariables(); len(env) > 0 {
 		w.Env = env
 	}
@@ -26,7 +32,7 @@ func newSQLWriter(snapshot string, s flink.Spec) *SQLWriter {
 
 // otherSettings are all of the writer's settings if a spec has others; nil: it has not.
 func (w *SQLWriter) otherSettings(s flink.Spec) map[string]string {
-	if maps.Equal(w.Settings, s.PlannerSettings()) {
+	if w.WriterSetup == nil || maps.Equal(w.Settings, s.PlannerSettings()) {
 		return nil
 	}
 	return w.Settings
@@ -34,6 +40,9 @@ func (w *SQLWriter) otherSettings(s flink.Spec) map[string]string {
 
 // otherEnv are those of the writer's variables that a spec does not give the same value.
 func (w *SQLWriter) otherEnv(s flink.Spec) map[string]string {
+	if w.WriterSetup == nil {
+		return nil
+	}
 	other, now := maps.Clone(w.Env), s.PlainVariables()
 	maps.DeleteFunc(other, func(name, was string) bool {
 		is, set := now[name]
