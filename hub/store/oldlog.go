@@ -17,7 +17,22 @@ const (
 	journalSchema  = 4
 )
 
+// Log is a sequence of records that makes writes durable.
+//
+// Deprecated: the store keeps no log, and takes none. Use Store.Write and Store.View.
+type Log interface {
+	// Load gives every record after a revision, in order, until each returns an error.
+	Load(ctx context.Context, after Revision, each func(Record) error) error
+	// Append makes records durable if the log's head is after. An error means that the first of them, or all, may be durable.
+	Append(ctx context.Context, after Revision, records []Record) (Revision, error)
+	// Trim drops records up to a revision, as many as are worth it, but never the last.
+	Trim(ctx context.Context, upTo Revision) error
+	Close() error
+}
+
 // Record is one write in the log of an older schema: its rows, the audit record among them, all or none.
+//
+// Deprecated: the store reads records only to migrate an older store. Use Store.Write and Store.View.
 type Record struct {
 	Revision Revision
 	Epoch    int64 // number of the epoch that wrote it
