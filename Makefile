@@ -90,8 +90,9 @@ options: ## list the options of each supported Flink version, for flink/option; 
 	go run ./internal/tools/generate options $(CHECK)
 
 .PHONY: api-baseline
-api-baseline: ## save the current API for compatibility checks
+api-baseline: ## at a release: save the current protobuf and Go API for compatibility checks
 	$(BUF) build -o proto/waterwheel.binpb
+	go run ./internal/tools/apicheck -save .
 
 .PHONY: fmt
 fmt: fmt-java $(WEB)/node_modules/.package-lock.json ## format Go, Java, proto and the console
@@ -236,7 +237,7 @@ fuzz: ## each fuzz target, one after another; TIME=10m for each, PKG=./flink/sql
 		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(TIME),1m) "./$${file%/*}" </dev/null
 	done
 
-CHECKS := check-tidy check-generated check-console check-java lint
+CHECKS := check-tidy check-generated check-api check-console check-java lint
 
 .PHONY: check modules $(CHECKS)
 check: ## formatting, linters, tidy modules, generated code, API compatibility
@@ -255,6 +256,9 @@ check-generated: proto-plugins
 	diff -rq proto/gen "$$fresh/proto/gen" || { echo "Run: make generate"; exit 1; }
 	go run ./internal/tools/generate launcher -check
 	$(BUF) breaking --against proto/waterwheel.binpb
+
+check-api:
+	@go run ./internal/tools/apicheck
 
 check-console: console-types
 	@cd $(WEB)
