@@ -42,6 +42,16 @@ func AddressOf(text string) Address {
 	return a
 }
 
+// SamePath reports whether two texts are spellings of one Address. A text that is no address, such as the empty one, is only the
+// same as itself.
+func SamePath(a, b string) bool {
+	if a == b {
+		return true
+	}
+	address := AddressOf(a)
+	return !address.IsZero() && address == AddressOf(b)
+}
+
 // splitAddress gives no scheme for a relative path.
 func splitAddress(text string) (scheme, authority, rest string) {
 	scheme, rest, hasScheme := strings.Cut(text, ":")

@@ -38,6 +38,9 @@ func TestAddressSpellings(t *testing.T) {
 		if again := flink.AddressOf(a.String()); again != a {
 			t.Errorf("%q is %#v, and then %#v", c.Text, a, again)
 		}
+		if same := flink.SamePath(c.Text, c.Address); same != (err == nil || c.Text == "") || flink.SamePath(c.Text, c.Address+"/x") {
+			t.Errorf("%q is the same as %q: %t", c.Text, c.Address, same)
+		}
 		if got := flink.NormalizePath(c.Text); err == nil && got != c.Address {
 			t.Errorf("NormalizePath(%q) = %q, want %q", c.Text, got, c.Address)
 		}

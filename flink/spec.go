@@ -206,7 +206,7 @@ type Assignment struct {
 const FromNothing = "file:///dev/null"
 
 // IsNothing reports whether a path is FromNothing, however it is written.
-func IsNothing(path string) bool { return AddressOf(path) == AddressOf(FromNothing) }
+func IsNothing(path string) bool { return SamePath(path, FromNothing) }
 
 // StartsEmpty reports whether the last restart asks for a run without any state.
 func (o Order) StartsEmpty() bool { return IsNothing(o.RestartFrom) }

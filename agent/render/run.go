@@ -123,18 +123,15 @@ func image(s flink.Spec, images map[string]string) (string, error) {
 
 // reachable refuses state on a path of a pod that nobody but the pod sees, and that goes with it.
 func (r *rendering) reachable(root string) error {
-	dir, ok := strings.CutPrefix(root, "file://")
-	if !ok && !strings.HasPrefix(root, "/") {
+	dir, local := flink.AddressOf(root).LocalPath()
+	if !local {
 		return nil
-	}
-	if !ok {
-		dir = root
 	}
 	for _, t := range []struct {
 		template corev1.PodTemplateSpec
 		name     string
 	}{{r.place.JobManager, JobManager}, {r.place.TaskManager, TaskManager}} {
-		if !mounted(t.template, t.name, path.Clean(dir)) {
+		if !mounted(t.template, t.name, dir) {
 			return fmt.Errorf("spec.stateStorage.root: %s is inside the pod and is lost with it: use object storage such as s3://bucket/prefix, or mount a volume there with podTemplate of the agent's chart", root)
 		}
 	}

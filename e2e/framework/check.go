@@ -63,7 +63,7 @@ func (j *Job) CheckFromCheckpoint(t *testing.T, before FlinkJob) {
 // CheckContinues checks that Flink restored a checkpoint of a job that is not older than the newest one seen.
 func (f FlinkJob) CheckContinues(t *testing.T, before FlinkJob) {
 	t.Helper()
-	if n, ok := flink.CheckpointID(f.Restored); !ok || n < before.Latest || !strings.Contains(f.Restored, "/"+before.ID+"/chk-") {
+	if n, ok := flink.CheckpointID(f.Restored); !ok || n < before.Latest || flink.AddressOf(f.Restored).Dir().Name() != before.ID {
 		t.Fatalf("job %s had completed checkpoint %d and came back from %q", before.ID, before.Latest, f.Restored)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // fit is what speaks for a cluster that can run a job, the first difference first.
@@ -122,7 +124,7 @@ func (w *World) fitOf(j *Job, i int) fit {
 // foreign reports whether a cluster keeps its state elsewhere than where the job has its own.
 func (w *World) foreign(j *Job, c *cluster) bool {
 	from := w.index(j.At)
-	return j.Storage == "" && from >= 0 && w.clusters[from].Storage != c.Storage
+	return j.Storage == "" && from >= 0 && !flink.SamePath(w.clusters[from].Storage, c.Storage)
 }
 
 // Choose is the best cluster for a job; not ok: none can run it. among are the names of clusters that somebody allows; none:

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
@@ -67,7 +66,7 @@ func Ask(o flink.Order, m Memory) Questions {
 		return q
 	}
 	from := m.Resume.inForce(o).Spec.StartFrom.Snapshot
-	if from != "" && (c == nil || !m.HadSnapshot || c.Spec.StartFrom.Snapshot != from) {
+	if from != "" && (c == nil || !m.HadSnapshot || !flink.SamePath(c.Spec.StartFrom.Snapshot, from)) {
 		q.SnapshotPath = from
 	}
 	return q
@@ -76,8 +75,8 @@ func Ask(o flink.Order, m Memory) Questions {
 // checkpointsDir is where a run's checkpoints lie, below the id of its job: where the newest was seen, since a program can
 // have them go elsewhere than its configuration says. Of a run that told of none yet, it is where the run before had them.
 func (c *RunRecord) checkpointsDir(tenant string) string {
-	if dir, _, ok := strings.Cut(c.Checkpoint.Path, "/"+c.Run.JobID()+"/chk-"); ok && dir != "" {
-		return dir
+	if seen := flink.AddressOf(c.Checkpoint.Path); seen.IsCheckpointOf(c.Run) {
+		return seen.Dir().Dir().String()
 	}
 	return cmp.Or(c.Elsewhere, c.toldDir(tenant))
 }

@@ -32,7 +32,15 @@ func forgetUnmade(p *pass, c *RunRecord) *Plan {
 	if c != nil {
 		return nil
 	}
-	return p.sweep(deletedUnmade)
+	return p.sweep(p.unmadeDeleted())
+}
+
+// unmadeDeleted says that a job without a run is deleted.
+func (p *facts) unmadeDeleted() string {
+	if p.arrived() {
+		return deletedOnArrival
+	}
+	return deletedUnmade
 }
 
 func healToSave(p *pass, c *RunRecord) *Plan {

@@ -157,7 +157,7 @@ func (p *ledger) takePointer(c *RunRecord, n int64) {
 // high availability data tells that for certain: then nothing has to be listed.
 func (p *ledger) lastWord(c *RunRecord, s flink.RunObserved) {
 	j := s.REST.Job
-	if told := j.State == flink.JobCanceled && c.End.Kind == EndCanceled && !j.Unread; !c.HA && told && !j.Latest.IsZero() && j.Latest.Path == c.Checkpoint.Path {
+	if told := j.State == flink.JobCanceled && c.End.Kind == EndCanceled && !j.Unread; !c.HA && told && !j.Latest.IsZero() && flink.SamePath(j.Latest.Path, c.Checkpoint.Path) {
 		p.settle(c) // canceled by us: its JobManager, which lives, names the last checkpoint
 	}
 	if !c.HA || c.End.Listed || c.HAFault != "" || j.Unread || j.State != flink.JobFailed && j.State != flink.JobCanceled {
@@ -177,7 +177,7 @@ func (p *ledger) lastWord(c *RunRecord, s flink.RunObserved) {
 	_, back := ownCheckpoint(c, *j)
 	storage := j.Cause != nil && failure.ClassifyCause(j.Cause, failure.AtRunning).ID == "storage-broken"
 	switch {
-	case !j.Latest.IsZero() && j.Latest.Path == c.Checkpoint.Path: // Flink's newest is the newest that is known
+	case !j.Latest.IsZero() && flink.SamePath(j.Latest.Path, c.Checkpoint.Path): // Flink's newest is the newest that is known
 	case j.Latest.IsZero() && back && j.Restored.ID >= c.Newest:
 	case j.Latest.IsZero() && j.Restored != nil && c.Newest == 0: // it wrote none
 	case c.recently(c.ExactAt, p.now):

@@ -94,9 +94,9 @@ func (p *ledger) noteWrittenBy(r *RunRecord) {
 	c := p.m.Current
 	switch _, isCheckpoint := flink.CheckpointID(r.Intended); {
 	case !isCheckpoint || c == nil:
-	case r.Intended == c.Intended:
+	case flink.SamePath(r.Intended, c.Intended):
 		r.WrittenBy = c.WrittenBy
-	case r.Intended == p.m.Snapshot.Path && p.m.Snapshot.Run == c.Run:
+	case flink.SamePath(r.Intended, p.m.Snapshot.Path) && p.m.Snapshot.Run == c.Run:
 		r.WrittenBy = c.Spec.ProgramDigest()
 	}
 }

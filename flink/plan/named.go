@@ -17,7 +17,7 @@ func (p *facts) namesStart() bool {
 // startNamed records that a run starts from the snapshot that the restart named.
 // By the user's word that is the newest from now on.
 func (p *ledger) startNamed(r *RunRecord) {
-	if !p.namesStart() || r.Restart != p.order.Restart || r.Intended != p.namedPath() {
+	if !p.namesStart() || r.Restart != p.order.Restart || !flink.SamePath(r.Intended, p.namedPath()) {
 		return
 	}
 	// The state of an earlier term is no way back: the job has run in another cluster since.
@@ -37,7 +37,7 @@ func (p *ledger) startNamed(r *RunRecord) {
 // state. Otherwise that edit and all later ones would be refused for the same snapshot.
 func (p *ledger) dropMissingNamed() {
 	c, f, k := p.m.Current, p.m.Refused, p.seen.SnapshotCheck
-	missing := p.namesStart() && (k != nil && k.Path == p.order.RestartFrom && k.Err == "" && !k.Exists || p.forbidsNamed())
+	missing := p.namesStart() && (k != nil && flink.SamePath(k.Path, p.order.RestartFrom) && k.Err == "" && !k.Exists || p.forbidsNamed())
 	knowsState := c != nil && c.Run.Term == p.order.Term && (c.End == nil || c.End.Listed && !p.m.Snapshot.IsZero())
 	if missing && knowsState && f != nil && f.Restart == p.order.Restart {
 		p.namedIsBehind()
@@ -60,6 +60,19 @@ func (p *facts) namedWords() string {
 	return "from " + brief(flink.NormalizePath(p.order.RestartFrom))
 }
 
+// askedBy says who named the start, if that is known to be a restart. A move or a failover names the first start of its term too.
+func (p *facts) askedBy() string {
+	c := p.m.Current
+	restarted := c != nil && c.Run.Term == p.order.Term && c.Restart != p.order.Restart
+	if p.arrived() && !restarted {
+		return ""
+	}
+	return asRestartAsks
+}
+
+// arrived reports whether the job may have run before its term here.
+func (p *facts) arrived() bool { return p.order.Term > 1 }
+
 // emptied reports whether the last run started empty because a restart asked for it, and left nothing: the next one
 // starts empty too, whatever the spec names for a first start.
 func (p *facts) emptied() bool {
@@ -71,7 +84,7 @@ func (p *facts) emptied() bool {
 // named, since its job was never handed in: if that restart still counts last, the
 // next run starts from there, else from the job's own newest.
 func (p *ledger) takeBackNamed(r *RunRecord) {
-	if r.Phase == PhaseSubmitted || p.m.Snapshot.Path != r.Intended {
+	if r.Phase == PhaseSubmitted || !flink.SamePath(p.m.Snapshot.Path, r.Intended) {
 		return
 	}
 	if !r.InsteadKnown { // then nobody knows the newest any more, but that there was one
@@ -87,7 +100,7 @@ func (p *ledger) takeBackNamed(r *RunRecord) {
 // backToOwn takes back the job's own newest snapshot after a start from one that a
 // restart named came to nothing, and says so.
 func (p *ledger) backToOwn(c *RunRecord) string {
-	if c.Instead.IsZero() || !c.RunningAt.IsZero() || c.Newest > 0 || p.m.Snapshot.Path != c.Intended {
+	if c.Instead.IsZero() || !c.RunningAt.IsZero() || c.Newest > 0 || !flink.SamePath(p.m.Snapshot.Path, c.Intended) {
 		return ""
 	}
 	p.m.Snapshot, p.m.HadSnapshot = c.Instead, true
@@ -103,22 +116,22 @@ func (p *facts) toNamed() string {
 	if p.saves() {
 		stays = savepointStays
 	}
-	return fmt.Sprintf(nextStartsNamed, p.namedWords(), stays)
+	return fmt.Sprintf(nextStartsNamed, p.namedWords()+p.askedBy(), stays)
 }
 
 // findSnapshot asks whether a snapshot that somebody named exists, before anything that runs is touched. A place that cannot be
 // looked at from here is left to Flink. nil: it is there. again: it is not, and the order is refused.
 func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 	switch k, forbidden := p.seen.SnapshotCheck, p.seen.ForbidsPath(named, path); {
-	case path == p.order.RestartFrom && p.order.StartsEmpty():
+	case flink.SamePath(path, p.order.RestartFrom) && p.order.StartsEmpty():
 	case forbidden != "": // for this cluster it does not exist
 		p.refuse(nil, "SnapshotMissing", "%s", forbidden)
 		return again
-	case k == nil || k.Path != path:
+	case k == nil || !flink.SamePath(k.Path, path):
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:
 		other := ""
-		if path == p.order.RestartFrom && p.m.Current == nil { // it came with a move: the job has no state of its own here
+		if flink.SamePath(path, p.order.RestartFrom) && p.m.Current == nil { // it came with a move: the job has no state of its own here
 			other = restartFromOther + p.anyOther()
 		}
 		p.refuse(nil, "SnapshotMissing", noSnapshotThere+"%s", named, path, other)

@@ -86,7 +86,7 @@ func (p *pass) unseen() *Plan {
 	}
 	switch goes := p.order.Deleted && p.seen.Hold == nil; {
 	case goes && p.m.LastRun == 0 && p.m.Current == nil && p.m.FoundAt.IsZero() && !p.m.Lost:
-		return p.gone(deletedUnmade)
+		return p.gone(p.unmadeDeleted())
 	case goes && p.policy() == flink.DeleteOrphan:
 		return leaveRunning(p, nil)
 	}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -156,7 +155,7 @@ func (p *ledger) noteDone(c *RunRecord, s flink.RunObserved) {
 		return
 	}
 	last := s.REST.Job.Latest
-	if c.StopDir != "" && last.Kind == flink.KindSavepoint && strings.HasPrefix(last.Path, flink.NormalizePath(c.StopDir)+"/") {
+	if c.isOfStop(last) {
 		p.saved(c, last.Path) // by a stop of ours, whose record was lost: nobody else writes there
 		return
 	}
@@ -166,10 +165,16 @@ func (p *ledger) noteDone(c *RunRecord, s flink.RunObserved) {
 	}
 }
 
+// isOfStop reports whether a snapshot is the savepoint of the run's last stop.
+func (c *RunRecord) isOfStop(s flink.Snapshot) bool {
+	_, below := flink.AddressOf(s.Path).Below(flink.AddressOf(c.StopDir))
+	return below && s.Kind == flink.KindSavepoint
+}
+
 // stoppedByAnother reports whether somebody else stopped a job that is FINISHED with a savepoint: sources that are done leave
 // a last checkpoint.
 func stoppedByAnother(c *RunRecord, j flink.JobObserved) bool {
-	return j.Latest.Kind == flink.KindSavepoint && j.Latest.Path == c.Checkpoint.Path
+	return j.Latest.Kind == flink.KindSavepoint && flink.SamePath(j.Latest.Path, c.Checkpoint.Path)
 }
 
 // untold is since when a job is over whose last checkpoints could not be read yet, zero when that is no reason to wait any
@@ -220,7 +225,7 @@ func (p *ledger) noteSnapshot(c *RunRecord, j flink.JobObserved) {
 	if c.HA && !c.Life.First && !c.Life.Proven {
 		return // nor what a JobManager writes that has not said yet where it came from
 	}
-	if k.IsZero() || k.Path == c.Checkpoint.Path || k.Kind == flink.KindCheckpoint && k.ID < c.Checkpoint.ID {
+	if k.IsZero() || flink.SamePath(k.Path, c.Checkpoint.Path) || k.Kind == flink.KindCheckpoint && k.ID < c.Checkpoint.ID {
 		return
 	}
 	if _, ok := fits(c, j); !ok && c.Phase != PhaseProven {
@@ -229,7 +234,7 @@ func (p *ledger) noteSnapshot(c *RunRecord, j flink.JobObserved) {
 	k.Run = c.Run
 	c.Checkpoint = k
 	if k.Kind == flink.KindCheckpoint {
-		if c.Elsewhere = c.checkpointsDir(p.order.Tenant); flink.NormalizePath(c.Elsewhere) == flink.NormalizePath(c.toldDir(p.order.Tenant)) {
+		if c.Elsewhere = c.checkpointsDir(p.order.Tenant); flink.SamePath(c.Elsewhere, c.toldDir(p.order.Tenant)) {
 			c.Elsewhere = ""
 		}
 	}
@@ -262,7 +267,7 @@ func (p *ledger) noteStopped(c *RunRecord, s flink.RunObserved) {
 		p.saved(c, flink.NormalizePath(t.Location))
 	case t != nil && t.Completed:
 		p.noteFinished(c) // a stop that fails leaves the job running: it finished by itself
-	case s.REST.TriggerGone && last.Kind == flink.KindSavepoint && strings.HasPrefix(last.Path, flink.NormalizePath(c.StopDir)+"/"):
+	case s.REST.TriggerGone && c.isOfStop(last):
 		p.saved(c, last.Path) // nobody else writes there
 	case s.REST.TriggerGone:
 		p.end(c, EndStopped, nil) // FINISHED, and no path to be had over REST: its directory tells

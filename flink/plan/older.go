@@ -22,17 +22,17 @@ func (p *ledger) noteReads(r *RunRecord) {
 	switch from := r.Intended; {
 	case from == "":
 		return
-	case old != nil && from == old.Path:
+	case old != nil && flink.SamePath(from, old.Path):
 		r.Reads = old.Version
-	case c == nil, r.Restart == p.order.Restart && from == flink.NormalizePath(p.order.RestartFrom):
+	case c == nil, r.Restart == p.order.Restart && flink.SamePath(from, p.order.RestartFrom):
 		return // a snapshot that somebody named may come from anywhere
-	case from == c.Intended:
+	case flink.SamePath(from, c.Intended):
 		r.Reads = c.Reads
 	default:
 		r.Reads = c.Spec.FlinkVersion
 	}
 	if flink.Newer(r.Spec.FlinkVersion, r.Reads) {
-		if old == nil || old.Path != r.Intended {
+		if old == nil || !flink.SamePath(old.Path, r.Intended) {
 			p.m.Old = &OldState{Version: r.Reads, Path: r.Intended, At: p.now}
 		}
 	}

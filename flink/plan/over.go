@@ -63,7 +63,7 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 	case n.Err != "" && p.m.storedAfar(c):
 		return p.askPerson(c, SnapshotsUnread, snapshotUnknown+bounded(n.Err)+")")
 	case n.Err != "":
-		return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), n.Err, p.notNamed()),
+		return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), n.Err, p.order.Name, p.notNamed()),
 			said{stalled: "SnapshotsUnread", requeue: slow})
 	case c.mute():
 		return p.askPerson(c, SnapshotsUnread, checkpointsElsewhere)
@@ -100,7 +100,7 @@ func restSuspended(p *pass, _ *RunRecord) *Plan {
 	msg := "Suspended"
 	switch {
 	case p.namesStart():
-		msg += fmt.Sprintf(resumesNamed, p.namedWords())
+		msg += fmt.Sprintf(resumesNamed, p.namedWords()+p.askedBy())
 	case !p.order.Spec.Stateful():
 		msg += resumesEmpty
 	case !p.m.Snapshot.IsZero():

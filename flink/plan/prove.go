@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -197,7 +196,7 @@ func (p *ledger) proven(c *RunRecord) {
 	case p.m.Snapshot.Run == c.Run && !p.m.Snapshot.IsZero():
 	case c.Intended == "":
 		p.m.Snapshot = flink.Snapshot{}
-	case p.m.Snapshot.Path != c.Intended:
+	case !flink.SamePath(p.m.Snapshot.Path, c.Intended):
 		p.startedFrom(c.Intended)
 	}
 }
@@ -260,7 +259,7 @@ func fits(c *RunRecord, j flink.JobObserved) (why string, ok bool) {
 		return "", true
 	case least > 0:
 		return fmt.Sprintf(lifeFromElsewhere, came, least), false
-	case from == flink.NormalizePath(c.Intended):
+	case flink.SamePath(from, c.Intended):
 		return "", true
 	case c.Intended == "":
 		return fmt.Sprintf(meantEmpty, came), false
@@ -270,7 +269,7 @@ func fits(c *RunRecord, j flink.JobObserved) (why string, ok bool) {
 
 // ownCheckpoint is the number of the run's own checkpoint that a job came back from.
 func ownCheckpoint(c *RunRecord, j flink.JobObserved) (int64, bool) {
-	if j.Restored == nil || !strings.Contains(flink.NormalizePath(j.Restored.Path), "/"+c.Run.JobID()+"/chk-") {
+	if j.Restored == nil || !flink.AddressOf(j.Restored.Path).IsCheckpointOf(c.Run) {
 		return 0, false
 	}
 	return flink.CheckpointID(j.Restored.Path)

@@ -98,7 +98,7 @@ func (p *facts) returns() bool {
 // of its own. By then that is the newest again, see backToOwn.
 func (p *facts) namedFailed(c *RunRecord) bool {
 	named := c.Restart == p.order.Restart && p.order.RestartFrom != "" && !p.order.StartsEmpty()
-	return named && c.RunningAt.IsZero() && !c.Instead.IsZero() && p.m.Snapshot.Path == c.Instead.Path && p.order.Spec.ReturnsWhenFailing()
+	return named && c.RunningAt.IsZero() && !c.Instead.IsZero() && flink.SamePath(p.m.Snapshot.Path, c.Instead.Path) && p.order.Spec.ReturnsWhenFailing()
 }
 
 // before is the version that the job returns to.
@@ -200,7 +200,7 @@ func (p *ledger) returnsToStable() {
 // checkReturn asks whether the last good version can take the state that the failed one wrote. If not, nobody guesses.
 func checkReturn(p *pass, r *RunRecord) *Plan {
 	f, from := p.m.Refused, p.m.Snapshot
-	if !p.refused() || !p.differs(r) || f.Run.IsZero() || from.Run != f.Run || r.Intended != from.Path {
+	if !p.refused() || !p.differs(r) || f.Run.IsZero() || from.Run != f.Run || !flink.SamePath(r.Intended, from.Path) {
 		return nil
 	}
 	if r.Phase == PhaseWarming && r.Attempts < maxAttempts {

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -71,9 +70,10 @@ func (p *ledger) tooWide(n *RunRecord) bool {
 // keepsState reports whether the run that follows c starts from state that c had, or came from.
 func (p *facts) keepsState(c *RunRecord) bool {
 	if p.namesStart() {
-		from := flink.NormalizePath(p.order.RestartFrom)
-		own := fmt.Sprintf("/t%d-r%d-", c.Run.Term, c.Run.Run)
-		return from == c.Intended || strings.Contains(from, "/"+c.Run.JobID()+"/") || strings.Contains(from, "/"+c.Run.UID+"/savepoints"+own)
+		from := p.order.RestartFrom
+		uid, part, _ := flink.PartOf(from)
+		wrote := flink.AddressOf(from).IsCheckpointOf(c.Run) || (flink.Stored{Name: part}).Writer(uid) == c.Run
+		return wrote || flink.SamePath(from, c.Intended)
 	}
 	return !p.fresh()
 }

@@ -64,7 +64,7 @@ func (p *facts) writerOf(snapshot string, r *RunRecord) *SQLWriter {
 	} else if uid, _, _ := flink.PartOf(snapshot); c == nil && p.m.Stable != nil && uid == p.order.UID {
 		w = newSQLWriter(snapshot, p.m.Stable.Spec) // the job comes from another cluster, with an edit
 	}
-	if w == nil || w.Snapshot != snapshot || w.SQL == "" || w.plansAs(r.Spec) {
+	if w == nil || !flink.SamePath(w.Snapshot, snapshot) || w.SQL == "" || w.plansAs(r.Spec) {
 		return nil
 	}
 	return w

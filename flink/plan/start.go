@@ -12,6 +12,12 @@ func restUnmade(p *pass, _ *RunRecord) *Plan {
 		return nil
 	}
 	p.dropNext()
+	switch {
+	case p.namesStart():
+		return p.rest(SuspendedInSync, "Suspended"+resumesNamed, p.namedWords()+p.askedBy())
+	case p.arrived():
+		return p.rest(SuspendedInSync, suspendedOnArrival)
+	}
 	return p.rest(SuspendedInSync, suspendedUnmade)
 }
 
@@ -69,9 +75,9 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 		}
 		fallthrough
 	case p.namesStart():
-		return p.namedPath(), p.namedWords() + asRestartAsks, nil
+		return p.namedPath(), p.namedWords() + p.askedBy(), nil
 	case p.emptied():
-		return "", fromNothingByRestart, nil
+		return "", c.StartReason, nil
 	case p.fresh():
 		return "", fromNothingByMode, nil
 	case stateless && c != nil && c.Phase != PhaseProven && c.Intended == "" && p.m.HadSnapshot && p.m.Snapshot.Run != c.Run:

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -57,7 +56,7 @@ func (p *facts) saves() bool {
 // namesOwn reports whether a restart names a checkpoint of the run that works: Flink deletes it when the job ends with a
 // savepoint, and keeps it when the job is canceled.
 func (p *facts) namesOwn(c *RunRecord) bool {
-	return p.namesStart() && strings.Contains(flink.NormalizePath(p.order.RestartFrom), "/"+c.Run.JobID()+"/chk-")
+	return p.namesStart() && flink.AddressOf(p.order.RestartFrom).IsCheckpointOf(c.Run)
 }
 
 // goesUnsaved reports whether a restart that is still to be done has a run stopped without a savepoint.

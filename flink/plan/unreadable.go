@@ -14,7 +14,7 @@ const retained = 3
 func (p *ledger) takeNewest(s flink.Snapshot) {
 	was := p.m.Snapshot
 	switch dropped := was.Run == s.Run && was.Kind == flink.KindCheckpoint && s.Kind == flink.KindCheckpoint && s.ID-was.ID >= retained; {
-	case was.Path == s.Path:
+	case flink.SamePath(was.Path, s.Path):
 	case dropped:
 		p.m.Earlier = flink.Snapshot{}
 	case !was.IsZero():
@@ -29,7 +29,7 @@ func (p *facts) otherSnapshot(c *RunRecord) string {
 	if c.Intended == "" || !failure.ClassifyCause(c.End.Cause, failure.AtRestore).OfSnapshot() {
 		return ""
 	}
-	if e := p.m.Earlier; !e.IsZero() && e.Path != c.Intended {
+	if e := p.m.Earlier; !e.IsZero() && !flink.SamePath(e.Path, c.Intended) {
 		return fmt.Sprintf(restartFromEarlier, e.Kind, p.order.Name, e.Path)
 	}
 	return restartFromOther + p.anyOther()

@@ -185,7 +185,7 @@ func check(p *pass, r *RunRecord) *Plan {
 	if r.Phase != PhaseWarming {
 		return nil
 	}
-	if from := r.Spec.StartFrom.Snapshot; from != "" && from != p.m.Current.Spec.StartFrom.Snapshot {
+	if from := r.Spec.StartFrom.Snapshot; from != "" && !flink.SamePath(from, p.m.Current.Spec.StartFrom.Snapshot) {
 		// A path that the edit names anew must exist, although only a first start uses it.
 		if pl := p.findSnapshot(from, "spec.startFrom.snapshot", p.goingOn()); pl != nil {
 			if pl == again {

@@ -148,7 +148,7 @@ func (t takeover) stopOld(cmd *cobra.Command) (snapshot string, err error) {
 		snapshot, err = savepointOf(t.old.Name, o)
 	}
 	for _, old := range []string{before.LastSavepoint(), before.Status.JobStatus.UpgradeSavepointPath} {
-		if err == nil && flink.NormalizePath(old) == flink.NormalizePath(snapshot) {
+		if err == nil && flink.SamePath(old, snapshot) {
 			err = fmt.Errorf("FlinkDeployment %s has no savepoint of its stop: %s is from before", t.old.Name, oneLine(snapshot))
 		}
 	}
