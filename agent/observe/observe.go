@@ -127,23 +127,29 @@ func (o *Observer) exists(ctx context.Context, path string) *flink.SnapshotCheck
 	return &flink.SnapshotCheck{Path: path, Exists: ok}
 }
 
-// newest finds what a dead run left: the savepoint of its stop, if that was
-// completed, since nothing the run did is newer; else its newest checkpoint.
+// newest finds what a dead run left: the savepoint of its stop, or its newest checkpoint. A stop can fail after its savepoint is
+// complete. A job without a fence then goes on, and commits checkpoints with higher numbers.
 func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestCheckpoint {
+	var savepoint flink.Snapshot
 	if d.StopDir != "" {
-		s, err := o.snapshots.Savepoint(ctx, d.Run, d.StopDir)
-		if err != nil {
+		var err error
+		if savepoint, err = o.snapshots.Savepoint(ctx, d.Run, d.StopDir); err != nil {
 			return &flink.NewestCheckpoint{Run: d.Run, Err: err.Error()}
 		}
-		if !s.IsZero() {
-			return &flink.NewestCheckpoint{Run: d.Run, Snapshot: s}
-		}
 	}
-	s, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
-	if err != nil {
+	number := savepoint.ID
+	savepoint.ID = 0                        // see flink.Snapshot
+	if !savepoint.IsZero() && number == 0 { // the stop has ended the job
+		return &flink.NewestCheckpoint{Run: d.Run, Snapshot: savepoint}
+	}
+	checkpoint, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
+	switch {
+	case err != nil:
 		return &flink.NewestCheckpoint{Run: d.Run, Err: err.Error()}
+	case !savepoint.IsZero() && number >= checkpoint.ID:
+		return &flink.NewestCheckpoint{Run: d.Run, Snapshot: savepoint}
 	}
-	return &flink.NewestCheckpoint{Run: d.Run, Snapshot: s}
+	return &flink.NewestCheckpoint{Run: d.Run, Snapshot: checkpoint}
 }
 
 // read has the JobManager of another run of the job, which has the credentials for that, look into the state storage for

@@ -185,6 +185,19 @@ func TestASavepointOfTheLastStopIsNewerThanAnyCheckpoint(t *testing.T) {
 	}
 }
 
+func TestACheckpointAfterAFailedStopIsNewerThanItsSavepoint(t *testing.T) {
+	checkpoint := flink.Snapshot{Path: "file:/s/chk-9", ID: 9}
+	savepoint := flink.Snapshot{Path: "file:/s/savepoints/t1-r1-0/savepoint-1", Kind: flink.KindSavepoint}
+	for number, want := range map[int64]flink.Snapshot{8: checkpoint, 10: savepoint} {
+		p := &place{runs: dead(), checkpoint: checkpoint, savepoint: savepoint}
+		p.savepoint.ID = number
+		seen, err := observer(p).Observe(t.Context(), order(), over("file:///s/savepoints/t1-r1-0"))
+		if err != nil || seen.Newest == nil || seen.Newest.Snapshot != want {
+			t.Errorf("with savepoint %d the newest is %+v, %v", number, seen.Newest, err)
+		}
+	}
+}
+
 func TestStorageThatCannotBeReadIsSaidAndNothingIsConcluded(t *testing.T) {
 	p := &place{runs: dead(), readErr: errors.New("input/output error")}
 	o := order()

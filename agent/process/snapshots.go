@@ -1,16 +1,18 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
-	"strings"
+	"strconv"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -21,6 +23,14 @@ type Snapshots struct{}
 // metadataMagic begins every _metadata file that Flink has completed.
 const metadataMagic = 0x4960672d
 
+// Why a directory is no snapshot to start from.
+var (
+	errIncomplete = errors.New("it has no _metadata")
+	errDamaged    = errors.New("its _metadata is damaged")
+)
+
+var voidName = regexp.MustCompile(`^_void-([0-9]{1,18})-([0-9]{1,18})$`)
+
 // Exists implements reconcile.Snapshots. Storage other than files is an error.
 func (Snapshots) Exists(ctx context.Context, path string) (bool, error) {
 	if err := ctx.Err(); err != nil {
@@ -30,12 +40,16 @@ func (Snapshots) Exists(ctx context.Context, path string) (bool, error) {
 	if !ok {
 		return false, unsupported(path)
 	}
-	_, ok, err := complete(dir)
-	return ok, err
+	_, err := readMetadata(dir)
+	if errors.Is(err, errIncomplete) || errors.Is(err, errDamaged) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // Newest implements reconcile.Snapshots. A directory of a run that is not there
-// is an error: it was made before the run started.
+// is an error: it was made before the run started. So is a damaged newest checkpoint, which may have committed output.
+// The launcher chooses alike: both follow flink/testdata/newest.json.
 func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string) (flink.Snapshot, error) {
 	root, ok := localPath(checkpointsDir)
 	if !ok {
@@ -52,37 +66,46 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 	if err != nil {
 		return flink.Snapshot{}, fmt.Errorf("list checkpoints of run %s: %w", r, err)
 	}
-	newest := flink.Snapshot{}
-	for _, e := range entries {
+	for _, s := range usableCheckpoints(entries) {
 		if err := ctx.Err(); err != nil {
 			return flink.Snapshot{}, context.Cause(ctx)
 		}
-		n, ok := flink.CheckpointID("/" + e.Name())
-		if !ok || n <= newest.ID && !newest.IsZero() || void(entries, n) {
-			continue
-		}
-		path := filepath.Join(dir, e.Name())
-		at, whole, err := complete(path)
-		if err != nil {
-			return flink.Snapshot{}, err
-		}
-		if whole {
-			newest = flink.Snapshot{Path: flink.NormalizePath(path), Kind: flink.KindCheckpoint, ID: n, CompletedAt: at.ModTime(), Run: r}
+		path := filepath.Join(dir, s.Path)
+		switch m, err := readMetadata(path); {
+		case err == nil:
+			return flink.Snapshot{Path: flink.NormalizePath(path), Kind: flink.KindCheckpoint, ID: s.ID, CompletedAt: m.writtenAt, Run: r}, nil
+		case !errors.Is(err, errIncomplete):
+			return flink.Snapshot{}, fmt.Errorf("checkpoint %s: %w", path, err)
 		}
 	}
-	return newest, nil
+	return flink.Snapshot{}, nil
+}
+
+// usableCheckpoints are the names and numbers of those that are not void, the highest number first.
+func usableCheckpoints(entries []fs.DirEntry) (all []flink.Snapshot) {
+	for _, e := range entries {
+		if n, ok := flink.CheckpointID(e.Name()); ok && !void(entries, n) {
+			all = append(all, flink.Snapshot{Path: e.Name(), ID: n})
+		}
+	}
+	slices.SortFunc(all, func(a, b flink.Snapshot) int { return cmp.Compare(b.ID, a.ID) })
+	return all
 }
 
 // void reports whether a job's fence has recorded that the job went back behind a checkpoint, and so aborted its transactions.
 func void(entries []fs.DirEntry, checkpoint int64) bool {
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		var after, before int64
-		_, err := fmt.Sscanf(e.Name(), "_void-%d-%d", &after, &before)
-		return err == nil && after < checkpoint && checkpoint < before
+		m := voidName.FindStringSubmatch(e.Name())
+		if m == nil {
+			return false
+		}
+		after, _ := strconv.ParseInt(m[1], 10, 64)
+		before, _ := strconv.ParseInt(m[2], 10, 64)
+		return after < checkpoint && checkpoint < before
 	})
 }
 
-// Savepoint implements reconcile.Snapshots. Of several it takes the newest.
+// Savepoint implements reconcile.Snapshots. Of several it takes the newest. Its ID is its number among the checkpoints of its job.
 func (Snapshots) Savepoint(ctx context.Context, r flink.Run, directory string) (flink.Snapshot, error) {
 	dir, ok := localPath(directory)
 	if !ok {
@@ -104,42 +127,51 @@ func (Snapshots) Savepoint(ctx context.Context, r flink.Run, directory string) (
 			continue
 		}
 		path := filepath.Join(dir, e.Name())
-		at, whole, err := complete(path)
-		if err != nil {
-			return flink.Snapshot{}, err
-		}
-		if whole && (newest.IsZero() || at.ModTime().After(newest.CompletedAt)) {
-			newest = flink.Snapshot{Path: flink.NormalizePath(path), Kind: flink.KindSavepoint, CompletedAt: at.ModTime(), Run: r}
+		switch m, err := readMetadata(path); {
+		case errors.Is(err, errIncomplete):
+		case err != nil:
+			return flink.Snapshot{}, fmt.Errorf("savepoint %s: %w", path, err)
+		case m.number >= newest.ID:
+			newest = flink.Snapshot{Path: flink.NormalizePath(path), Kind: flink.KindSavepoint, ID: m.number, CompletedAt: m.writtenAt, Run: r}
 		}
 	}
 	return newest, nil
 }
 
-// complete reports whether a directory holds a snapshot's _metadata, whole as
-// far as its beginning tells: Flink gives it its name when it is complete.
-func complete(dir string) (fs.FileInfo, bool, error) {
+// metadata is what the file _metadata tells of a snapshot.
+type metadata struct {
+	number    int64 // Flink counts the checkpoints and savepoints of a job together
+	writtenAt time.Time
+}
+
+// readMetadata reads the beginning of a snapshot's _metadata. Flink gives the file its name when it is complete.
+func readMetadata(dir string) (metadata, error) {
 	f, err := os.Open(filepath.Join(dir, "_metadata"))
-	if errors.Is(err, fs.ErrNotExist) || isFile(dir) {
-		return nil, false, nil
+	if errors.Is(err, fs.ErrNotExist) || err != nil && isFile(dir) {
+		return metadata{}, errIncomplete
 	}
 	if err != nil {
-		return nil, false, fmt.Errorf("read snapshot: %w", err)
+		return metadata{}, fmt.Errorf("read snapshot: %w", err)
 	}
 	defer f.Close()
 	st, err := f.Stat()
 	if err != nil {
-		return nil, false, fmt.Errorf("read snapshot: %w", err)
+		return metadata{}, fmt.Errorf("read snapshot: %w", err)
 	}
-	if !st.Mode().IsRegular() {
-		return nil, false, nil
+	var head struct {
+		Magic, Version uint32
+		Number         int64
 	}
-	var head [8]byte
-	if _, err := io.ReadFull(f, head[:]); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, false, nil
-	} else if err != nil {
-		return nil, false, fmt.Errorf("read snapshot: %w", err)
+	if !st.Mode().IsRegular() || st.Size() < int64(binary.Size(head)) {
+		return metadata{}, errDamaged
 	}
-	return st, binary.BigEndian.Uint32(head[:4]) == metadataMagic, nil
+	if err := binary.Read(f, binary.BigEndian, &head); err != nil {
+		return metadata{}, fmt.Errorf("read snapshot: %w", err)
+	}
+	if head.Magic != metadataMagic {
+		return metadata{}, errDamaged
+	}
+	return metadata{number: head.Number, writtenAt: st.ModTime()}, nil
 }
 
 func isFile(path string) bool {
@@ -149,8 +181,7 @@ func isFile(path string) bool {
 
 // localPath is the path of a file: URI or an absolute path, without _metadata.
 func localPath(uri string) (string, bool) {
-	path, ok := strings.CutPrefix(flink.NormalizePath(uri), "file:")
-	return path, ok
+	return flink.AddressOf(uri).LocalPath()
 }
 
 func unsupported(path string) error {

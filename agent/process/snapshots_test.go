@@ -1,9 +1,12 @@
 package process_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,8 +16,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// whole is how each completed _metadata begins: magic number and version.
-const whole = "\x49\x60\x67\x2d\x00\x00\x00\x06state"
+// whole is how each completed _metadata begins: magic number, version, and the number of the snapshot.
+const whole = "\x49\x60\x67\x2d\x00\x00\x00\x06\x00\x00\x00\x00\x00\x00\x00\x07state"
 
 func put(t interface {
 	Helper()
@@ -40,7 +43,7 @@ func TestNewestIsTheHighestCompleteCheckpointOfTheRun(t *testing.T) {
 			rt.Fatal(err)
 		}
 		want := int64(0)
-		kinds := []string{whole, "", "\x49", "not a snapshot", "none", "directory", "in progress"}
+		kinds := []string{whole, "none", "in progress"}
 		for _, n := range rapid.SliceOfNDistinct(rapid.Int64Range(1, 1200), 0, 12, rapid.ID).Draw(rt, "checkpoints") {
 			kind := rapid.SampledFrom(kinds).Draw(rt, "kind")
 			chk := filepath.Join(dir, run.JobID(), fmt.Sprintf("chk-%d", n))
@@ -50,12 +53,8 @@ func TestNewestIsTheHighestCompleteCheckpointOfTheRun(t *testing.T) {
 				put(rt, filepath.Join(chk, "_metadata"), whole)
 			case "none":
 				put(rt, filepath.Join(chk, "some-state"), whole)
-			case "directory":
-				put(rt, filepath.Join(chk, "_metadata", "x"), whole)
 			case "in progress":
 				put(rt, filepath.Join(chk, "._metadata.inprogress.1"), whole)
-			default:
-				put(rt, filepath.Join(chk, "_metadata"), kind)
 			}
 		}
 		for _, other := range []string{"shared/x", "taskowned/x", "chk-x/_metadata", "chk-/_metadata", "xchk-5000/_metadata"} {
@@ -127,26 +126,54 @@ func TestSavepointIsTheCompleteOne(t *testing.T) {
 	if s := find(); !s.IsZero() {
 		t.Errorf("before anything: %+v", s)
 	}
-	put(t, filepath.Join(dir, "stop", "savepoint-1-torn", "_metadata"), "")
 	put(t, filepath.Join(dir, "stop", "savepoint-2-open", "x"), whole)
 	if s := find(); !s.IsZero() {
 		t.Errorf("before one is complete: %+v", s)
 	}
 	put(t, filepath.Join(dir, "stop", "savepoint-3", "_metadata"), whole)
-	if s := find(); s.Path != "file:"+dir+"/stop/savepoint-3" || s.Kind != flink.KindSavepoint || s.Run != run || s.CompletedAt.IsZero() {
+	if s := find(); s.Path != "file:"+dir+"/stop/savepoint-3" || s.Kind != flink.KindSavepoint || s.ID != 7 || s.Run != run || s.CompletedAt.IsZero() {
 		t.Errorf("found %+v", s)
+	}
+	for _, damage := range []string{"", whole[:12], "this is not a snapshot"} {
+		put(t, filepath.Join(dir, "stop", "savepoint-3", "_metadata"), damage)
+		if s, err := (process.Snapshots{}).Savepoint(t.Context(), run, dir+"/stop"); err == nil {
+			t.Errorf("%q reads as %+v", damage, s)
+		}
 	}
 }
 
-func TestNewestSkipsVoidCheckpoints(t *testing.T) {
+// SnapshotsTest of the launcher reads the same cases.
+func TestNewestFollowsTheSharedCases(t *testing.T) {
+	var shared struct {
+		Cases []struct {
+			Name           string
+			Files, Damaged []string
+			Newest         int64
+		}
+	}
+	data, err := os.ReadFile("../../flink/testdata/newest.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(data, &shared); err != nil || len(shared.Cases) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
 	run := flink.Run{UID: "u1", Term: 1, Run: 2}
-	for record, want := range map[string]int64{"_void-9-12": 9, "_void-10-12": 10, "_void-9-11": 11, "_void-0-12": 0, "_void-9": 11, "_stopping-11": 11} {
-		dir := t.TempDir()
-		for _, name := range []string{"chk-9/_metadata", "chk-10/_metadata", "chk-11/_metadata", record} {
+	for _, c := range shared.Cases {
+		dir, newest := t.TempDir(), fmt.Sprintf("chk-%d", c.Newest)
+		for _, name := range c.Files {
 			put(t, filepath.Join(dir, run.JobID(), name), whole)
 		}
-		if got, err := (process.Snapshots{}).Newest(t.Context(), run, "file://"+dir); err != nil || got.ID != want {
-			t.Errorf("%s: checkpoint %d, %v; want %d", record, got.ID, err, want)
+		for _, name := range c.Damaged {
+			put(t, filepath.Join(dir, run.JobID(), name), "")
+		}
+		got, err := process.Snapshots{}.Newest(t.Context(), run, "file://"+dir)
+		if slices.Contains(c.Damaged, newest+"/_metadata") {
+			if err == nil || !strings.Contains(err.Error(), newest+": its _metadata is damaged") {
+				t.Errorf("%s: checkpoint %d, %v; want the damage of %s", c.Name, got.ID, err, newest)
+			}
+		} else if err != nil || got.ID != c.Newest {
+			t.Errorf("%s: checkpoint %d, %v; want %d", c.Name, got.ID, err, c.Newest)
 		}
 	}
 }

@@ -59,6 +59,7 @@ type Snapshots interface {
 	// Newest is the highest completed chk-N of a run below its checkpoints directory; zero when there is none.
 	Newest(ctx context.Context, r flink.Run, checkpointsDir string) (flink.Snapshot, error)
 	// Savepoint is the complete savepoint below a directory that was given to one stop alone; zero when there is none.
+	// Its ID is its number among the checkpoints of its job, or 0 if the stop is known to have ended the job.
 	Savepoint(ctx context.Context, r flink.Run, directory string) (flink.Snapshot, error)
 }
 
