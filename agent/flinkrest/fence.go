@@ -87,7 +87,10 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 	case flink.BeatRunning, flink.BeatStopped, flink.BeatEnded, flink.BeatFinished:
 		l.State = a.State
 	}
-	if origin := flink.NormalizePath(a.Origin); a.Origin != "" && len(flink.ValidateSnapshot("", origin)) == 0 {
+	switch origin := flink.AddressOf(a.Origin).String(); {
+	case flink.IsNothing(origin):
+		l.Origin = flink.FromNothing
+	case origin != "" && len(flink.ValidateSnapshot("", origin)) == 0:
 		l.Origin = origin
 	}
 	return l, nil

@@ -51,7 +51,9 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 		`{"beat":"b","run":2,"every":2000,"state":"running","age":1500,"lastRun":3,"origin":"s3://b/sp","stopping":true}`: {
 			Beat: "b", BeatRun: 2, Every: 2 * time.Second, State: flink.BeatRunning, Age: 1500 * time.Millisecond, LastRun: 3, Origin: "s3://b/sp", Stopping: true, Marked: true,
 		},
-		`{"state":"any text","origin":"any text"}`: {Marked: true},
+		`{"lastRun":3,"origin":"file:///dev/null"}`: {LastRun: 3, Origin: flink.FromNothing, Marked: true},
+		`{"lastRun":3,"origin":"s3://b/../sp"}`:     {LastRun: 3, Marked: true},
+		`{"state":"any text","origin":"any text"}`:  {Marked: true},
 	} {
 		if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").tool(answer).URL, "s3://b/j", 1, 2, true); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", answer, got, err)

@@ -42,6 +42,9 @@ final class Fence {
     final FenceSetup setup;
     private final JobID job;
 
+    /** The job is the run's own, and was given no snapshot. */
+    private final boolean startsEmpty;
+
     /** What the gate has added to each checkpoint. Written under the lock of Flink's coordinator. */
     final LongSummaryStatistics gateNanos = new LongSummaryStatistics();
 
@@ -53,6 +56,7 @@ final class Fence {
     private volatile long triggered;
     private volatile long committed;
     private volatile CompletedCheckpoint origin;
+    private volatile boolean emptyStartRecorded;
     private volatile Path lastVoid;
     private volatile Path lastStopping;
     private volatile boolean described;
@@ -66,14 +70,15 @@ final class Fence {
         }
     }
 
-    private Fence(JobID job, FenceSetup setup) {
+    private Fence(JobID job, FenceSetup setup, boolean startsEmpty) {
         this.job = job;
+        this.startsEmpty = startsEmpty;
         this.setup = setup;
     }
 
-    static void register(JobID job, FenceSetup setup) {
+    static void register(JobID job, FenceSetup setup, boolean startsEmpty) {
         if (setup != null) {
-            ALL.putIfAbsent(job, new Fence(job, setup));
+            ALL.putIfAbsent(job, new Fence(job, setup, startsEmpty));
         }
     }
 
@@ -130,10 +135,7 @@ final class Fence {
         if (takenOver) {
             throw new Fenced();
         }
-        if (from != null && !own(from) && origin == null) {
-            within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), from.getExternalPointer()));
-            origin = from;
-        }
+        recordOrigin(from);
         long after = from == null ? 0 : from.getCheckpointID();
         long before = nextNumber.getAsLong();
         if (before > after + 1) {
@@ -145,6 +147,17 @@ final class Fence {
             lastVoid = announce(lastVoid, Snapshots.VOID + after + "-" + before);
         } else {
             pass(GATE_LIMIT);
+        }
+    }
+
+    /** Flink first asks for a checkpoint of the job's own, also if the job was given a snapshot. So null alone is no empty start. */
+    private void recordOrigin(CompletedCheckpoint from) throws IOException {
+        if (from != null && !own(from) && origin == null) {
+            within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), from.getExternalPointer()));
+            origin = from;
+        } else if (startsEmpty && !emptyStartRecorded) {
+            within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), Address.NOTHING));
+            emptyStartRecorded = true;
         }
     }
 

@@ -25,6 +25,7 @@ import org.apache.flink.runtime.entrypoint.EntrypointClusterConfiguration;
 import org.apache.flink.runtime.entrypoint.EntrypointClusterConfigurationParserFactory;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.leaderelection.LeaderInformation;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
 import org.apache.flink.runtime.rpc.RpcService;
@@ -104,7 +105,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         Object graph = name.matches("put(JobGraph|ExecutionPlan)") ? args[0] : name.matches("recover(JobGraph|ExecutionPlan)") ? result : null;
         if (graph != null) {
             JobID job = (JobID) graph.getClass().getMethod("getJobID").invoke(graph);
-            Fence.register(job, FenceSetup.of((Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph)));
+            Configuration config = (Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph);
+            SavepointRestoreSettings start = (SavepointRestoreSettings) graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
+            Fence.register(job, FenceSetup.of(config), !start.restoreSavepoint() && !Jobs.isLater(config));
         }
         return result;
     }

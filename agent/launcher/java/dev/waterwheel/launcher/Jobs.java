@@ -17,6 +17,7 @@ import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.runtime.client.JobCancellationException;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.operators.coordination.CoordinationRequestGateway;
+import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.util.ExceptionUtils;
 
 /**
@@ -24,6 +25,8 @@ import org.apache.flink.util.ExceptionUtils;
  * later one starts without state, under an id that follows from the first.
  */
 final class Jobs extends Submitter {
+    private static final String LATER = "waterwheel.later-job";
+
     private final JobID run;
     private final boolean again;
     private final StateGuard guard;
@@ -45,6 +48,11 @@ final class Jobs extends Submitter {
     /** The id that the agent gave the run's job. */
     static JobID idOf(Configuration config) {
         return config.getOptional(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID).map(JobID::fromHexString).orElseGet(JobID::new);
+    }
+
+    /** Whether the job with this configuration follows the run's own. Its empty start says nothing of the run's state. */
+    static boolean isLater(Configuration job) {
+        return job.containsKey(LATER);
     }
 
     List<JobID> ids() {
@@ -88,6 +96,9 @@ final class Jobs extends Submitter {
         if (!ids.isEmpty()) {
             id = new JobID(run.getLowerPart() + ids.size(), run.getUpperPart());
             SavepointRestoreSettings.toConfiguration(SavepointRestoreSettings.none(), config);
+            if (pipeline instanceof StreamGraph) {
+                ((StreamGraph) pipeline).getJobConfiguration().setString(LATER, "true");
+            }
         }
         config.set(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID, id.toHexString());
         name(pipeline, id);

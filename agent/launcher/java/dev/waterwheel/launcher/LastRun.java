@@ -14,7 +14,7 @@ final class LastRun {
     /** 0: there is none. */
     int number;
 
-    /** The snapshot that it started from; empty: none, or it has no fence. */
+    /** The snapshot that it started from, or {@link Address#NOTHING}. Empty: that is not known. */
     String origin = "";
 
     private final Path job;
@@ -52,8 +52,7 @@ final class LastRun {
         for (FileStatus status : Snapshots.list(directory)) {
             String name = status.getPath().getName();
             if (name.equals(Snapshots.ORIGIN)) {
-                String text = TermFiles.read(status.getPath());
-                origin = text == null ? "" : text;
+                origin = readOrigin(status.getPath());
             }
             if (name.equals(Snapshots.ORIGIN) || name.startsWith(Snapshots.STOPPING) || name.startsWith(Snapshots.CHECKPOINT)) {
                 number = numberOf(run);
@@ -62,6 +61,14 @@ final class LastRun {
         if (number > 0) {
             directories.add(directory);
         }
+    }
+
+    private static String readOrigin(Path record) throws IOException {
+        String text = TermFiles.read(record);
+        if (text == null) {
+            throw new IOException("The state storage lists " + record + ", but cannot open it");
+        }
+        return text.equals(Address.NOTHING) ? text : Address.parse(text).map(Address::toString).orElse("");
     }
 
     /** Whether it announced a stop whose savepoint can still come, and commit. */

@@ -1,12 +1,15 @@
 package dev.waterwheel.launcher;
 
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.StreamCorruptedException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.checkpoint.Checkpoints;
 
 /** Finds complete snapshots in the state storage. Flink writes the file _metadata last. */
 final class Snapshots {
@@ -20,7 +23,10 @@ final class Snapshots {
 
     private Snapshots() {}
 
-    /** The checkpoint with the highest number in a job's directory that is not void; null when there is none. */
+    /**
+     * The checkpoint with the highest number in a job's directory that is not void; null when there is none. An agent on a host
+     * chooses alike: both follow flink/testdata/newest.json.
+     */
     static Path newestCheckpoint(Path directory) throws IOException {
         return newestCheckpoint(list(directory));
     }
@@ -58,31 +64,41 @@ final class Snapshots {
         return null;
     }
 
-    /** The savepoint of a run's stop whose number is at least one; null when there is none. */
+    /** The savepoint of a run's last stop, if its number is not below least; null when there is none. */
     static Path ofStop(Path job, int term, int run, long least) throws IOException {
+        Path last = null;
+        long highest = least - 1;
         for (FileStatus stop : list(new Path(job, "savepoints"))) {
             Path savepoint = stop.getPath().getName().matches("t" + term + "-r" + run + "-[0-9]+") ? savepoint(stop.getPath()) : null;
-            if (savepoint != null && savepointNumber(savepoint) >= least) {
-                return savepoint;
+            long number = savepoint == null ? highest : savepointNumber(savepoint);
+            if (number > highest) {
+                last = savepoint;
+                highest = number;
             }
         }
-        return null;
+        return last;
     }
 
     /** The number of a checkpoint, from the name of its directory; -1 for any other. */
     static long number(Path path) {
-        String name = path.getName();
-        String digits = name.startsWith(CHECKPOINT) ? name.substring(CHECKPOINT.length()) : "";
-        return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
+        return path.getName().equals(COMPLETE) ? -1 : Address.of(path).checkpointNumber();
     }
 
-    /** The number of a savepoint, which Flink counts together with the checkpoints of its job; 0 if it cannot be read. */
-    static long savepointNumber(Path savepoint) {
-        try (DataInputStream in = new DataInputStream(savepoint.getFileSystem().open(new Path(savepoint, COMPLETE)))) {
-            in.readLong(); // the magic number and the version of the format
+    /**
+     * The number of a savepoint, which Flink counts together with the checkpoints of its job.
+     *
+     * @throws StreamCorruptedException if the storage answered, and the savepoint is damaged
+     */
+    static long savepointNumber(Path savepoint) throws IOException {
+        Path metadata = new Path(savepoint, COMPLETE);
+        try (DataInputStream in = new DataInputStream(metadata.getFileSystem().open(metadata))) {
+            if (in.readInt() != Checkpoints.HEADER_MAGIC_NUMBER) {
+                throw new StreamCorruptedException(metadata + " is damaged: it does not begin as a snapshot does");
+            }
+            in.readInt(); // the version of the format
             return in.readLong();
-        } catch (IOException e) {
-            return 0;
+        } catch (EOFException e) {
+            throw new StreamCorruptedException(metadata + " is damaged: it is too short");
         }
     }
 

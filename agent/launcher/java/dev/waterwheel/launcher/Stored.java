@@ -1,14 +1,16 @@
 package dev.waterwheel.launcher;
 
 import java.io.IOException;
+import java.io.StreamCorruptedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
@@ -20,10 +22,16 @@ import org.apache.flink.core.fs.Path;
 public final class Stored {
     private static final int PARTS = 2000;
 
+    /** The name of a run's checkpoints, or of the savepoint of its stop. */
+    private static final Pattern COMMITTING = Pattern.compile("(?:savepoints/)?t([0-9]{1,9})[/-]r([0-9]{1,9})(?:-[0-9]+)?");
+
     private Stored() {}
 
     public static void main(String[] args) throws Exception {
-        Path job = new Path(args[0]);
+        Answer.give(list(new Path(args[0]), PARTS));
+    }
+
+    static Map<String, Object> list(Path job, int limit) throws IOException {
         Count count = new Count();
         List<Part> parts = new ArrayList<>();
         for (FileStatus savepoint : Snapshots.list(new Path(job, "savepoints"))) {
@@ -32,65 +40,43 @@ public final class Stored {
                 parts.add(new Part("savepoints/" + path.getName(), path, Snapshots.savepoint(path), true, count));
             }
         }
-        Set<String> checkpointed = new HashSet<>();
-        Map<String, FileStatus[]> voided = new HashMap<>();
+        Map<String, List<Part>> stops = parts.stream().filter(Part::canCommit).collect(Collectors.groupingBy(Part::writer));
         for (FileStatus term : Snapshots.list(job)) {
             if (!term.getPath().getName().matches("t[0-9]+")) {
                 continue;
             }
             for (FileStatus run : Snapshots.list(term.getPath())) {
                 if (run.getPath().getName().matches("r[0-9]+")) {
-                    Path path = run.getPath();
-                    String stops = "savepoints/" + term.getPath().getName() + "-" + path.getName();
-                    Path checkpoint = newest(path, records -> voided.put(stops, records));
-                    parts.add(new Part(term.getPath().getName() + "/" + path.getName(), path, checkpoint, false, count));
-                    if (checkpoint != null) {
-                        checkpointed.add(stops);
+                    String name = term.getPath().getName() + "/" + run.getPath().getName();
+                    FileStatus[] files = filesOfFirstJob(run.getPath());
+                    Path checkpoint = Snapshots.newestCheckpoint(files);
+                    parts.add(new Part(name, run.getPath(), checkpoint, false, count));
+                    for (Part stop : stops.getOrDefault(name, List.of())) {
+                        stop.placeAmong(files, checkpoint);
                     }
                 }
             }
         }
-        parts.sort(Comparator.comparingLong((Part part) -> part.at).reversed());
-        List<Map<String, Object>> told = new ArrayList<>();
-        for (Part part : parts.subList(0, Math.min(parts.size(), PARTS))) {
-            Map<String, Object> entry = part.told();
-            // If a run left a checkpoint and the savepoint of a stop, only their numbers tell which is newer.
-            if (part.snapshot != null && checkpointed.contains(stopped(part))) {
-                entry.put("number", Snapshots.savepointNumber(part.snapshot));
-            }
-            if (part.snapshot != null && part.name.matches("savepoints/t[0-9]+-r[0-9]+-[0-9]+") && voided.containsKey(stopped(part))) {
-                entry.put("void", Snapshots.isVoid(voided.get(stopped(part)), Snapshots.savepointNumber(part.snapshot)));
-            }
-            told.add(entry);
-        }
-        Answer.give(Map.of("stored", told, "more", parts.size() - told.size()));
+        List<Map<String, Object>> told = newest(parts, limit).stream().map(Part::told).collect(Collectors.toList());
+        return Map.of("stored", told, "more", parts.size() - told.size());
     }
 
-    /** The name of a stop's savepoint without its attempt. */
-    private static String stopped(Part part) {
-        return part.name.replaceFirst("-[0-9]+$", "");
+    /** The newest parts by their file times. Times can be wrong, so the limit never cuts off what a term continues from. */
+    private static List<Part> newest(List<Part> parts, int limit) {
+        Map<Integer, Integer> lastRuns = parts.stream().filter(Part::canCommit).collect(Collectors.toMap(Part::term, Part::run, Math::max));
+        Comparator<Part> byTime = Comparator.comparingLong((Part part) -> part.at).reversed();
+        Comparator<Part> lastRunsFirst = Comparator.comparing((Part part) -> part.canCommit() && part.run() == lastRuns.get(part.term()) ? part.term() : -1).reversed();
+        return parts.stream().sorted(lastRunsFirst.thenComparing(byTime)).limit(limit).sorted(byTime).collect(Collectors.toList());
     }
 
     /**
-     * The newest checkpoint of a run; null when there is none. Its program may have started several jobs. voided gets the files
-     * of a job that has void snapshots.
+     * The files in the checkpoint directory of a run's job. Its program may have started later jobs, whose ids count up from the
+     * first. No run continues from those.
      */
-    private static Path newest(Path run, Consumer<FileStatus[]> voided) throws IOException {
-        Path newest = null;
-        long at = -1;
-        for (FileStatus job : Snapshots.list(new Path(run, "checkpoints"))) {
-            FileStatus[] files = job.isDir() ? Snapshots.list(job.getPath()) : new FileStatus[0];
-            if (Stream.of(files).anyMatch(file -> file.getPath().getName().startsWith(Snapshots.VOID))) {
-                voided.accept(files);
-            }
-            Path found = Snapshots.newestCheckpoint(files);
-            long time = found == null ? -1 : Snapshots.completedAt(found);
-            if (found != null && time > at) {
-                newest = found;
-                at = time;
-            }
-        }
-        return newest;
+    private static FileStatus[] filesOfFirstJob(Path run) throws IOException {
+        Optional<Path> first = Stream.of(Snapshots.list(new Path(run, "checkpoints"))).filter(FileStatus::isDir).map(FileStatus::getPath)
+                .filter(path -> path.getName().matches("[0-9a-f]{32}")).min(Comparator.comparing(Path::getName));
+        return first.isPresent() ? Snapshots.list(first.get()) : new FileStatus[0];
     }
 
     /** Counts files in all parts together, and stops at a limit: there can be very many. */
@@ -123,10 +109,14 @@ public final class Stored {
         private final long bytes;
         private final long at;
         private final boolean partly;
+        private final Matcher committing;
+        private long number;
+        private boolean isVoid;
 
         Part(String name, Path directory, Path snapshot, boolean savepoint, Count count) throws IOException {
             long[] sum = new long[2];
             this.name = name;
+            this.committing = COMMITTING.matcher(name);
             this.snapshot = snapshot;
             this.savepoint = savepoint;
             this.partly = !count.add(directory, sum);
@@ -134,14 +124,46 @@ public final class Stored {
             this.at = snapshot == null ? sum[1] : Snapshots.completedAt(snapshot);
         }
 
+        /** Only such a part has a term, a run and a writer. */
+        boolean canCommit() {
+            return snapshot != null && !isVoid && committing.matches();
+        }
+
+        int term() {
+            return Integer.parseInt(committing.group(1));
+        }
+
+        int run() {
+            return Integer.parseInt(committing.group(2));
+        }
+
+        String writer() {
+            return "t" + term() + "/r" + run();
+        }
+
+        /** Only its number tells whether the savepoint of a stop is void, or newer than a checkpoint of its run. */
+        void placeAmong(FileStatus[] files, Path checkpoint) throws IOException {
+            if (checkpoint == null && Stream.of(files).noneMatch(file -> file.getPath().getName().startsWith(Snapshots.VOID))) {
+                return;
+            }
+            try {
+                number = Snapshots.savepointNumber(snapshot);
+                isVoid = Snapshots.isVoid(files, number);
+            } catch (StreamCorruptedException e) {
+                number = 0; // not known, so a failover asks a person. The list must work: it is needed to delete the savepoint
+            }
+        }
+
         Map<String, Object> told() {
             Map<String, Object> told = new HashMap<>();
             told.put("name", name);
-            told.put("path", snapshot == null ? "" : snapshot.toString());
+            told.put("path", snapshot == null ? "" : Address.of(snapshot).toString());
             told.put("savepoint", savepoint);
             told.put("at", at);
             told.put("bytes", bytes);
             told.put("partly", partly);
+            told.put("number", number);
+            told.put("void", isVoid);
             return told;
         }
     }
