@@ -115,7 +115,7 @@ func newMix(seed uint64) mix {
 func (m mix) play(t *testing.T) report {
 	t.Helper()
 	r := rand.New(rand.NewPCG(m.seed, 1))
-	return play(t, func(spec *flink.Spec) {
+	return playWithRoots(t, drawRoots(m.seed), func(spec *flink.Spec) {
 		spec.Snapshots, spec.Failover = retentions[r.IntN(len(retentions))], m.failover
 		if r.IntN(4) == 0 {
 			spec.Switch = flink.SwitchCold

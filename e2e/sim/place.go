@@ -245,10 +245,12 @@ func (p *Place) Exists(_ context.Context, path string) (bool, error) {
 
 // Newest implements reconcile.Snapshots.
 func (p *Place) Newest(_ context.Context, _ flink.Run, directory string) (flink.Snapshot, error) {
-	return p.Storage.newest(directory), nil
+	return p.Storage.newest(directory).Snapshot, nil
 }
 
 // Savepoint implements reconcile.Snapshots.
 func (p *Place) Savepoint(_ context.Context, _ flink.Run, directory string) (flink.Snapshot, error) {
-	return p.Storage.newest(directory), nil
+	f := p.Storage.newest(directory)
+	f.ID = f.Number
+	return f.Snapshot, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -82,8 +81,8 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 	err = r.call(endpoint, func(c *cluster) error {
 		g.Vertices = []flink.Vertex{{ID: "count", Name: "count", Parallelism: p.Parallelism}}
 		f, ok := r.place.Storage.files[flink.NormalizePath(snapshot)]
-		if directory, _, checkpoint := strings.Cut(snapshot, "/chk-"); checkpoint && !ok { // the launcher takes the newest beside it
-			if beside := r.place.Storage.below(directory); len(beside) > 0 {
+		if _, checkpoint := flink.CheckpointID(snapshot); checkpoint && !ok { // the launcher takes the newest beside it
+			if beside := r.place.Storage.below(flink.AddressOf(snapshot).Dir().String()); len(beside) > 0 {
 				f, ok = beside[0], true
 			}
 		}
@@ -132,8 +131,8 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 			j.end(flink.JobFailed, now)
 			return nil
 		}
-		if j.on && path != "" && !storage.down {
-			j.leaves(footprint{origin: path})
+		if j.on && !storage.down {
+			j.leaves(footprint{origin: cmp.Or(path, flink.FromNothing)})
 		}
 		if !j.passes(now) {
 			return nil

@@ -48,7 +48,13 @@ type scenario struct {
 }
 
 // play starts a job, lets it settle, runs steps, and checks how things end. Clusters have fences if the job says spec.failover.mode.
-func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r report) {
+func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) report {
+	t.Helper()
+	return playWithRoots(t, nil, first, steps)
+}
+
+// playWithRoots is play with a spelling of the state root for each cluster; nil: the default.
+func playWithRoots(t *testing.T, roots []string, first func(*flink.Spec), steps func(*scenario)) (r report) {
 	t.Helper()
 	dir := memoryDir(t)
 	defer os.RemoveAll(dir)
@@ -61,7 +67,7 @@ func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) (r repor
 		s.world, err = sim.New(t.Context(), dir, slog.New(slog.DiscardHandler))
 		s.must(err)
 		defer closeWorld(t, s.world)
-		s.begin(first)
+		s.begin(roots, first)
 		steps(s)
 		if !s.deleted {
 			s.end()
@@ -87,7 +93,7 @@ var longPath = regexp.MustCompile(`(file:/state/default|checkpoints)/[0-9a-f]{32
 
 func (r report) String() string { return longPath.ReplaceAllString(strings.Join(r.lines, "\n"), "") }
 
-func (s *scenario) begin(first func(*flink.Spec)) {
+func (s *scenario) begin(roots []string, first func(*flink.Spec)) {
 	spec := wire.SpecFromProto(sim.Manifest(jobName, "north", 1).GetSpec())
 	spec.Checkpointing.Interval, spec.Settle, spec.TaskManager.Memory = "10s", settle.String(), "1Gi"
 	s.setProgram(&spec, sim.Works)
@@ -102,11 +108,17 @@ func (s *scenario) begin(first func(*flink.Spec)) {
 	for i, name := range clusterNames {
 		_, err := s.world.Join(s.t.Context(), name, func(m *sim.Member) {
 			m.Place.Tools, m.Place.Fences, m.Place.Storage = true, fences, s.storage
+			if roots != nil {
+				m.Config().StateStorage.Root = roots[i]
+			}
 			m.Link.Beat = time.Millisecond + time.Duration(37+46*i)
 			m.Jitter = func() float64 { return float64(i+1) / 7 }
 			s.oracle.with(func() { s.oracle.clusters[m.Place] = name })
 		})
 		s.must(err)
+	}
+	if roots != nil {
+		s.log("The clusters spell the state root %q.", roots)
 	}
 	time.Sleep(time.Second)
 	spec = flink.Default(spec)

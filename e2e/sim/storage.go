@@ -3,7 +3,6 @@ package sim
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -87,10 +86,11 @@ func (s *Storage) Files(directory string) []File {
 }
 
 func (s *Storage) below(directory string) []File {
-	directory = flink.NormalizePath(directory)
+	dir := flink.AddressOf(directory)
 	var found []File
 	for path, f := range s.files {
-		if rest, ok := strings.CutPrefix(path, directory); ok && (rest == "" || rest[0] == '/') {
+		at := flink.AddressOf(path)
+		if _, below := at.Below(dir); below || at == dir {
 			found = append(found, f)
 		}
 	}
@@ -98,9 +98,9 @@ func (s *Storage) below(directory string) []File {
 	return found
 }
 
-func (s *Storage) newest(directory string) flink.Snapshot {
+func (s *Storage) newest(directory string) File {
 	if files := s.Files(directory); len(files) > 0 {
-		return files[0].Snapshot
+		return files[0]
 	}
-	return flink.Snapshot{}
+	return File{}
 }

@@ -33,7 +33,8 @@ func (t Tools) Secrets(_ context.Context, endpoint, salt string, _, _ []string) 
 
 // Part is the name under which a file is listed and deleted, such as t1/r3 or savepoints/t1-r3-0.
 func (f File) Part() string {
-	_, below, _ := strings.Cut(f.Path, "/"+f.Run.UID+"/")
+	at := flink.AddressOf(f.Path)
+	below, _ := at.Below(at.JobDirectory(f.Run.UID))
 	names := strings.Split(below, "/")
 	return strings.Join(names[:min(2, len(names))], "/")
 }
@@ -68,7 +69,7 @@ func (t Tools) Delete(_ context.Context, endpoint, directory string, names []str
 // Copy implements snapshots.Flink.
 func (t Tools) Copy(_ context.Context, endpoint, from, to string) (bool, error) {
 	err := t.call(endpoint, func(*cluster) error {
-		f, ok := t.place.Storage.files[from]
+		f, ok := t.place.Storage.files[flink.NormalizePath(from)]
 		if !ok {
 			return errors.New("no such directory")
 		}
