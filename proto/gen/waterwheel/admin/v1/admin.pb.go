@@ -1019,6 +1019,7 @@ type GetRecoveryResponse struct {
 	xxx_hidden_Clusters *[]*UnconfirmedCluster `protobuf:"bytes,1,rep,name=clusters"`
 	xxx_hidden_Jobs     *[]*UnclearJob         `protobuf:"bytes,2,rep,name=jobs"`
 	xxx_hidden_MoreJobs int32                  `protobuf:"varint,3,opt,name=more_jobs,json=moreJobs"`
+	xxx_hidden_Lost     *LostChanges           `protobuf:"bytes,4,opt,name=lost"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -1073,6 +1074,13 @@ func (x *GetRecoveryResponse) GetMoreJobs() int32 {
 	return 0
 }
 
+func (x *GetRecoveryResponse) GetLost() *LostChanges {
+	if x != nil {
+		return x.xxx_hidden_Lost
+	}
+	return nil
+}
+
 func (x *GetRecoveryResponse) SetClusters(v []*UnconfirmedCluster) {
 	x.xxx_hidden_Clusters = &v
 }
@@ -1085,6 +1093,21 @@ func (x *GetRecoveryResponse) SetMoreJobs(v int32) {
 	x.xxx_hidden_MoreJobs = v
 }
 
+func (x *GetRecoveryResponse) SetLost(v *LostChanges) {
+	x.xxx_hidden_Lost = v
+}
+
+func (x *GetRecoveryResponse) HasLost() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Lost != nil
+}
+
+func (x *GetRecoveryResponse) ClearLost() {
+	x.xxx_hidden_Lost = nil
+}
+
 type GetRecoveryResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1093,6 +1116,8 @@ type GetRecoveryResponse_builder struct {
 	Jobs []*UnclearJob
 	// How many unclear jobs are not listed.
 	MoreJobs int32
+	// Unset if the hub has found no loss in the last 30 days.
+	Lost *LostChanges
 }
 
 func (b0 GetRecoveryResponse_builder) Build() *GetRecoveryResponse {
@@ -1102,6 +1127,107 @@ func (b0 GetRecoveryResponse_builder) Build() *GetRecoveryResponse {
 	x.xxx_hidden_Clusters = &b.Clusters
 	x.xxx_hidden_Jobs = &b.Jobs
 	x.xxx_hidden_MoreJobs = b.MoreJobs
+	x.xxx_hidden_Lost = b.Lost
+	return m0
+}
+
+// LostChanges says that the hub was restored, or that its store has lost commits.
+type LostChanges struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_FoundAt *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=found_at,json=foundAt"`
+	xxx_hidden_Message string                 `protobuf:"bytes,2,opt,name=message"`
+	xxx_hidden_Repeat  []string               `protobuf:"bytes,3,rep,name=repeat"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *LostChanges) Reset() {
+	*x = LostChanges{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LostChanges) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LostChanges) ProtoMessage() {}
+
+func (x *LostChanges) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *LostChanges) GetFoundAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_FoundAt
+	}
+	return nil
+}
+
+func (x *LostChanges) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *LostChanges) GetRepeat() []string {
+	if x != nil {
+		return x.xxx_hidden_Repeat
+	}
+	return nil
+}
+
+func (x *LostChanges) SetFoundAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_FoundAt = v
+}
+
+func (x *LostChanges) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+func (x *LostChanges) SetRepeat(v []string) {
+	x.xxx_hidden_Repeat = v
+}
+
+func (x *LostChanges) HasFoundAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_FoundAt != nil
+}
+
+func (x *LostChanges) ClearFoundAt() {
+	x.xxx_hidden_FoundAt = nil
+}
+
+type LostChanges_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// When the hub found that out.
+	FoundAt *timestamppb.Timestamp
+	// What happened.
+	Message string
+	// What no agent can return, and a person has to do again.
+	Repeat []string
+}
+
+func (b0 LostChanges_builder) Build() *LostChanges {
+	m0 := &LostChanges{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_FoundAt = b.FoundAt
+	x.xxx_hidden_Message = b.Message
+	x.xxx_hidden_Repeat = b.Repeat
 	return m0
 }
 
@@ -1118,7 +1244,7 @@ type UnconfirmedCluster struct {
 
 func (x *UnconfirmedCluster) Reset() {
 	*x = UnconfirmedCluster{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1130,7 +1256,7 @@ func (x *UnconfirmedCluster) String() string {
 func (*UnconfirmedCluster) ProtoMessage() {}
 
 func (x *UnconfirmedCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1223,7 +1349,7 @@ type UnclearJob struct {
 
 func (x *UnclearJob) Reset() {
 	*x = UnclearJob{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1235,7 +1361,7 @@ func (x *UnclearJob) String() string {
 func (*UnclearJob) ProtoMessage() {}
 
 func (x *UnclearJob) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1350,7 +1476,7 @@ type SettleJobRequest struct {
 
 func (x *SettleJobRequest) Reset() {
 	*x = SettleJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1362,7 +1488,7 @@ func (x *SettleJobRequest) String() string {
 func (*SettleJobRequest) ProtoMessage() {}
 
 func (x *SettleJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1436,7 +1562,7 @@ type SettleJobResponse struct {
 
 func (x *SettleJobResponse) Reset() {
 	*x = SettleJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1448,7 +1574,7 @@ func (x *SettleJobResponse) String() string {
 func (*SettleJobResponse) ProtoMessage() {}
 
 func (x *SettleJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1620,7 @@ type SkipClusterRequest struct {
 
 func (x *SkipClusterRequest) Reset() {
 	*x = SkipClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1506,7 +1632,7 @@ func (x *SkipClusterRequest) String() string {
 func (*SkipClusterRequest) ProtoMessage() {}
 
 func (x *SkipClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1676,7 @@ type SkipClusterResponse struct {
 
 func (x *SkipClusterResponse) Reset() {
 	*x = SkipClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1688,7 @@ func (x *SkipClusterResponse) String() string {
 func (*SkipClusterResponse) ProtoMessage() {}
 
 func (x *SkipClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1744,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1630,7 +1756,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2060,7 +2186,7 @@ type Drain struct {
 
 func (x *Drain) Reset() {
 	*x = Drain{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2072,7 +2198,7 @@ func (x *Drain) String() string {
 func (*Drain) ProtoMessage() {}
 
 func (x *Drain) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2195,7 +2321,7 @@ type PlannedMove struct {
 
 func (x *PlannedMove) Reset() {
 	*x = PlannedMove{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2207,7 +2333,7 @@ func (x *PlannedMove) String() string {
 func (*PlannedMove) ProtoMessage() {}
 
 func (x *PlannedMove) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2443,7 +2569,7 @@ type UpdateClusterRequest struct {
 
 func (x *UpdateClusterRequest) Reset() {
 	*x = UpdateClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2455,7 +2581,7 @@ func (x *UpdateClusterRequest) String() string {
 func (*UpdateClusterRequest) ProtoMessage() {}
 
 func (x *UpdateClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2557,7 +2683,7 @@ type UpdateClusterResponse struct {
 
 func (x *UpdateClusterResponse) Reset() {
 	*x = UpdateClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2569,7 +2695,7 @@ func (x *UpdateClusterResponse) String() string {
 func (*UpdateClusterResponse) ProtoMessage() {}
 
 func (x *UpdateClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2630,7 +2756,7 @@ type DrainClusterRequest struct {
 
 func (x *DrainClusterRequest) Reset() {
 	*x = DrainClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2642,7 +2768,7 @@ func (x *DrainClusterRequest) String() string {
 func (*DrainClusterRequest) ProtoMessage() {}
 
 func (x *DrainClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2757,7 +2883,7 @@ type DrainClusterResponse struct {
 
 func (x *DrainClusterResponse) Reset() {
 	*x = DrainClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2769,7 +2895,7 @@ func (x *DrainClusterResponse) String() string {
 func (*DrainClusterResponse) ProtoMessage() {}
 
 func (x *DrainClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2845,7 +2971,7 @@ type FailOverClusterRequest struct {
 
 func (x *FailOverClusterRequest) Reset() {
 	*x = FailOverClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2857,7 +2983,7 @@ func (x *FailOverClusterRequest) String() string {
 func (*FailOverClusterRequest) ProtoMessage() {}
 
 func (x *FailOverClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2958,7 +3084,7 @@ type FailOverClusterResponse struct {
 
 func (x *FailOverClusterResponse) Reset() {
 	*x = FailOverClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2970,7 +3096,7 @@ func (x *FailOverClusterResponse) String() string {
 func (*FailOverClusterResponse) ProtoMessage() {}
 
 func (x *FailOverClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3018,7 +3144,7 @@ type RebalanceClustersRequest struct {
 
 func (x *RebalanceClustersRequest) Reset() {
 	*x = RebalanceClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3030,7 +3156,7 @@ func (x *RebalanceClustersRequest) String() string {
 func (*RebalanceClustersRequest) ProtoMessage() {}
 
 func (x *RebalanceClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3089,7 +3215,7 @@ type RebalanceClustersResponse struct {
 
 func (x *RebalanceClustersResponse) Reset() {
 	*x = RebalanceClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3101,7 +3227,7 @@ func (x *RebalanceClustersResponse) String() string {
 func (*RebalanceClustersResponse) ProtoMessage() {}
 
 func (x *RebalanceClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3151,7 +3277,7 @@ type InviteClusterRequest struct {
 
 func (x *InviteClusterRequest) Reset() {
 	*x = InviteClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3163,7 +3289,7 @@ func (x *InviteClusterRequest) String() string {
 func (*InviteClusterRequest) ProtoMessage() {}
 
 func (x *InviteClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3260,7 +3386,7 @@ type InviteClusterResponse struct {
 
 func (x *InviteClusterResponse) Reset() {
 	*x = InviteClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3272,7 +3398,7 @@ func (x *InviteClusterResponse) String() string {
 func (*InviteClusterResponse) ProtoMessage() {}
 
 func (x *InviteClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3462,7 +3588,7 @@ type ListClustersRequest struct {
 
 func (x *ListClustersRequest) Reset() {
 	*x = ListClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3474,7 +3600,7 @@ func (x *ListClustersRequest) String() string {
 func (*ListClustersRequest) ProtoMessage() {}
 
 func (x *ListClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3506,7 +3632,7 @@ type ListClustersResponse struct {
 
 func (x *ListClustersResponse) Reset() {
 	*x = ListClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3518,7 +3644,7 @@ func (x *ListClustersResponse) String() string {
 func (*ListClustersResponse) ProtoMessage() {}
 
 func (x *ListClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3565,7 +3691,7 @@ type GetClusterRequest struct {
 
 func (x *GetClusterRequest) Reset() {
 	*x = GetClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3577,7 +3703,7 @@ func (x *GetClusterRequest) String() string {
 func (*GetClusterRequest) ProtoMessage() {}
 
 func (x *GetClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3622,7 +3748,7 @@ type GetClusterResponse struct {
 
 func (x *GetClusterResponse) Reset() {
 	*x = GetClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3634,7 +3760,7 @@ func (x *GetClusterResponse) String() string {
 func (*GetClusterResponse) ProtoMessage() {}
 
 func (x *GetClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3691,7 +3817,7 @@ type RemoveClusterRequest struct {
 
 func (x *RemoveClusterRequest) Reset() {
 	*x = RemoveClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3703,7 +3829,7 @@ func (x *RemoveClusterRequest) String() string {
 func (*RemoveClusterRequest) ProtoMessage() {}
 
 func (x *RemoveClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3760,7 +3886,7 @@ type RemoveClusterResponse struct {
 
 func (x *RemoveClusterResponse) Reset() {
 	*x = RemoveClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3772,7 +3898,7 @@ func (x *RemoveClusterResponse) String() string {
 func (*RemoveClusterResponse) ProtoMessage() {}
 
 func (x *RemoveClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3804,7 +3930,7 @@ type ApplyJobRequest struct {
 
 func (x *ApplyJobRequest) Reset() {
 	*x = ApplyJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3816,7 +3942,7 @@ func (x *ApplyJobRequest) String() string {
 func (*ApplyJobRequest) ProtoMessage() {}
 
 func (x *ApplyJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3874,7 +4000,7 @@ type ApplyJobResponse struct {
 
 func (x *ApplyJobResponse) Reset() {
 	*x = ApplyJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3886,7 +4012,7 @@ func (x *ApplyJobResponse) String() string {
 func (*ApplyJobResponse) ProtoMessage() {}
 
 func (x *ApplyJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3970,7 +4096,7 @@ type ApplyJobsRequest struct {
 
 func (x *ApplyJobsRequest) Reset() {
 	*x = ApplyJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3982,7 +4108,7 @@ func (x *ApplyJobsRequest) String() string {
 func (*ApplyJobsRequest) ProtoMessage() {}
 
 func (x *ApplyJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4029,7 +4155,7 @@ type ApplyJobsResponse struct {
 
 func (x *ApplyJobsResponse) Reset() {
 	*x = ApplyJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4041,7 +4167,7 @@ func (x *ApplyJobsResponse) String() string {
 func (*ApplyJobsResponse) ProtoMessage() {}
 
 func (x *ApplyJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4090,7 +4216,7 @@ type ApplyJobsAnswer struct {
 
 func (x *ApplyJobsAnswer) Reset() {
 	*x = ApplyJobsAnswer{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4102,7 +4228,7 @@ func (x *ApplyJobsAnswer) String() string {
 func (*ApplyJobsAnswer) ProtoMessage() {}
 
 func (x *ApplyJobsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4186,7 +4312,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4198,7 +4324,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4272,7 +4398,7 @@ type PreviewJobRequest struct {
 
 func (x *PreviewJobRequest) Reset() {
 	*x = PreviewJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4284,7 +4410,7 @@ func (x *PreviewJobRequest) String() string {
 func (*PreviewJobRequest) ProtoMessage() {}
 
 func (x *PreviewJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4342,7 +4468,7 @@ type PreviewJobResponse struct {
 
 func (x *PreviewJobResponse) Reset() {
 	*x = PreviewJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4354,7 +4480,7 @@ func (x *PreviewJobResponse) String() string {
 func (*PreviewJobResponse) ProtoMessage() {}
 
 func (x *PreviewJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4431,7 +4557,7 @@ type CheckJobRequest struct {
 
 func (x *CheckJobRequest) Reset() {
 	*x = CheckJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4443,7 +4569,7 @@ func (x *CheckJobRequest) String() string {
 func (*CheckJobRequest) ProtoMessage() {}
 
 func (x *CheckJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4524,7 +4650,7 @@ type CheckJobResponse struct {
 
 func (x *CheckJobResponse) Reset() {
 	*x = CheckJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4536,7 +4662,7 @@ func (x *CheckJobResponse) String() string {
 func (*CheckJobResponse) ProtoMessage() {}
 
 func (x *CheckJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4585,7 +4711,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4597,7 +4723,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4671,7 +4797,7 @@ type GetJobRequest struct {
 
 func (x *GetJobRequest) Reset() {
 	*x = GetJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4683,7 +4809,7 @@ func (x *GetJobRequest) String() string {
 func (*GetJobRequest) ProtoMessage() {}
 
 func (x *GetJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4741,7 +4867,7 @@ type GetJobResponse struct {
 
 func (x *GetJobResponse) Reset() {
 	*x = GetJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4753,7 +4879,7 @@ func (x *GetJobResponse) String() string {
 func (*GetJobResponse) ProtoMessage() {}
 
 func (x *GetJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4815,7 +4941,7 @@ type ListJobsRequest struct {
 
 func (x *ListJobsRequest) Reset() {
 	*x = ListJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4827,7 +4953,7 @@ func (x *ListJobsRequest) String() string {
 func (*ListJobsRequest) ProtoMessage() {}
 
 func (x *ListJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4974,7 +5100,7 @@ type JobFilter struct {
 
 func (x *JobFilter) Reset() {
 	*x = JobFilter{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4986,7 +5112,7 @@ func (x *JobFilter) String() string {
 func (*JobFilter) ProtoMessage() {}
 
 func (x *JobFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5118,7 +5244,7 @@ type ListJobsResponse struct {
 
 func (x *ListJobsResponse) Reset() {
 	*x = ListJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5130,7 +5256,7 @@ func (x *ListJobsResponse) String() string {
 func (*ListJobsResponse) ProtoMessage() {}
 
 func (x *ListJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5236,7 +5362,7 @@ type JobCounts struct {
 
 func (x *JobCounts) Reset() {
 	*x = JobCounts{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5248,7 +5374,7 @@ func (x *JobCounts) String() string {
 func (*JobCounts) ProtoMessage() {}
 
 func (x *JobCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5376,7 +5502,7 @@ type ListJobVersionsRequest struct {
 
 func (x *ListJobVersionsRequest) Reset() {
 	*x = ListJobVersionsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5388,7 +5514,7 @@ func (x *ListJobVersionsRequest) String() string {
 func (*ListJobVersionsRequest) ProtoMessage() {}
 
 func (x *ListJobVersionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5446,7 +5572,7 @@ type ListJobVersionsResponse struct {
 
 func (x *ListJobVersionsResponse) Reset() {
 	*x = ListJobVersionsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5458,7 +5584,7 @@ func (x *ListJobVersionsResponse) String() string {
 func (*ListJobVersionsResponse) ProtoMessage() {}
 
 func (x *ListJobVersionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5509,7 +5635,7 @@ type JobVersion struct {
 
 func (x *JobVersion) Reset() {
 	*x = JobVersion{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5521,7 +5647,7 @@ func (x *JobVersion) String() string {
 func (*JobVersion) ProtoMessage() {}
 
 func (x *JobVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5649,7 +5775,7 @@ type DeleteJobRequest struct {
 
 func (x *DeleteJobRequest) Reset() {
 	*x = DeleteJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5661,7 +5787,7 @@ func (x *DeleteJobRequest) String() string {
 func (*DeleteJobRequest) ProtoMessage() {}
 
 func (x *DeleteJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5763,7 +5889,7 @@ type DeleteJobResponse struct {
 
 func (x *DeleteJobResponse) Reset() {
 	*x = DeleteJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5775,7 +5901,7 @@ func (x *DeleteJobResponse) String() string {
 func (*DeleteJobResponse) ProtoMessage() {}
 
 func (x *DeleteJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5835,7 +5961,7 @@ type RestartJobRequest struct {
 
 func (x *RestartJobRequest) Reset() {
 	*x = RestartJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5847,7 +5973,7 @@ func (x *RestartJobRequest) String() string {
 func (*RestartJobRequest) ProtoMessage() {}
 
 func (x *RestartJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5948,7 +6074,7 @@ type RestartJobResponse struct {
 
 func (x *RestartJobResponse) Reset() {
 	*x = RestartJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5960,7 +6086,7 @@ func (x *RestartJobResponse) String() string {
 func (*RestartJobResponse) ProtoMessage() {}
 
 func (x *RestartJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6020,7 +6146,7 @@ type AnswerDecisionRequest struct {
 
 func (x *AnswerDecisionRequest) Reset() {
 	*x = AnswerDecisionRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6032,7 +6158,7 @@ func (x *AnswerDecisionRequest) String() string {
 func (*AnswerDecisionRequest) ProtoMessage() {}
 
 func (x *AnswerDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6148,7 +6274,7 @@ type AnswerDecisionResponse struct {
 
 func (x *AnswerDecisionResponse) Reset() {
 	*x = AnswerDecisionResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6160,7 +6286,7 @@ func (x *AnswerDecisionResponse) String() string {
 func (*AnswerDecisionResponse) ProtoMessage() {}
 
 func (x *AnswerDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6250,7 +6376,7 @@ type MoveJobRequest struct {
 
 func (x *MoveJobRequest) Reset() {
 	*x = MoveJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6262,7 +6388,7 @@ func (x *MoveJobRequest) String() string {
 func (*MoveJobRequest) ProtoMessage() {}
 
 func (x *MoveJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6364,7 +6490,7 @@ type MoveJobResponse struct {
 
 func (x *MoveJobResponse) Reset() {
 	*x = MoveJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6376,7 +6502,7 @@ func (x *MoveJobResponse) String() string {
 func (*MoveJobResponse) ProtoMessage() {}
 
 func (x *MoveJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6458,7 +6584,7 @@ type ExplainPlacementRequest struct {
 
 func (x *ExplainPlacementRequest) Reset() {
 	*x = ExplainPlacementRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6470,7 +6596,7 @@ func (x *ExplainPlacementRequest) String() string {
 func (*ExplainPlacementRequest) ProtoMessage() {}
 
 func (x *ExplainPlacementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6528,7 +6654,7 @@ type ExplainPlacementResponse struct {
 
 func (x *ExplainPlacementResponse) Reset() {
 	*x = ExplainPlacementResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6540,7 +6666,7 @@ func (x *ExplainPlacementResponse) String() string {
 func (*ExplainPlacementResponse) ProtoMessage() {}
 
 func (x *ExplainPlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6591,7 +6717,7 @@ type Candidate struct {
 
 func (x *Candidate) Reset() {
 	*x = Candidate{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6603,7 +6729,7 @@ func (x *Candidate) String() string {
 func (*Candidate) ProtoMessage() {}
 
 func (x *Candidate) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6691,7 +6817,7 @@ type GetJobFiguresRequest struct {
 
 func (x *GetJobFiguresRequest) Reset() {
 	*x = GetJobFiguresRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6703,7 +6829,7 @@ func (x *GetJobFiguresRequest) String() string {
 func (*GetJobFiguresRequest) ProtoMessage() {}
 
 func (x *GetJobFiguresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6762,7 +6888,7 @@ type GetJobFiguresResponse struct {
 
 func (x *GetJobFiguresResponse) Reset() {
 	*x = GetJobFiguresResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6774,7 +6900,7 @@ func (x *GetJobFiguresResponse) String() string {
 func (*GetJobFiguresResponse) ProtoMessage() {}
 
 func (x *GetJobFiguresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6839,7 +6965,7 @@ type ListSnapshotsRequest struct {
 
 func (x *ListSnapshotsRequest) Reset() {
 	*x = ListSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6851,7 +6977,7 @@ func (x *ListSnapshotsRequest) String() string {
 func (*ListSnapshotsRequest) ProtoMessage() {}
 
 func (x *ListSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6909,7 +7035,7 @@ type ListSnapshotsResponse struct {
 
 func (x *ListSnapshotsResponse) Reset() {
 	*x = ListSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7047,7 @@ func (x *ListSnapshotsResponse) String() string {
 func (*ListSnapshotsResponse) ProtoMessage() {}
 
 func (x *ListSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6980,7 +7106,7 @@ type CreateSnapshotRequest struct {
 
 func (x *CreateSnapshotRequest) Reset() {
 	*x = CreateSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6992,7 +7118,7 @@ func (x *CreateSnapshotRequest) String() string {
 func (*CreateSnapshotRequest) ProtoMessage() {}
 
 func (x *CreateSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7075,7 +7201,7 @@ type CreateSnapshotResponse struct {
 
 func (x *CreateSnapshotResponse) Reset() {
 	*x = CreateSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7087,7 +7213,7 @@ func (x *CreateSnapshotResponse) String() string {
 func (*CreateSnapshotResponse) ProtoMessage() {}
 
 func (x *CreateSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7137,7 +7263,7 @@ type ExportSnapshotRequest struct {
 
 func (x *ExportSnapshotRequest) Reset() {
 	*x = ExportSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7149,7 +7275,7 @@ func (x *ExportSnapshotRequest) String() string {
 func (*ExportSnapshotRequest) ProtoMessage() {}
 
 func (x *ExportSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7260,7 +7386,7 @@ type ExportSnapshotResponse struct {
 
 func (x *ExportSnapshotResponse) Reset() {
 	*x = ExportSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7272,7 +7398,7 @@ func (x *ExportSnapshotResponse) String() string {
 func (*ExportSnapshotResponse) ProtoMessage() {}
 
 func (x *ExportSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7319,7 +7445,7 @@ type DeleteSnapshotsRequest struct {
 
 func (x *DeleteSnapshotsRequest) Reset() {
 	*x = DeleteSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7331,7 +7457,7 @@ func (x *DeleteSnapshotsRequest) String() string {
 func (*DeleteSnapshotsRequest) ProtoMessage() {}
 
 func (x *DeleteSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7402,7 +7528,7 @@ type DeleteSnapshotsResponse struct {
 
 func (x *DeleteSnapshotsResponse) Reset() {
 	*x = DeleteSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7414,7 +7540,7 @@ func (x *DeleteSnapshotsResponse) String() string {
 func (*DeleteSnapshotsResponse) ProtoMessage() {}
 
 func (x *DeleteSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7450,7 +7576,7 @@ type PruneSnapshotsRequest struct {
 
 func (x *PruneSnapshotsRequest) Reset() {
 	*x = PruneSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7462,7 +7588,7 @@ func (x *PruneSnapshotsRequest) String() string {
 func (*PruneSnapshotsRequest) ProtoMessage() {}
 
 func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7573,7 +7699,7 @@ type PruneSnapshotsResponse struct {
 
 func (x *PruneSnapshotsResponse) Reset() {
 	*x = PruneSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7585,7 +7711,7 @@ func (x *PruneSnapshotsResponse) String() string {
 func (*PruneSnapshotsResponse) ProtoMessage() {}
 
 func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7631,7 +7757,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7643,7 +7769,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7692,7 +7818,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7704,7 +7830,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7813,11 +7939,16 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04size\x18\x01 \x01(\x03R\x04size\x12\x16\n" +
 	"\x06sha256\x18\x02 \x01(\fR\x06sha256\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\"\x14\n" +
-	"\x12GetRecoveryRequest\"\xac\x01\n" +
+	"\x12GetRecoveryRequest\"\xe2\x01\n" +
 	"\x13GetRecoveryResponse\x12C\n" +
 	"\bclusters\x18\x01 \x03(\v2'.waterwheel.admin.v1.UnconfirmedClusterR\bclusters\x123\n" +
 	"\x04jobs\x18\x02 \x03(\v2\x1f.waterwheel.admin.v1.UnclearJobR\x04jobs\x12\x1b\n" +
-	"\tmore_jobs\x18\x03 \x01(\x05R\bmoreJobs\"p\n" +
+	"\tmore_jobs\x18\x03 \x01(\x05R\bmoreJobs\x124\n" +
+	"\x04lost\x18\x04 \x01(\v2 .waterwheel.admin.v1.LostChangesR\x04lost\"v\n" +
+	"\vLostChanges\x125\n" +
+	"\bfound_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\afoundAt\x12\x18\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
+	"\x06repeat\x18\x03 \x03(\tR\x06repeat\"p\n" +
 	"\x12UnconfirmedCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04jobs\x18\x02 \x01(\x05R\x04jobs\x12\x18\n" +
@@ -8184,7 +8315,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 87)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 88)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -8200,223 +8331,226 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*BackupSummary)(nil),             // 11: waterwheel.admin.v1.BackupSummary
 	(*GetRecoveryRequest)(nil),        // 12: waterwheel.admin.v1.GetRecoveryRequest
 	(*GetRecoveryResponse)(nil),       // 13: waterwheel.admin.v1.GetRecoveryResponse
-	(*UnconfirmedCluster)(nil),        // 14: waterwheel.admin.v1.UnconfirmedCluster
-	(*UnclearJob)(nil),                // 15: waterwheel.admin.v1.UnclearJob
-	(*SettleJobRequest)(nil),          // 16: waterwheel.admin.v1.SettleJobRequest
-	(*SettleJobResponse)(nil),         // 17: waterwheel.admin.v1.SettleJobResponse
-	(*SkipClusterRequest)(nil),        // 18: waterwheel.admin.v1.SkipClusterRequest
-	(*SkipClusterResponse)(nil),       // 19: waterwheel.admin.v1.SkipClusterResponse
-	(*Cluster)(nil),                   // 20: waterwheel.admin.v1.Cluster
-	(*Drain)(nil),                     // 21: waterwheel.admin.v1.Drain
-	(*PlannedMove)(nil),               // 22: waterwheel.admin.v1.PlannedMove
-	(*UpdateClusterRequest)(nil),      // 23: waterwheel.admin.v1.UpdateClusterRequest
-	(*UpdateClusterResponse)(nil),     // 24: waterwheel.admin.v1.UpdateClusterResponse
-	(*DrainClusterRequest)(nil),       // 25: waterwheel.admin.v1.DrainClusterRequest
-	(*DrainClusterResponse)(nil),      // 26: waterwheel.admin.v1.DrainClusterResponse
-	(*FailOverClusterRequest)(nil),    // 27: waterwheel.admin.v1.FailOverClusterRequest
-	(*FailOverClusterResponse)(nil),   // 28: waterwheel.admin.v1.FailOverClusterResponse
-	(*RebalanceClustersRequest)(nil),  // 29: waterwheel.admin.v1.RebalanceClustersRequest
-	(*RebalanceClustersResponse)(nil), // 30: waterwheel.admin.v1.RebalanceClustersResponse
-	(*InviteClusterRequest)(nil),      // 31: waterwheel.admin.v1.InviteClusterRequest
-	(*InviteClusterResponse)(nil),     // 32: waterwheel.admin.v1.InviteClusterResponse
-	(*ListClustersRequest)(nil),       // 33: waterwheel.admin.v1.ListClustersRequest
-	(*ListClustersResponse)(nil),      // 34: waterwheel.admin.v1.ListClustersResponse
-	(*GetClusterRequest)(nil),         // 35: waterwheel.admin.v1.GetClusterRequest
-	(*GetClusterResponse)(nil),        // 36: waterwheel.admin.v1.GetClusterResponse
-	(*RemoveClusterRequest)(nil),      // 37: waterwheel.admin.v1.RemoveClusterRequest
-	(*RemoveClusterResponse)(nil),     // 38: waterwheel.admin.v1.RemoveClusterResponse
-	(*ApplyJobRequest)(nil),           // 39: waterwheel.admin.v1.ApplyJobRequest
-	(*ApplyJobResponse)(nil),          // 40: waterwheel.admin.v1.ApplyJobResponse
-	(*ApplyJobsRequest)(nil),          // 41: waterwheel.admin.v1.ApplyJobsRequest
-	(*ApplyJobsResponse)(nil),         // 42: waterwheel.admin.v1.ApplyJobsResponse
-	(*ApplyJobsAnswer)(nil),           // 43: waterwheel.admin.v1.ApplyJobsAnswer
-	(*Refusal)(nil),                   // 44: waterwheel.admin.v1.Refusal
-	(*PreviewJobRequest)(nil),         // 45: waterwheel.admin.v1.PreviewJobRequest
-	(*PreviewJobResponse)(nil),        // 46: waterwheel.admin.v1.PreviewJobResponse
-	(*CheckJobRequest)(nil),           // 47: waterwheel.admin.v1.CheckJobRequest
-	(*CheckJobResponse)(nil),          // 48: waterwheel.admin.v1.CheckJobResponse
-	(*FieldChange)(nil),               // 49: waterwheel.admin.v1.FieldChange
-	(*GetJobRequest)(nil),             // 50: waterwheel.admin.v1.GetJobRequest
-	(*GetJobResponse)(nil),            // 51: waterwheel.admin.v1.GetJobResponse
-	(*ListJobsRequest)(nil),           // 52: waterwheel.admin.v1.ListJobsRequest
-	(*JobFilter)(nil),                 // 53: waterwheel.admin.v1.JobFilter
-	(*ListJobsResponse)(nil),          // 54: waterwheel.admin.v1.ListJobsResponse
-	(*JobCounts)(nil),                 // 55: waterwheel.admin.v1.JobCounts
-	(*ListJobVersionsRequest)(nil),    // 56: waterwheel.admin.v1.ListJobVersionsRequest
-	(*ListJobVersionsResponse)(nil),   // 57: waterwheel.admin.v1.ListJobVersionsResponse
-	(*JobVersion)(nil),                // 58: waterwheel.admin.v1.JobVersion
-	(*DeleteJobRequest)(nil),          // 59: waterwheel.admin.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),         // 60: waterwheel.admin.v1.DeleteJobResponse
-	(*RestartJobRequest)(nil),         // 61: waterwheel.admin.v1.RestartJobRequest
-	(*RestartJobResponse)(nil),        // 62: waterwheel.admin.v1.RestartJobResponse
-	(*AnswerDecisionRequest)(nil),     // 63: waterwheel.admin.v1.AnswerDecisionRequest
-	(*AnswerDecisionResponse)(nil),    // 64: waterwheel.admin.v1.AnswerDecisionResponse
-	(*MoveJobRequest)(nil),            // 65: waterwheel.admin.v1.MoveJobRequest
-	(*MoveJobResponse)(nil),           // 66: waterwheel.admin.v1.MoveJobResponse
-	(*ExplainPlacementRequest)(nil),   // 67: waterwheel.admin.v1.ExplainPlacementRequest
-	(*ExplainPlacementResponse)(nil),  // 68: waterwheel.admin.v1.ExplainPlacementResponse
-	(*Candidate)(nil),                 // 69: waterwheel.admin.v1.Candidate
-	(*GetJobFiguresRequest)(nil),      // 70: waterwheel.admin.v1.GetJobFiguresRequest
-	(*GetJobFiguresResponse)(nil),     // 71: waterwheel.admin.v1.GetJobFiguresResponse
-	(*ListSnapshotsRequest)(nil),      // 72: waterwheel.admin.v1.ListSnapshotsRequest
-	(*ListSnapshotsResponse)(nil),     // 73: waterwheel.admin.v1.ListSnapshotsResponse
-	(*CreateSnapshotRequest)(nil),     // 74: waterwheel.admin.v1.CreateSnapshotRequest
-	(*CreateSnapshotResponse)(nil),    // 75: waterwheel.admin.v1.CreateSnapshotResponse
-	(*ExportSnapshotRequest)(nil),     // 76: waterwheel.admin.v1.ExportSnapshotRequest
-	(*ExportSnapshotResponse)(nil),    // 77: waterwheel.admin.v1.ExportSnapshotResponse
-	(*DeleteSnapshotsRequest)(nil),    // 78: waterwheel.admin.v1.DeleteSnapshotsRequest
-	(*DeleteSnapshotsResponse)(nil),   // 79: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*PruneSnapshotsRequest)(nil),     // 80: waterwheel.admin.v1.PruneSnapshotsRequest
-	(*PruneSnapshotsResponse)(nil),    // 81: waterwheel.admin.v1.PruneSnapshotsResponse
-	(*BadFields)(nil),                 // 82: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 83: waterwheel.admin.v1.BadField
-	nil,                               // 84: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 85: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	nil,                               // 86: waterwheel.admin.v1.JobCounts.ByStateEntry
-	(*v1.HealingRule)(nil),            // 87: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 88: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),       // 89: google.protobuf.Duration
-	(*v1.Job)(nil),                    // 90: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 91: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 92: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 93: waterwheel.flink.v1.Inventory
+	(*LostChanges)(nil),               // 14: waterwheel.admin.v1.LostChanges
+	(*UnconfirmedCluster)(nil),        // 15: waterwheel.admin.v1.UnconfirmedCluster
+	(*UnclearJob)(nil),                // 16: waterwheel.admin.v1.UnclearJob
+	(*SettleJobRequest)(nil),          // 17: waterwheel.admin.v1.SettleJobRequest
+	(*SettleJobResponse)(nil),         // 18: waterwheel.admin.v1.SettleJobResponse
+	(*SkipClusterRequest)(nil),        // 19: waterwheel.admin.v1.SkipClusterRequest
+	(*SkipClusterResponse)(nil),       // 20: waterwheel.admin.v1.SkipClusterResponse
+	(*Cluster)(nil),                   // 21: waterwheel.admin.v1.Cluster
+	(*Drain)(nil),                     // 22: waterwheel.admin.v1.Drain
+	(*PlannedMove)(nil),               // 23: waterwheel.admin.v1.PlannedMove
+	(*UpdateClusterRequest)(nil),      // 24: waterwheel.admin.v1.UpdateClusterRequest
+	(*UpdateClusterResponse)(nil),     // 25: waterwheel.admin.v1.UpdateClusterResponse
+	(*DrainClusterRequest)(nil),       // 26: waterwheel.admin.v1.DrainClusterRequest
+	(*DrainClusterResponse)(nil),      // 27: waterwheel.admin.v1.DrainClusterResponse
+	(*FailOverClusterRequest)(nil),    // 28: waterwheel.admin.v1.FailOverClusterRequest
+	(*FailOverClusterResponse)(nil),   // 29: waterwheel.admin.v1.FailOverClusterResponse
+	(*RebalanceClustersRequest)(nil),  // 30: waterwheel.admin.v1.RebalanceClustersRequest
+	(*RebalanceClustersResponse)(nil), // 31: waterwheel.admin.v1.RebalanceClustersResponse
+	(*InviteClusterRequest)(nil),      // 32: waterwheel.admin.v1.InviteClusterRequest
+	(*InviteClusterResponse)(nil),     // 33: waterwheel.admin.v1.InviteClusterResponse
+	(*ListClustersRequest)(nil),       // 34: waterwheel.admin.v1.ListClustersRequest
+	(*ListClustersResponse)(nil),      // 35: waterwheel.admin.v1.ListClustersResponse
+	(*GetClusterRequest)(nil),         // 36: waterwheel.admin.v1.GetClusterRequest
+	(*GetClusterResponse)(nil),        // 37: waterwheel.admin.v1.GetClusterResponse
+	(*RemoveClusterRequest)(nil),      // 38: waterwheel.admin.v1.RemoveClusterRequest
+	(*RemoveClusterResponse)(nil),     // 39: waterwheel.admin.v1.RemoveClusterResponse
+	(*ApplyJobRequest)(nil),           // 40: waterwheel.admin.v1.ApplyJobRequest
+	(*ApplyJobResponse)(nil),          // 41: waterwheel.admin.v1.ApplyJobResponse
+	(*ApplyJobsRequest)(nil),          // 42: waterwheel.admin.v1.ApplyJobsRequest
+	(*ApplyJobsResponse)(nil),         // 43: waterwheel.admin.v1.ApplyJobsResponse
+	(*ApplyJobsAnswer)(nil),           // 44: waterwheel.admin.v1.ApplyJobsAnswer
+	(*Refusal)(nil),                   // 45: waterwheel.admin.v1.Refusal
+	(*PreviewJobRequest)(nil),         // 46: waterwheel.admin.v1.PreviewJobRequest
+	(*PreviewJobResponse)(nil),        // 47: waterwheel.admin.v1.PreviewJobResponse
+	(*CheckJobRequest)(nil),           // 48: waterwheel.admin.v1.CheckJobRequest
+	(*CheckJobResponse)(nil),          // 49: waterwheel.admin.v1.CheckJobResponse
+	(*FieldChange)(nil),               // 50: waterwheel.admin.v1.FieldChange
+	(*GetJobRequest)(nil),             // 51: waterwheel.admin.v1.GetJobRequest
+	(*GetJobResponse)(nil),            // 52: waterwheel.admin.v1.GetJobResponse
+	(*ListJobsRequest)(nil),           // 53: waterwheel.admin.v1.ListJobsRequest
+	(*JobFilter)(nil),                 // 54: waterwheel.admin.v1.JobFilter
+	(*ListJobsResponse)(nil),          // 55: waterwheel.admin.v1.ListJobsResponse
+	(*JobCounts)(nil),                 // 56: waterwheel.admin.v1.JobCounts
+	(*ListJobVersionsRequest)(nil),    // 57: waterwheel.admin.v1.ListJobVersionsRequest
+	(*ListJobVersionsResponse)(nil),   // 58: waterwheel.admin.v1.ListJobVersionsResponse
+	(*JobVersion)(nil),                // 59: waterwheel.admin.v1.JobVersion
+	(*DeleteJobRequest)(nil),          // 60: waterwheel.admin.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),         // 61: waterwheel.admin.v1.DeleteJobResponse
+	(*RestartJobRequest)(nil),         // 62: waterwheel.admin.v1.RestartJobRequest
+	(*RestartJobResponse)(nil),        // 63: waterwheel.admin.v1.RestartJobResponse
+	(*AnswerDecisionRequest)(nil),     // 64: waterwheel.admin.v1.AnswerDecisionRequest
+	(*AnswerDecisionResponse)(nil),    // 65: waterwheel.admin.v1.AnswerDecisionResponse
+	(*MoveJobRequest)(nil),            // 66: waterwheel.admin.v1.MoveJobRequest
+	(*MoveJobResponse)(nil),           // 67: waterwheel.admin.v1.MoveJobResponse
+	(*ExplainPlacementRequest)(nil),   // 68: waterwheel.admin.v1.ExplainPlacementRequest
+	(*ExplainPlacementResponse)(nil),  // 69: waterwheel.admin.v1.ExplainPlacementResponse
+	(*Candidate)(nil),                 // 70: waterwheel.admin.v1.Candidate
+	(*GetJobFiguresRequest)(nil),      // 71: waterwheel.admin.v1.GetJobFiguresRequest
+	(*GetJobFiguresResponse)(nil),     // 72: waterwheel.admin.v1.GetJobFiguresResponse
+	(*ListSnapshotsRequest)(nil),      // 73: waterwheel.admin.v1.ListSnapshotsRequest
+	(*ListSnapshotsResponse)(nil),     // 74: waterwheel.admin.v1.ListSnapshotsResponse
+	(*CreateSnapshotRequest)(nil),     // 75: waterwheel.admin.v1.CreateSnapshotRequest
+	(*CreateSnapshotResponse)(nil),    // 76: waterwheel.admin.v1.CreateSnapshotResponse
+	(*ExportSnapshotRequest)(nil),     // 77: waterwheel.admin.v1.ExportSnapshotRequest
+	(*ExportSnapshotResponse)(nil),    // 78: waterwheel.admin.v1.ExportSnapshotResponse
+	(*DeleteSnapshotsRequest)(nil),    // 79: waterwheel.admin.v1.DeleteSnapshotsRequest
+	(*DeleteSnapshotsResponse)(nil),   // 80: waterwheel.admin.v1.DeleteSnapshotsResponse
+	(*PruneSnapshotsRequest)(nil),     // 81: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 82: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 83: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 84: waterwheel.admin.v1.BadField
+	nil,                               // 85: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 86: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	nil,                               // 87: waterwheel.admin.v1.JobCounts.ByStateEntry
+	(*v1.HealingRule)(nil),            // 88: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 89: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),       // 90: google.protobuf.Duration
+	(*v1.Job)(nil),                    // 91: waterwheel.flink.v1.Job
+	(*v1.JobSpec)(nil),                // 92: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 93: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 94: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,  // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
 	4,  // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	87, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	87, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	88, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	88, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	88, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	89, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
 	11, // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
-	14, // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
-	15, // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
-	88, // 8: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	88, // 9: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	88, // 10: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	88, // 11: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	84, // 12: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
-	21, // 13: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	88, // 14: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	89, // 15: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	88, // 16: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	85, // 17: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	20, // 18: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	22, // 19: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	20, // 20: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	22, // 21: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	22, // 22: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	20, // 23: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	88, // 24: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
-	20, // 25: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
-	20, // 26: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	90, // 27: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	90, // 28: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	90, // 29: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
-	43, // 30: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
-	40, // 31: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
-	44, // 32: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	83, // 33: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	90, // 34: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	49, // 35: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	90, // 36: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	88, // 37: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	90, // 38: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	53, // 39: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	90, // 40: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	55, // 41: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	86, // 42: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
-	58, // 43: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	88, // 44: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	49, // 45: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	91, // 46: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	90, // 47: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	90, // 48: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	88, // 49: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	90, // 50: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	49, // 51: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	90, // 52: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	22, // 53: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	69, // 54: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	92, // 55: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	92, // 56: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	93, // 57: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	88, // 58: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	88, // 59: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	88, // 60: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	83, // 61: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,  // 62: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,  // 63: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,  // 64: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,  // 65: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,  // 66: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12, // 67: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	16, // 68: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	18, // 69: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	31, // 70: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	33, // 71: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	35, // 72: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	37, // 73: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	23, // 74: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	25, // 75: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	27, // 76: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	29, // 77: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	39, // 78: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	41, // 79: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	45, // 80: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	47, // 81: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	50, // 82: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	52, // 83: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	56, // 84: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	59, // 85: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	61, // 86: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	63, // 87: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	65, // 88: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	67, // 89: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	70, // 90: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	72, // 91: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	74, // 92: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	76, // 93: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	78, // 94: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	80, // 95: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,  // 96: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,  // 97: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,  // 98: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,  // 99: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10, // 100: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13, // 101: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	17, // 102: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	19, // 103: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	32, // 104: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	34, // 105: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	36, // 106: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	38, // 107: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	24, // 108: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	26, // 109: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	28, // 110: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	30, // 111: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	40, // 112: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	42, // 113: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	46, // 114: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	48, // 115: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	51, // 116: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	54, // 117: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	57, // 118: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	60, // 119: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	62, // 120: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	64, // 121: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	66, // 122: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	68, // 123: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	71, // 124: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	73, // 125: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	75, // 126: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	77, // 127: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	79, // 128: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	81, // 129: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	96, // [96:130] is the sub-list for method output_type
-	62, // [62:96] is the sub-list for method input_type
-	62, // [62:62] is the sub-list for extension type_name
-	62, // [62:62] is the sub-list for extension extendee
-	0,  // [0:62] is the sub-list for field type_name
+	15, // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
+	16, // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
+	14, // 8: waterwheel.admin.v1.GetRecoveryResponse.lost:type_name -> waterwheel.admin.v1.LostChanges
+	89, // 9: waterwheel.admin.v1.LostChanges.found_at:type_name -> google.protobuf.Timestamp
+	89, // 10: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	89, // 11: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	89, // 12: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	89, // 13: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	85, // 14: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	22, // 15: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
+	89, // 16: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	90, // 17: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	89, // 18: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	86, // 19: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	21, // 20: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	23, // 21: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	21, // 22: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	23, // 23: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	23, // 24: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	21, // 25: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	89, // 26: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	21, // 27: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
+	21, // 28: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	91, // 29: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	91, // 30: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	91, // 31: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	44, // 32: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
+	41, // 33: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
+	45, // 34: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
+	84, // 35: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	91, // 36: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	50, // 37: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	91, // 38: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	89, // 39: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	91, // 40: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	54, // 41: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	91, // 42: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	56, // 43: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	87, // 44: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	59, // 45: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	89, // 46: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	50, // 47: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	92, // 48: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	91, // 49: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	91, // 50: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	89, // 51: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	91, // 52: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	50, // 53: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	91, // 54: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	23, // 55: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	70, // 56: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	93, // 57: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	93, // 58: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	94, // 59: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	89, // 60: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	89, // 61: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	89, // 62: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	84, // 63: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,  // 64: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,  // 65: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,  // 66: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,  // 67: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,  // 68: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12, // 69: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	17, // 70: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	19, // 71: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	32, // 72: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	34, // 73: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	36, // 74: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	38, // 75: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	24, // 76: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	26, // 77: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	28, // 78: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	30, // 79: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	40, // 80: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	42, // 81: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	46, // 82: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	48, // 83: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	51, // 84: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	53, // 85: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	57, // 86: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	60, // 87: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	62, // 88: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	64, // 89: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	66, // 90: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	68, // 91: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	71, // 92: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	73, // 93: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	75, // 94: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	77, // 95: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	79, // 96: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	81, // 97: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,  // 98: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,  // 99: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,  // 100: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,  // 101: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10, // 102: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13, // 103: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	18, // 104: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	20, // 105: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	33, // 106: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	35, // 107: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	37, // 108: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	39, // 109: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	25, // 110: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	27, // 111: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	29, // 112: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	31, // 113: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	41, // 114: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	43, // 115: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	47, // 116: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	49, // 117: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	52, // 118: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	55, // 119: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	58, // 120: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	61, // 121: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	63, // 122: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	65, // 123: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	67, // 124: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	69, // 125: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	72, // 126: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	74, // 127: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	76, // 128: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	78, // 129: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	80, // 130: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	82, // 131: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	98, // [98:132] is the sub-list for method output_type
+	64, // [64:98] is the sub-list for method input_type
+	64, // [64:64] is the sub-list for extension type_name
+	64, // [64:64] is the sub-list for extension extendee
+	0,  // [0:64] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -8430,7 +8564,7 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   87,
+			NumMessages:   88,
 			NumExtensions: 0,
 			NumServices:   5,
 		},
