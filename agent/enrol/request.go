@@ -106,7 +106,7 @@ func (a *Agent) requestRenewal(ctx context.Context, old *svid) (*svid, error) {
 	}
 	var got *svid
 	err = a.ask(ctx, a.Source(), func(ctx context.Context, hub agentv1.EnrolServiceClient) error {
-		resp, err := hub.Renew(ctx, agentv1.RenewRequest_builder{Csr: csr}.Build())
+		resp, err := hub.Renew(ctx, agentv1.RenewRequest_builder{Csr: csr, Receipt: old.receipt}.Build())
 		if err != nil {
 			return err
 		}

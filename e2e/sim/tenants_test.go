@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -232,6 +233,35 @@ func TestARestoreOpensNoCluster(t *testing.T) {
 		}
 		f.shows("get job left --tenant acme", "closed-since", "Running")
 		f.shows("get job new --tenant acme2", "given-away", "Running")
+	})
+}
+
+// Each certificate comes with a receipt. Only the agent's old receipt has the tenants that the hub lost.
+func TestARenewalBeforeTheFirstStreamOpensNoCluster(t *testing.T) {
+	withTenants(t, func(f *fleet) {
+		var streamsWait atomic.Bool
+		f.equip = func(m *sim.Member) {
+			m.Jitter = func() float64 { // the agent asks for it before it tries to connect again
+				for streamsWait.Load() {
+					time.Sleep(time.Second)
+				}
+				return 0.5
+			}
+		}
+		f.join("north", "acme")
+		f.backup()
+		f.run("cluster tenants north --add acme2 --remove acme")
+		f.rest()
+
+		streamsWait.Store(true)
+		f.restore()
+		sleep(certificateLife / 2)
+		f.shows("audit --all-tenants", "cluster.renew")
+		streamsWait.Store(false)
+		f.settled()
+		if out := f.run("cluster tenants north"); !strings.HasSuffix(out, "tenants: acme2") {
+			f.t.Errorf("%s, want acme2", out)
+		}
 	})
 }
 

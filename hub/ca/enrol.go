@@ -87,6 +87,9 @@ func (e *enrolment) Renew(ctx context.Context, req *agentv1.RenewRequest) (*agen
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
+	if err := m.readBeforeReplacing(ctx, caller, req.GetReceipt()); err != nil {
+		return nil, m.refuse("Renew", err)
+	}
 	chain, err := m.renew(ctx, caller, pub)
 	if err != nil {
 		return nil, m.refuse("Renew", err)
@@ -279,6 +282,9 @@ func (m *Members) refuse(method string, err error) error {
 
 			return status.Error(codes.PermissionDenied, known.Error())
 		}
+	}
+	if errors.Is(err, errUnconfirmed) {
+		return status.Error(codes.Unavailable, err.Error())
 	}
 	if errors.Is(err, ErrTooSoon) {
 		return status.Error(codes.ResourceExhausted, err.Error())

@@ -5,11 +5,13 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -116,6 +118,22 @@ func (m *Members) Readmit(ctx context.Context, clusterUID string, signed []byte,
 	}
 
 	return m.readmit(ctx, r, serial, notAfter)
+}
+
+var errUnconfirmed = errors.New("the hub has lost changes, and renews this certificate after the agent has connected and confirmed its jobs")
+
+// readBeforeReplacing restores what an agent's receipt has and the hub lost, before a renewal gives the agent a new receipt. Older
+// agents show theirs only on a stream or after their certificate has ended, so they have to wait for that.
+func (m *Members) readBeforeReplacing(ctx context.Context, caller identity.Peer, signed []byte) error {
+	uid := caller.ID.Name()
+	if r, ok := m.readReceipt(uid, signed); ok {
+		return m.readmit(ctx, r, caller.Serial, caller.NotAfter)
+	}
+	if c, _ := m.store.View().Cluster(uid); c.Recovery.Unconfirmed && standing(c) == nil {
+		return errUnconfirmed
+	}
+
+	return nil
 }
 
 func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfter time.Time) error {

@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
@@ -48,6 +51,19 @@ func TestOnlyItsOwnReceiptRestoresACluster(t *testing.T) {
 		if c := show(receipt); c.State != store.ClusterJoined || c.EnrolmentKey != m.cluster.EnrolmentKey || !c.Awaited() {
 			t.Errorf("restored as %+v", c)
 		}
+	})
+}
+
+func TestARenewalWithoutAReceiptWaitsUntilTheClusterHasConfirmed(t *testing.T) {
+	inFleet(t, func(t *testing.T, f *fleet) {
+		m, key := f.join("eu-1"), must(identity.NewKey())(t)
+		pass(time.Minute)
+		f.put(func(c *store.Cluster) { c.Recovery.Unconfirmed = true }, m.cluster.UID)
+		if _, err := f.renew(m.certificate, key); status.Code(err) != codes.Unavailable {
+			t.Errorf("while the cluster is unconfirmed: %v, want Unavailable", err)
+		}
+		f.put(func(c *store.Cluster) { c.Recovery.Unconfirmed = false }, m.cluster.UID)
+		must(f.renew(m.certificate, key))(t)
 	})
 }
 

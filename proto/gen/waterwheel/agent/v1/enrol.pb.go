@@ -276,10 +276,11 @@ func (b0 EnrolResponse_builder) Build() *EnrolResponse {
 }
 
 type RenewRequest struct {
-	state          protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Csr []byte                 `protobuf:"bytes,1,opt,name=csr"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Csr     []byte                 `protobuf:"bytes,1,opt,name=csr"`
+	xxx_hidden_Receipt []byte                 `protobuf:"bytes,2,opt,name=receipt"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *RenewRequest) Reset() {
@@ -314,6 +315,13 @@ func (x *RenewRequest) GetCsr() []byte {
 	return nil
 }
 
+func (x *RenewRequest) GetReceipt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Receipt
+	}
+	return nil
+}
+
 func (x *RenewRequest) SetCsr(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -321,10 +329,19 @@ func (x *RenewRequest) SetCsr(v []byte) {
 	x.xxx_hidden_Csr = v
 }
 
+func (x *RenewRequest) SetReceipt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Receipt = v
+}
+
 type RenewRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Csr []byte
+	// The last one that the hub gave. The answer replaces it, so a hub that has lost changes reads it first.
+	Receipt []byte
 }
 
 func (b0 RenewRequest_builder) Build() *RenewRequest {
@@ -332,6 +349,7 @@ func (b0 RenewRequest_builder) Build() *RenewRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Csr = b.Csr
+	x.xxx_hidden_Receipt = b.Receipt
 	return m0
 }
 
@@ -720,9 +738,10 @@ const file_waterwheel_agent_v1_enrol_proto_rawDesc = "" +
 	"\tspiffe_id\x18\x03 \x01(\tR\bspiffeId\x12!\n" +
 	"\fcluster_name\x18\x04 \x01(\tR\vclusterName\x127\n" +
 	"\tnot_after\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x18\n" +
-	"\areceipt\x18\x06 \x01(\fR\areceipt\" \n" +
+	"\areceipt\x18\x06 \x01(\fR\areceipt\":\n" +
 	"\fRenewRequest\x12\x10\n" +
-	"\x03csr\x18\x01 \x01(\fR\x03csr\"\x90\x01\n" +
+	"\x03csr\x18\x01 \x01(\fR\x03csr\x12\x18\n" +
+	"\areceipt\x18\x02 \x01(\fR\areceipt\"\x90\x01\n" +
 	"\rRenewResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x16\n" +
 	"\x06bundle\x18\x02 \x03(\fR\x06bundle\x127\n" +
