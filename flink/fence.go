@@ -13,6 +13,16 @@ type Fence struct {
 	On        bool     `json:",omitzero"`
 	Limits    []Limit  `json:",omitempty"` // why it is off, and what it cannot prevent
 	Repeating []string `json:",omitempty"` // names of sinks without transactions, at most MaxRepeating
+
+	Sinks []SinkLimit `json:",omitempty"` // that cause some of the Limits, at most MaxRepeating
+	// SinksChecked says that each other sink is known to be exact. Older agents took each sink that commits for exact.
+	SinksChecked bool `json:",omitzero"`
+}
+
+// SinkLimit names a sink that causes a limit.
+type SinkLimit struct {
+	Name  string
+	Limit Limit
 }
 
 // MaxRepeating is how many sinks a Fence names.
@@ -23,7 +33,8 @@ func (f Fence) Known() bool { return f.On || len(f.Limits) > 0 }
 
 // Equal reports whether two fences say the same.
 func (f Fence) Equal(o Fence) bool {
-	return f.On == o.On && slices.Equal(f.Limits, o.Limits) && slices.Equal(f.Repeating, o.Repeating)
+	sameSinks := f.SinksChecked == o.SinksChecked && slices.Equal(f.Sinks, o.Sinks) && slices.Equal(f.Repeating, o.Repeating)
+	return f.On == o.On && slices.Equal(f.Limits, o.Limits) && sameSinks
 }
 
 // Sentences say why a failover could write output twice or lose it. None: it cannot.
@@ -32,12 +43,32 @@ func (f Fence) Sentences() (all []string) {
 		return []string{"No run of the job has reported a fence. Its agent may be older."}
 	}
 	for _, l := range f.Limits {
-		all = append(all, l.Sentence())
+		all = append(all, f.sentenceWithSinks(l))
 	}
 	if len(f.Repeating) > 0 {
 		all = append(all, repeatingSentence(f.Repeating))
 	}
+	if f.On && !f.SinksChecked {
+		all = append(all, uncheckedSinksSentence)
+	}
 	return all
+}
+
+const uncheckedSinksSentence = "Not known whether its sinks are exact in a failover: an older agent did not check that. " +
+	"Upgrade the agent and restart the job; in a shared Flink, give it a new name in spec.shareWith."
+
+// sentenceWithSinks puts the names of the sinks that cause a limit before its remedy.
+func (f Fence) sentenceWithSinks(l Limit) string {
+	var names []string
+	for _, s := range f.Sinks {
+		if s.Limit == l {
+			names = append(names, s.Name)
+		}
+	}
+	if text, ok := sinkLimits[l]; ok && len(names) > 0 {
+		return fmt.Sprintf("%s: %s. %s", text.effect, strings.Join(names, ", "), text.remedy)
+	}
+	return l.Sentence()
 }
 
 func repeatingSentence(sinks []string) string {
@@ -61,7 +92,26 @@ const (
 	LimitKafkaPrefix       Limit = "KafkaPrefix"
 	LimitStateless         Limit = "Stateless"
 	LimitNoFinalCheckpoint Limit = "NoFinalCheckpoint"
+	LimitOpenFile          Limit = "OpenFile"
+	LimitCommitsAtEnd      Limit = "CommitsAtEnd"
+	LimitUnknownSink       Limit = "UnknownSink"
 )
+
+var sinkLimits = map[Limit]struct{ effect, remedy string }{
+	LimitOpenFile: {
+		"A file sink keeps its file open across checkpoints, so a task of the lost cluster can damage it after a failover",
+		"Roll at each checkpoint: in SQL with 'auto-compaction' = 'true', in a jar with OnCheckpointRollingPolicy, " +
+			"in Python with RollingPolicy.on_checkpoint_rolling_policy().",
+	},
+	LimitCommitsAtEnd: {
+		"A file sink of SQL commits past the fence when its input ends, so the last rows can be written twice",
+		"Use a source without an end, or fail over by hand when the lost cluster is down.",
+	},
+	LimitUnknownSink: {
+		"Not known whether a sink is exact in a failover, since no test has shown that for its kind",
+		"Fail over by hand when the lost cluster is down.",
+	},
+}
 
 var limitSentences = map[Limit]string{
 	LimitOlderRun:          "An older agent started the job's Flink, so it has no fence. A restart brings one; in a shared Flink, a new name in spec.shareWith.",
@@ -82,6 +132,9 @@ var limitSentences = map[Limit]string{
 func (l Limit) Sentence() string {
 	if s, ok := limitSentences[l]; ok {
 		return s
+	}
+	if text, ok := sinkLimits[l]; ok {
+		return text.effect + ". " + text.remedy
 	}
 	return "Its agent reports a limit of the fence that this hub does not know."
 }
@@ -112,6 +165,24 @@ const (
 	StorageCopy = "copy" // it lives, and has not
 )
 
+// Values of Progress.Tasks.
+const (
+	TasksRunning  = "running"
+	TasksStarting = "starting" // they start, restore their state, or wait for the delay of a restart
+	TasksUnplaced = "unplaced" // they wait for a TaskManager
+)
+
+// Progress is what a heartbeat tells of its job's work, by the clock of its JobManager.
+type Progress struct {
+	Tasks           string        `json:",omitzero"`
+	TasksFor        time.Duration `json:",omitzero"` // in that state
+	SinceCheckpoint time.Duration `json:",omitzero"` // or since the start of the job, if it has completed none
+	CheckpointEvery time.Duration `json:",omitzero"`
+}
+
+// Known is false if an older agent started the run, or its witness.
+func (p Progress) Known() bool { return p.Tasks != "" }
+
 // LifeSign is what a run that stands by has seen of another term in the state storage.
 type LifeSign struct {
 	Request     string        // that it answers; empty: there is no sign
@@ -122,6 +193,8 @@ type LifeSign struct {
 	Interrupted bool          `json:",omitzero"` // the storage failed since the last one, perhaps for the other term too
 	Storage     string        `json:",omitzero"` // empty: not known
 	SamePrefix  bool          `json:",omitzero"` // the program gives a Kafka sink the same prefix in both terms
+	Progress    Progress      `json:",omitzero"` // at the last heartbeat
+	Limited     bool          `json:",omitzero"` // the run that wrote it has a limit, or a sink without transactions
 
 	Marked   bool   `json:",omitzero"` // the term has its marker
 	Stopping bool   `json:",omitzero"` // it announced a stop whose savepoint can still come, and commit

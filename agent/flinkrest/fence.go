@@ -14,11 +14,12 @@ import (
 // fence asks for a job's fence. If that has canceled the job, it is the job's cause. It may also know a newer snapshot.
 func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObserved) error {
 	var a struct {
-		On        bool          `json:"on"`
-		Limits    []flink.Limit `json:"limits"`
-		Repeating []string      `json:"repeating"`
-		TakenOver bool          `json:"takenOver"`
-		SavedAs   string        `json:"savedAs"`
+		On        bool              `json:"on"`
+		Limits    []flink.Limit     `json:"limits"`
+		Repeating []string          `json:"repeating"`
+		Sinks     []flink.SinkLimit `json:"sinks"` // nil: an older launcher
+		TakenOver bool              `json:"takenOver"`
+		SavedAs   string            `json:"savedAs"`
 	}
 	err := c.Tool(ctx, endpoint, "FenceState", []string{job.ID}, &a)
 	if errors.Is(err, ErrNoTools) {
@@ -27,7 +28,10 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	if err != nil {
 		return err
 	}
-	job.Fence = flink.Fence{On: a.On, Limits: append([]flink.Limit(nil), a.Limits...)}
+	job.Fence = flink.Fence{On: a.On, Limits: append([]flink.Limit(nil), a.Limits...), SinksChecked: a.Sinks != nil}
+	for _, s := range a.Sinks[:min(len(a.Sinks), flink.MaxRepeating)] {
+		job.Fence.Sinks = append(job.Fence.Sinks, flink.SinkLimit{Name: failure.OneLine(s.Name), Limit: s.Limit})
+	}
 	for _, name := range a.Repeating[:min(len(a.Repeating), flink.MaxRepeating)] {
 		job.Fence.Repeating = append(job.Fence.Repeating, failure.OneLine(name))
 	}
@@ -57,16 +61,18 @@ func (c *Client) stop(ctx context.Context, endpoint, jobID, triggerID string, bo
 // marker that ends all earlier terms. A shared Flink of an older agent cannot do either, and sees nothing.
 func (c *Client) Witness(ctx context.Context, endpoint, directory string, watched, own int32, fence bool) (failover.Look, error) {
 	var a struct {
-		Beat       string `json:"beat"`
-		Run        int32  `json:"run"`
-		Every      int64  `json:"every"`
-		State      string `json:"state"`
-		Echo       bool   `json:"echo"`
-		Age        int64  `json:"age"`
-		LastRun    int32  `json:"lastRun"`
-		Origin     string `json:"origin"`
-		Stopping   bool   `json:"stopping"`
-		SamePrefix bool   `json:"samePrefix"`
+		Beat       string         `json:"beat"`
+		Run        int32          `json:"run"`
+		Every      int64          `json:"every"`
+		State      string         `json:"state"`
+		Echo       bool           `json:"echo"`
+		Age        int64          `json:"age"`
+		LastRun    int32          `json:"lastRun"`
+		Origin     string         `json:"origin"`
+		Stopping   bool           `json:"stopping"`
+		SamePrefix bool           `json:"samePrefix"`
+		Limited    bool           `json:"limited"`
+		Progress   progressAnswer `json:"progress"`
 	}
 	how := "watch"
 	if fence {
@@ -81,6 +87,7 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 	l := failover.Look{
 		Beat: a.Beat, BeatRun: a.Run, Every: time.Duration(a.Every) * time.Millisecond, Age: time.Duration(a.Age) * time.Millisecond,
 		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping, SamePrefix: a.SamePrefix,
+		Limited: a.Limited, Progress: a.Progress.parsed(),
 	}
 	// Programs can write to the storage, and these two reach the hub as they are.
 	switch a.State {
@@ -94,4 +101,25 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 		l.Origin = origin
 	}
 	return l, nil
+}
+
+// progressAnswer is the part of a heartbeat that Progress.java writes. Times are in milliseconds.
+type progressAnswer struct {
+	Tasks           string `json:"tasks"`
+	TasksFor        int64  `json:"tasksFor"`
+	SinceCheckpoint int64  `json:"sinceCheckpoint"`
+	CheckpointEvery int64  `json:"checkpointEvery"`
+}
+
+func (a progressAnswer) parsed() flink.Progress {
+	switch a.Tasks {
+	case flink.TasksRunning, flink.TasksStarting, flink.TasksUnplaced:
+		return flink.Progress{
+			Tasks:           a.Tasks,
+			TasksFor:        time.Duration(a.TasksFor) * time.Millisecond,
+			SinceCheckpoint: time.Duration(a.SinceCheckpoint) * time.Millisecond,
+			CheckpointEvery: time.Duration(a.CheckpointEvery) * time.Millisecond,
+		}
+	}
+	return flink.Progress{}
 }

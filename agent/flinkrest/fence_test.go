@@ -35,6 +35,14 @@ func TestAFenceTellsOfItself(t *testing.T) {
 	if !j.Fence.Equal(flink.Fence{On: true, Limits: []flink.Limit{flink.LimitKafkaPrefix}, Repeating: []string{"a"}}) {
 		t.Errorf("fence %+v", j.Fence)
 	}
+	for answer, want := range map[string]flink.Fence{
+		`{"on":true,"sinks":[]}`:                                {On: true, SinksChecked: true},
+		`{"on":true,"sinks":[{"name":"a","limit":"OpenFile"}]}`: {On: true, SinksChecked: true, Sinks: []flink.SinkLimit{{Name: "a", Limit: flink.LimitOpenFile}}},
+	} {
+		if j = look(newWorld(t, "2.3.0").tool(answer), flink.JobRunning, flink.RESTQuery{Fence: true}); !j.Fence.Equal(want) {
+			t.Errorf("%s: fence %+v", answer, j.Fence)
+		}
+	}
 	j = look(newWorld(t, "2.3.0").lacks("FenceState"), flink.JobRunning, flink.RESTQuery{Fence: true})
 	if j.Fence.On || !slices.Equal(j.Fence.Limits, []flink.Limit{flink.LimitOlderRun}) {
 		t.Errorf("fence of an older run: %+v", j.Fence)
@@ -53,7 +61,12 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 		},
 		`{"lastRun":3,"origin":"file:///dev/null"}`: {LastRun: 3, Origin: flink.FromNothing, Marked: true},
 		`{"lastRun":3,"origin":"s3://b/../sp"}`:     {LastRun: 3, Marked: true},
-		`{"state":"any text","origin":"any text"}`:  {Marked: true},
+		`{"limited":true,"progress":{"tasks":"unplaced","tasksFor":1000,"sinceCheckpoint":3000,"checkpointEvery":2000}}`: {
+			Marked: true, Limited: true,
+			Progress: flink.Progress{Tasks: flink.TasksUnplaced, TasksFor: time.Second, SinceCheckpoint: 3 * time.Second, CheckpointEvery: 2 * time.Second},
+		},
+		`{"progress":{"tasks":"any text","tasksFor":1000}}`: {Marked: true},
+		`{"state":"any text","origin":"any text"}`:          {Marked: true},
 	} {
 		if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").tool(answer).URL, "s3://b/j", 1, 2, true); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", answer, got, err)

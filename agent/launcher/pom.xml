@@ -47,7 +47,7 @@
             **/launcher/KafkaLogins.java, **/launcher/KafkaSinks.java, **/launcher/KeptFiles.java, **/launcher/LastRun.java,
             **/launcher/Launcher.java, **/launcher/Main.java, **/launcher/MainRecord.java, **/launcher/Newest.java, **/launcher/OldTransactions.java,
             **/launcher/Program.java, **/launcher/PyFlink.java, **/launcher/Python.java, **/launcher/PythonException.java,
-            **/launcher/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java, **/launcher/Shared.java, **/launcher/Sinks.java,
+            **/launcher/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java, **/launcher/Shared.java,
             **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/State.java, **/launcher/Storage.java, **/launcher/Stored.java,
             **/launcher/Submitter.java, **/launcher/TermFiles.java, **/launcher/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
             **/launcher/Witness.java,

@@ -24,7 +24,7 @@ var verbatim = fields{
 	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id",
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
-	"RefusedChange": "id", "Fence": "limits", "Sign": "request state storage origin",
+	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 }
 
 // headed are the texts that begin with the agent's own words.

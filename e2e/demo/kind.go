@@ -19,7 +19,7 @@ spec:
   jar:
     uri: "local:///opt/flink/usrlib/ledger.jar"
     entryClass: %s
-    args: [--out, %q, --rate, "100"]
+    args: [--out, %q, --rate, "100", --rolling, checkpoint]
   parallelism: 2
   checkpointing: {interval: 2s}
   jobManager: {cpu: "0.1", memory: 640Mi}

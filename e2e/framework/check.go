@@ -92,10 +92,14 @@ func (j *Job) CheckUndisturbed(t *testing.T, before FlinkJob, d time.Duration) {
 	})
 }
 
-// Ledger reads what the job has committed.
+// Ledger reads what the job has committed, and with Flink's default rolling its open files.
 func (j *Job) Ledger(t *testing.T) ledger.Report {
 	t.Helper()
-	report, err := ledger.Check(j.env.Path(t, j.Output), ledgerKeys)
+	check := ledger.Check
+	if j.rolling == RollByDefault {
+		check = ledger.CheckWithOpenFiles
+	}
+	report, err := check(j.env.Path(t, j.Output), ledgerKeys)
 	Must(t, err)
 	return report
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -25,7 +26,8 @@ type Job struct {
 	// FlinkUID names the job's Flink processes. It is the job's uid, unless the job shares a Flink.
 	FlinkUID string
 
-	env *Env
+	env     *Env
+	rolling Rolling
 }
 
 var jobCount atomic.Int32
@@ -37,8 +39,36 @@ func (e *Env) NewJob(prefix string) *Job {
 	j.Spec.Cluster, j.Spec.State, j.Spec.Class = e.Clusters[0], "running", example.MainClass
 	j.Spec.Parallelism, j.Spec.UpgradeMode, j.Spec.Switch, j.Spec.Settle = 1, "savepoint", "warm", "10s"
 	j.Spec.Args = []string{"--out", j.Output, "--rate", "100", "--keys", strconv.Itoa(ledgerKeys)}
+	j.SetRolling(RollAtCheckpoints)                          // only committed files show what a crash has repeated
 	j.Spec.JavaOptions = []string{"-XX:TieredStopAtLevel=1"} // these JVMs live for seconds, and start faster so
 	e.jobs = append(e.jobs, j)
+	return j
+}
+
+// Rolling says when a ledger job ends a file.
+type Rolling string
+
+// The values of the job's argument --rolling.
+const (
+	RollByDefault     Rolling = "default"
+	RollAtCheckpoints Rolling = "checkpoint"
+	RollAsBulk        Rolling = "bulk"
+)
+
+// SetRolling changes the spec of a ledger job. With RollByDefault its ledger includes the open files, so no task may crash.
+func (j *Job) SetRolling(r Rolling) {
+	args := slices.Clone(j.Spec.Args)
+	if i := slices.Index(args, "--rolling"); i >= 0 {
+		args = slices.Delete(args, i, i+2)
+	}
+	j.Spec.Args, j.rolling = append(args, "--rolling", string(r)), r
+}
+
+// WithFlinkDefaults gives a ledger job Flink's default rolling, unless it writes to object storage, which shows no open file.
+func (j *Job) WithFlinkDefaults() *Job {
+	if strings.HasPrefix(j.Output, "file:") {
+		j.SetRolling(RollByDefault)
+	}
 	return j
 }
 

@@ -321,6 +321,8 @@ func TestAJobWithLimitsNeedsAPerson(t *testing.T) {
 		{"older agent", sim.Works, "Its agent may be older", "Not fenced.", true, false},
 		{"older run", sim.Works, "An older agent started the job's Flink", "Not fenced.", true, true},
 		{"sink", sim.Prints, "Sinks without transactions write rows again after a failover: print.", " Fenced.", false, false},
+		{"open file", sim.KeepsFileOpen, "can damage it after a failover: files. Roll at each checkpoint", " Fenced.", false, false},
+		{"unknown sink", sim.WritesToLake, "Not known whether a sink is exact in a failover", " Fenced.", false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			withTenants(t, func(fl *fleet) {

@@ -28,6 +28,9 @@ type beat struct {
 	every time.Duration
 	state string
 	probe int32
+
+	progress flink.Progress
+	limited  bool
 }
 
 // footprint is what shows that the job of a run began.
@@ -65,6 +68,8 @@ type fence struct {
 	on        bool
 	beatAt    time.Time // of the next heartbeat
 	takenOver bool
+
+	unplacedAt time.Time // since when it has no TaskManager; zero: it has one
 }
 
 func (j *job) records() *records { return j.place.Storage.recordsOf(j.launch.Run.UID) }
@@ -96,6 +101,10 @@ func (j *job) beatEvery() time.Duration {
 // heartbeat shows that the job lives, or cancels it.
 func (j *job) heartbeat(at time.Time) {
 	j.beatAt = at.Add(j.beatEvery())
+	if !j.unplacedAt.IsZero() && at.Sub(j.unplacedAt) >= resourceWait {
+		j.end(flink.JobFailed, at)
+		return
+	}
 	if r, term := j.records(), j.launch.Run.Term; r.marker < term || j.place.Storage.down {
 		j.beat(flink.BeatRunning, r.probes[term], at)
 		return
@@ -106,8 +115,45 @@ func (j *job) heartbeat(at time.Time) {
 
 func (j *job) beat(state string, probe int32, at time.Time) {
 	if run := j.launch.Run; j.on && !j.place.Storage.down {
-		j.records().beats[run.Term] = beat{at, run.Run, j.beatEvery(), state, probe}
+		j.records().beats[run.Term] = beat{at, run.Run, j.beatEvery(), state, probe, j.progress(at), j.isLimited()}
 	}
+}
+
+// resourceWait is how long Flink waits for a TaskManager until it gives the job up.
+const resourceWait = 5 * time.Minute
+
+func (j *job) progress(at time.Time) flink.Progress {
+	if j.place.OlderFences {
+		return flink.Progress{}
+	}
+	p := flink.Progress{Tasks: flink.TasksRunning, SinceCheckpoint: at.Sub(j.submitted), CheckpointEvery: j.launch.Spec.CheckpointInterval()}
+	if n := len(j.checkpoints); n > 0 {
+		p.SinceCheckpoint = at.Sub(j.checkpoints[n-1].CompletedAt)
+	}
+	switch {
+	case !j.unplacedAt.IsZero():
+		p.Tasks, p.TasksFor = flink.TasksUnplaced, at.Sub(j.unplacedAt)
+	case at.Before(j.tasks.upAt):
+		p.Tasks = flink.TasksStarting
+	}
+	return p
+}
+
+func (j *job) isLimited() bool { return !j.place.OlderFences && len(j.sinks().Sentences()) > 0 }
+
+// sinks is the job's fence with what the launcher finds of its sinks.
+func (j *job) sinks() flink.Fence {
+	f := flink.Fence{On: true, SinksChecked: !j.place.OlderFences}
+	switch class := j.launch.Spec.Jar.EntryClass; {
+	case class == Prints:
+		f.Repeating = []string{"print"}
+	case j.place.OlderFences:
+	case class == KeepsFileOpen:
+		f.Limits, f.Sinks = []flink.Limit{flink.LimitOpenFile}, []flink.SinkLimit{{Name: "files", Limit: flink.LimitOpenFile}}
+	case class == WritesToLake:
+		f.Limits, f.Sinks = []flink.Limit{flink.LimitUnknownSink}, []flink.SinkLimit{{Name: "lake", Limit: flink.LimitUnknownSink}}
+	}
+	return f
 }
 
 // tellFence adds what an agent asks of a job's fence.
@@ -119,10 +165,8 @@ func (j *job) tellFence(q flink.RESTQuery, o *flink.JobObserved) {
 		o.Fence.Limits = []flink.Limit{flink.LimitOlderRun}
 	case j.takenOver:
 		o.Cause = &flink.Cause{Class: flink.FencedClass}
-	case j.launch.Spec.Jar.EntryClass == Prints:
-		o.Fence = flink.Fence{On: true, Repeating: []string{"print"}}
 	default:
-		o.Fence.On = true
+		o.Fence = j.sinks()
 	}
 }
 
@@ -156,6 +200,7 @@ func (r *records) look(watched, own int32, fence bool) failover.Look {
 	b, beats := r.beats[watched]
 	if beats {
 		l.Beat, l.BeatRun, l.State, l.Every = fmt.Sprint(b), b.run, b.state, b.every
+		l.Progress, l.Limited = b.progress, b.limited
 		l.Age, l.Echo = time.Since(b.at), !fence && b.probe == own
 	}
 	for run, t := range r.footprints {
@@ -170,14 +215,40 @@ func (r *records) look(watched, own int32, fence bool) failover.Look {
 
 // Finish has the jobs of a uid come to the end of their input.
 func (p *Place) Finish(uid string) {
-	defer p.Storage.lock()()
-	for _, j := range slices.Clone(p.Storage.jobs) {
-		if j.place != p || j.launch.Run.UID != uid {
-			continue
-		}
+	p.changeJobs(uid, func(j *job) {
 		if j.checkpoint(time.Now()); j.working() {
 			j.end(flink.JobFinished, time.Now())
 			j.beat(flink.BeatFinished, 0, time.Now())
+		}
+	})
+}
+
+// LoseTaskManagers leaves the jobs of a uid with their JobManagers only.
+func (p *Place) LoseTaskManagers(uid string) {
+	p.changeJobs(uid, func(j *job) {
+		j.deploy(time.Now().Add(2 * resourceWait))
+		j.unplacedAt = time.Now()
+	})
+}
+
+// RestartTasks has the tasks of the jobs of a uid start again, with a restore that takes some time.
+func (p *Place) RestartTasks(uid string, takes time.Duration) {
+	p.changeJobs(uid, func(j *job) {
+		j.deploy(time.Now().Add(takes))
+		j.unplacedAt = time.Time{}
+	})
+}
+
+// DelayCheckpoint has the jobs of a uid complete no checkpoint for some time, while their tasks run.
+func (p *Place) DelayCheckpoint(uid string, by time.Duration) {
+	p.changeJobs(uid, func(j *job) { j.tasks.checkpointAt = time.Now().Add(by) })
+}
+
+func (p *Place) changeJobs(uid string, change func(*job)) {
+	defer p.Storage.lock()()
+	for _, j := range slices.Clone(p.Storage.jobs) {
+		if j.place == p && j.launch.Run.UID == uid {
+			change(j)
 		}
 	}
 }

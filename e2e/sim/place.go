@@ -14,12 +14,13 @@ import (
 // Place is the fake at the ports Runtime, Flink and Snapshots of one agent: Flink
 // clusters that are values. It outlives the agent, as processes would.
 type Place struct {
-	Tools   bool     // its JobManagers have the tools that read the state storage; set it before the agent starts
-	Fences  bool     // they have these tools, a fence and a witness; set it while no agent runs. Runs keep what they began with
-	Replica bool     // it reads a copy of Storage: nobody else sees what its witnesses write
-	Shares  bool     // jobs can share a Flink; set it before the agent starts
-	Memory  int64    // bytes that runs may declare; 0: any; set it before the agent starts
-	Storage *Storage // set it before the agent starts; its lock guards what follows
+	Tools       bool     // its JobManagers have the tools that read the state storage; set it before the agent starts
+	Fences      bool     // they have these tools, a fence and a witness; set it while no agent runs. Runs keep what they began with
+	OlderFences bool     // as agents whose fences tell neither of progress nor of checked sinks; set it before a job starts
+	Replica     bool     // it reads a copy of Storage: nobody else sees what its witnesses write
+	Shares      bool     // jobs can share a Flink; set it before the agent starts
+	Memory      int64    // bytes that runs may declare; 0: any; set it before the agent starts
+	Storage     *Storage // set it before the agent starts; its lock guards what follows
 
 	runs        map[flink.Run]*cluster
 	seats       map[string]*seat // by the id of a job

@@ -10,6 +10,8 @@ import (
 const (
 	Works            = "com.example.Main"
 	Prints           = "com.example.Prints"           // works, and has a sink without transactions
+	KeepsFileOpen    = "com.example.KeepsFileOpen"    // works, and has a file sink with Flink's default rolling
+	WritesToLake     = "com.example.WritesToLake"     // works, and has a sink that commits in its own way
 	Throws           = "com.example.Throws"           // in main()
 	DropsState       = "com.example.DropsState"       // lacks an operator, which a check finds
 	ChangesType      = "com.example.ChangesType"      // passes the check and cannot restore

@@ -220,3 +220,21 @@ func TestFenceHasLimits(t *testing.T) {
 	failOver(t, env, merges, before)
 	merges.CheckLedger(t)
 }
+
+// Only the JobManager survives, and goes on with its heartbeat.
+func TestFenceMovesAJobWithoutTaskManagers(t *testing.T) {
+	env := setup(t)
+	job := env.NewJob("headless")
+	job.Spec.Extra = autoFailover
+	waitFenced(t, job.Start(t))
+	before := job.WaitCheckpoint(t)
+
+	env.StopAgent(t, env.Clusters[0])
+	job.Kill(t, framework.TaskManager, 1)
+	waitFailedOver(t, job, env.Clusters[1])
+	if audit := env.Run(t, "audit", job.Name); !strings.Contains(audit, "no TaskManager for ") {
+		t.Errorf("the audit log gives another reason:\n%s", audit)
+	}
+	job.CheckFromCheckpoint(t, before)
+	job.CheckLedger(t)
+}

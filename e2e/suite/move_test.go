@@ -11,7 +11,7 @@ import (
 
 func TestMove(t *testing.T) {
 	env := setup(t)
-	job := env.NewJob("move").Start(t)
+	job := env.NewJob("move").WithFlinkDefaults().Start(t)
 	for i := range byLength(1, *rounds) {
 		job.WaitCheckpoint(t)
 		to := env.Clusters[(i+1)%2]
@@ -23,7 +23,7 @@ func TestMove(t *testing.T) {
 
 func TestMoveSurvivesAKilledHub(t *testing.T) {
 	env := setup(t)
-	job := env.NewJob("move").Start(t)
+	job := env.NewJob("move").WithFlinkDefaults().Start(t)
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], "--wait=false")
 	env.KillHub(t)
 	waitMoved(t, job, env.Clusters[1])
@@ -34,7 +34,7 @@ func TestMoveAllJobsOfADrainedCluster(t *testing.T) {
 	env := setup(t)
 	jobs := make([]*framework.Job, 3) // more than move at once
 	for i := range jobs {
-		jobs[i] = env.NewJob("drain").Start(t)
+		jobs[i] = env.NewJob("drain").WithFlinkDefaults().Start(t)
 	}
 	t.Cleanup(func() { env.Run(t, "uncordon", env.Clusters[0]) })
 	env.Run(t, "drain", env.Clusters[0], "--to", env.Clusters[1], "--at-once", "2", "--timeout", "20m")

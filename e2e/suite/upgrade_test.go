@@ -10,7 +10,7 @@ import (
 )
 
 func TestUpgrade(t *testing.T) {
-	job := setup(t).NewJob("upgrade").Start(t)
+	job := setup(t).NewJob("upgrade").WithFlinkDefaults().Start(t)
 	for _, job.Spec.Switch = range byLength([]string{"warm"}, []string{"warm", "cold", "cold", "warm"}) { // each up and down
 		job.WaitCheckpoint(t)
 		job.Spec.Rescale()
@@ -40,7 +40,7 @@ func TestUpgradeWithoutSavepoint(t *testing.T) {
 }
 
 func TestUpgradeThatDropsStateNeedsConsent(t *testing.T) {
-	job := setup(t).NewJob("unclaimed").Start(t)
+	job := setup(t).NewJob("unclaimed").WithFlinkDefaults().Start(t)
 	before := job.WaitCheckpoint(t)
 
 	job.Spec.Args = append(job.Spec.Args, "--uid", "recount")
@@ -54,7 +54,7 @@ func TestUpgradeThatDropsStateNeedsConsent(t *testing.T) {
 
 func TestUpgradeIsCheckedBesideTheJob(t *testing.T) {
 	env := setup(t)
-	job := env.NewJob("checked").Start(t)
+	job := env.NewJob("checked").WithFlinkDefaults().Start(t)
 	before, good := job.WaitCheckpoint(t), job.Spec
 	for _, c := range []struct {
 		says string

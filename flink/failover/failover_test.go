@@ -63,27 +63,71 @@ func TestDecide(t *testing.T) {
 		now  bool
 		held string
 	}{
-		"both are silent":              {func(*failover.Case) {}, true, ""},
-		"it stopped for a change":      {func(c *failover.Case) { c.Sign.State = flink.BeatStopped }, true, ""},
-		"the agent left later":         {func(c *failover.Case) { c.Away -= second }, false, ""},
-		"the job fell silent later":    {func(c *failover.Case) { c.Sign.Age -= second }, false, ""},
-		"no witness":                   {func(c *failover.Case) { c.Sign = flink.LifeSign{} }, false, ""},
-		"only the storage's clock":     {func(c *failover.Case) { c.Sign.Age, c.Sign.Watched = time.Hour, 20*second }, false, ""},
-		"the storage was down":         {func(c *failover.Case) { c.Sign.Interrupted, c.Sign.Age, c.Sign.Watched = true, time.Hour, 7*minute }, false, ""},
-		"it was down for another":      {func(c *failover.Case) { c.Troubled, c.Sign.Age, c.Sign.Watched = true, time.Hour, 7*minute }, false, ""},
-		"it is back for long":          {func(c *failover.Case) { c.Sign.Interrupted, c.Sign.Age, c.Sign.Watched = true, time.Hour, 8*minute }, true, ""},
-		"the agent may restart it":     {func(c *failover.Case) { c.Sign.State, c.Sign.Age = flink.BeatEnded, 7*minute }, false, ""},
-		"it was failing":               {func(c *failover.Case) { c.Failing, c.Sign.Age = true, 7*minute }, false, ""},
-		"the agent has not done that":  {func(c *failover.Case) { c.Sign.State, c.Sign.Age = flink.BeatEnded, 8*minute }, true, ""},
-		"no heartbeat":                 {func(c *failover.Case) { c.Sign.State = "" }, false, "writes no heartbeat"},
-		"finished":                     {func(c *failover.Case) { c.Sign.State = flink.BeatFinished }, false, "has finished"},
-		"the witness reads a replica":  {func(c *failover.Case) { c.Sign.Storage = flink.StorageCopy }, false, "reads a copy"},
+		"both are silent":             {func(*failover.Case) {}, true, ""},
+		"it stopped for a change":     {func(c *failover.Case) { c.Sign.State = flink.BeatStopped }, true, ""},
+		"the agent left later":        {func(c *failover.Case) { c.Away -= second }, false, ""},
+		"the job fell silent later":   {func(c *failover.Case) { c.Sign.Age -= second }, false, ""},
+		"no witness":                  {func(c *failover.Case) { c.Sign = flink.LifeSign{} }, false, ""},
+		"only the storage's clock":    {func(c *failover.Case) { c.Sign.Age, c.Sign.Watched = time.Hour, 20*second }, false, ""},
+		"the storage was down":        {func(c *failover.Case) { c.Sign.Interrupted, c.Sign.Age, c.Sign.Watched = true, time.Hour, 7*minute }, false, ""},
+		"it was down for another":     {func(c *failover.Case) { c.Troubled, c.Sign.Age, c.Sign.Watched = true, time.Hour, 7*minute }, false, ""},
+		"it is back for long":         {func(c *failover.Case) { c.Sign.Interrupted, c.Sign.Age, c.Sign.Watched = true, time.Hour, 8*minute }, true, ""},
+		"the agent may restart it":    {func(c *failover.Case) { c.Sign.State, c.Sign.Age = flink.BeatEnded, 7*minute }, false, ""},
+		"it was failing":              {func(c *failover.Case) { c.Failing, c.Sign.Age = true, 7*minute }, false, ""},
+		"the agent has not done that": {func(c *failover.Case) { c.Sign.State, c.Sign.Age = flink.BeatEnded, 8*minute }, true, ""},
+		"no heartbeat":                {func(c *failover.Case) { c.Sign.State = "" }, false, "writes no heartbeat"},
+		"finished":                    {func(c *failover.Case) { c.Sign.State = flink.BeatFinished }, false, "has finished"},
+		"the witness reads a replica": {func(c *failover.Case) { c.Sign.Storage = flink.StorageCopy }, false, "reads a copy"},
+		"a limit that the hub missed": {func(c *failover.Case) { c.Sign.Limited = true }, false, "could not report"},
+		"it gave up without TaskManager": {func(c *failover.Case) {
+			c.Sign.State, c.Sign.Age, c.Sign.Progress = flink.BeatEnded, minute, unplaced(5*minute)
+		}, true, ""},
+		"it gave up at once":           {func(c *failover.Case) { c.Sign.State, c.Sign.Progress = flink.BeatEnded, unplaced(10*second) }, false, ""},
+		"it gave up before after":      {func(c *failover.Case) { c.After, c.Away, c.Sign.Progress = 10*minute, time.Hour, unplaced(5*minute) }, false, ""},
 		"nobody is asked before after": {func(c *failover.Case) { c.Sign.State, c.Away = "", minute }, false, ""},
 	} {
 		in := failover.Case{After: 2 * minute, Away: 2 * minute}
 		in.Sign = flink.LifeSign{Request: "1", State: flink.BeatRunning, Every: 10 * second, Age: 2 * minute, Watched: minute}
 		c.edit(&in)
 		if now, held := failover.Decide(in); now != c.now || !strings.Contains(held, c.held) || c.held == "" && held != "" {
+			t.Errorf("%s: %t, %q; want %t, %q", name, now, held, c.now, c.held)
+		}
+	}
+}
+
+func unplaced(d time.Duration) flink.Progress {
+	return flink.Progress{Tasks: flink.TasksUnplaced, TasksFor: d, SinceCheckpoint: d + 20*second, CheckpointEvery: 10 * second}
+}
+
+func noCheckpoint(tasks string, d time.Duration) flink.Progress {
+	return flink.Progress{Tasks: tasks, SinceCheckpoint: d, CheckpointEvery: 10 * second}
+}
+
+func TestDecideWhileTheJobManagerLives(t *testing.T) {
+	for name, c := range map[string]struct {
+		progress flink.Progress
+		edit     func(*flink.LifeSign)
+		now      bool
+		held     string
+	}{
+		"no TaskManager":                {progress: unplaced(2 * minute), now: true},
+		"not for long enough":           {progress: unplaced(2*minute - second)},
+		"the storage fails":             {progress: unplaced(time.Hour), edit: func(s *flink.LifeSign) { s.Interrupted = true }},
+		"the probe is not repeated yet": {progress: unplaced(time.Hour), edit: func(s *flink.LifeSign) { s.Storage = "" }},
+		"a replica":                     {progress: unplaced(time.Hour), edit: func(s *flink.LifeSign) { s.Storage = flink.StorageCopy }, held: "reads a copy"},
+		"the same prefix":               {progress: unplaced(time.Hour), edit: func(s *flink.LifeSign) { s.SamePrefix = true }, held: "lacks the term"},
+		"a short restore":               {progress: noCheckpoint(flink.TasksStarting, 2*minute)},
+		"a long restore":                {progress: noCheckpoint(flink.TasksStarting, 3*minute), held: "restart or restore"},
+		"no checkpoints":                {progress: noCheckpoint(flink.TasksRunning, 3*minute), held: "run there, but complete no checkpoint"},
+		"a long interval":               {progress: flink.Progress{Tasks: flink.TasksRunning, SinceCheckpoint: time.Hour, CheckpointEvery: time.Hour}},
+		"an older run":                  {},
+	} {
+		s := flink.LifeSign{Request: "1", State: flink.BeatRunning, Every: 10 * second, Age: second, Storage: flink.StorageSame, Progress: c.progress}
+		if c.edit != nil {
+			c.edit(&s)
+		}
+		now, held := failover.Decide(failover.Case{After: 2 * minute, Away: time.Hour, Failing: true, Sign: s})
+		if now != c.now || !strings.Contains(held, c.held) || (held == "") != (c.held == "") {
 			t.Errorf("%s: %t, %q; want %t, %q", name, now, held, c.now, c.held)
 		}
 	}
@@ -112,9 +156,14 @@ func TestTooMany(t *testing.T) {
 
 func TestWords(t *testing.T) {
 	for want, s := range map[string]flink.LifeSign{
-		"still running, last sign 21s ago": {State: flink.BeatRunning, Every: 10 * second, Age: 21 * second},
-		"silent for 22s":                   {State: flink.BeatRunning, Every: 10 * second, Age: 22 * second},
-		"silent for 1s":                    {State: flink.BeatStopped, Every: 10 * second, Age: second},
+		"still running, last sign 21s ago":                                                           {State: flink.BeatRunning, Every: 10 * second, Age: 21 * second, Progress: noCheckpoint(flink.TasksRunning, 29*second)},
+		"its tasks run, but no checkpoint for 30s, last sign of its JobManager 0s ago":               {State: flink.BeatRunning, Progress: noCheckpoint(flink.TasksRunning, 30*second)},
+		"its tasks are starting, no checkpoint for 5s, last sign of its JobManager 0s ago":           {State: flink.BeatRunning, Progress: noCheckpoint(flink.TasksStarting, 5*second)},
+		"no TaskManager for 1m0s, last sign of its JobManager 0s ago":                                {State: flink.BeatRunning, Progress: unplaced(minute)},
+		"silent for 1s, after 5m0s without a TaskManager":                                            {State: flink.BeatEnded, Age: second, Progress: unplaced(5 * minute)},
+		"progress not known (an older agent does not report it), last sign of its JobManager 0s ago": {State: flink.BeatRunning},
+		"silent for 22s": {State: flink.BeatRunning, Every: 10 * second, Age: 22 * second},
+		"silent for 1s":  {State: flink.BeatStopped, Every: 10 * second, Age: second},
 		"silent for 3m0s, after its job failed or was canceled": {State: flink.BeatEnded, Age: 3 * minute},
 		"finished 1m0s ago":                          {State: flink.BeatFinished, Age: minute},
 		"no sign: its run writes no heartbeat":       {},
@@ -133,12 +182,14 @@ func TestLimitsComeFromTheRunBeforeTheSpec(t *testing.T) {
 		fence flink.Fence
 		want  string
 	}{
-		{fit, flink.Fence{On: true}, ""},
+		{fit, flink.Fence{On: true, SinksChecked: true}, ""},
+		{fit, flink.Fence{On: true}, "an older agent did not check"},
+		{fit, flink.Fence{On: true, SinksChecked: true, Limits: []flink.Limit{flink.LimitCommitsAtEnd}}, "written twice. Use a source"},
 		{fit, flink.Fence{}, "No run of the job has reported a fence"},
-		{fit, flink.Fence{On: true, Repeating: []string{"a", "b"}}, "again after a failover: a, b."},
+		{fit, flink.Fence{On: true, SinksChecked: true, Repeating: []string{"a", "b"}}, "again after a failover: a, b."},
 		{fit, flink.Fence{Limits: []flink.Limit{"OfALaterAgent"}}, "this hub does not know"},
 		{stateless, flink.Fence{}, "upgradeMode stateless"},
-		{stateless, flink.Fence{On: true}, "upgradeMode stateless"},
+		{stateless, flink.Fence{On: true, SinksChecked: true}, "upgradeMode stateless"},
 		{stateless, flink.Fence{Limits: []flink.Limit{flink.LimitNoCheckpoints}}, "without checkpoints"},
 	} {
 		got := failover.Limits(c.spec, c.fence)

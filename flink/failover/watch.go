@@ -20,6 +20,8 @@ type Look struct {
 	Marked     bool
 	Stopping   bool
 	SamePrefix bool
+	Progress   flink.Progress
+	Limited    bool
 }
 
 // beatsToEcho is how many heartbeats may lack the probe. The first may have been under way when it was written.
@@ -56,7 +58,7 @@ func (w Watch) Saw(l Look, now time.Time) Watch {
 	s.State, s.Every, s.Watched = l.State, l.Every, now.Sub(w.since).Round(time.Millisecond)
 	s.Age = max(l.Age, s.Watched)
 	s.Marked, s.Stopping, s.Run, s.Origin = l.Marked, l.Stopping, l.LastRun, l.Origin
-	s.SamePrefix = l.SamePrefix
+	s.SamePrefix, s.Progress, s.Limited = l.SamePrefix, l.Progress, l.Limited
 	if l.LastRun > l.BeatRun { // an older agent has started a run since
 		s.State = ""
 	}
@@ -80,11 +82,29 @@ func (w Watch) Failed() Watch {
 // missed is how long after a heartbeat the next one must have come.
 func missed(s flink.LifeSign) time.Duration { return 2*s.Every + time.Second }
 
-// Lives reports whether a sign is that of a job that runs.
-func Lives(s flink.LifeSign) bool { return s.State == flink.BeatRunning && s.Age <= missed(s) }
+// jobManagerLives reports whether heartbeats still come.
+func jobManagerLives(s flink.LifeSign) bool {
+	return s.State == flink.BeatRunning && s.Age <= missed(s)
+}
+
+// checkpointOverdue is for how long a checkpoint has been due. A job without input completes checkpoints too.
+func checkpointOverdue(p flink.Progress) time.Duration { return p.SinceCheckpoint - p.CheckpointEvery }
+
+// withoutTaskManager is for how long a job had waited for a TaskManager at its last heartbeat.
+func withoutTaskManager(p flink.Progress) time.Duration {
+	if p.Tasks != flink.TasksUnplaced {
+		return 0
+	}
+	return p.TasksFor
+}
+
+// Lives reports whether a sign shows that a job works: its tasks run, and complete checkpoints.
+func Lives(s flink.LifeSign) bool {
+	return jobManagerLives(s) && s.Progress.Tasks == flink.TasksRunning && checkpointOverdue(s.Progress) < flink.MinFailoverAfter
+}
 
 // Probed reports whether more looks would not tell whether both terms use one storage.
-func Probed(s flink.LifeSign) bool { return s.Storage != "" || s.Interrupted || !Lives(s) }
+func Probed(s flink.LifeSign) bool { return s.Storage != "" || s.Interrupted || !jobManagerLives(s) }
 
 // Words are a sign for people.
 func Words(s flink.LifeSign) string {
@@ -96,10 +116,26 @@ func Words(s flink.LifeSign) string {
 		return "no sign: its run writes no heartbeat"
 	case Lives(s):
 		return fmt.Sprintf("still running, last sign %s ago", age)
+	case jobManagerLives(s):
+		return fmt.Sprintf("%s, last sign of its JobManager %s ago", progressWords(s.Progress), age)
+	case s.State == flink.BeatEnded && withoutTaskManager(s.Progress) > 0:
+		return fmt.Sprintf("silent for %s, after %s without a TaskManager", age, s.Progress.TasksFor.Round(time.Second))
 	case s.State == flink.BeatFinished:
 		return fmt.Sprintf("finished %s ago", age)
 	case s.State == flink.BeatEnded:
 		return fmt.Sprintf("silent for %s, after its job failed or was canceled", age)
 	}
 	return fmt.Sprintf("silent for %s", age)
+}
+
+func progressWords(p flink.Progress) string {
+	switch p.Tasks {
+	case flink.TasksUnplaced:
+		return fmt.Sprintf("no TaskManager for %s", p.TasksFor.Round(time.Second))
+	case flink.TasksStarting:
+		return fmt.Sprintf("its tasks are starting, no checkpoint for %s", p.SinceCheckpoint.Round(time.Second))
+	case flink.TasksRunning:
+		return fmt.Sprintf("its tasks run, but no checkpoint for %s", p.SinceCheckpoint.Round(time.Second))
+	}
+	return "progress not known (an older agent does not report it)"
 }

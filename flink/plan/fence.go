@@ -27,7 +27,9 @@ func (m Memory) askOfFence() (unknown, cancelable flink.Run) {
 }
 
 func (p *ledger) noteFence(c *RunRecord, j flink.JobObserved) {
-	if j.Fence.Known() {
+	// Until its first checkpoint, a run continues the open files of the run before it, whatever its own rolling policy is.
+	inheritsOpenFiles := j.Fence.On && j.Completed == 0 && slices.Contains(p.m.Fencing.Fence.Limits, flink.LimitOpenFile)
+	if j.Fence.Known() && !inheritsOpenFiles {
 		p.m.Fencing.Run, p.m.Fencing.Fence = c.Run, j.Fence
 	}
 }

@@ -84,8 +84,11 @@ func (f *Fleet) rescued(j store.Job, p place.Planned, fence flink.Fence, to stri
 	if f.sign(j).SamePrefix && !slices.Contains(fence.Limits, flink.LimitKafkaPrefix) {
 		limits = append(limits, flink.LimitKafkaPrefix.Sentence())
 	}
+	if f.sign(j).Limited && len(limits) == 0 {
+		limits = append(limits, failover.LimitedSentence)
+	}
 	if out = append(out, limits...); p.Fenced && len(limits) == 0 && j.RunningSpec().Stateful() {
-		out = append(out, "Its sinks have transactions, so nothing is written twice.")
+		out = append(out, "Its sinks are known to be exact, so nothing is written twice.")
 	}
 	if !p.SnapshotAt.IsZero() && age > usualTimeout && !failover.Lives(f.sign(j)) {
 		out = append(out, fmt.Sprintf("Kafka brokers usually end transactions after %s: exactly-once sinks lose the output that they had not committed by then.", usualTimeout))

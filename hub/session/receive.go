@@ -328,12 +328,15 @@ func trim(st *flink.Status) {
 
 // trimFence cuts texts only: package wire has cut the lists.
 func trimFence(f *flink.Fence, s *flink.LifeSign) {
-	shorten(&s.Request, &s.State, &s.Storage, &s.Origin)
+	shorten(&s.Request, &s.State, &s.Storage, &s.Origin, &s.Progress.Tasks)
 	for i := range f.Limits {
 		shorten((*string)(&f.Limits[i]))
 	}
 	for i := range f.Repeating {
 		shorten(&f.Repeating[i])
+	}
+	for i := range f.Sinks {
+		shorten(&f.Sinks[i].Name, (*string)(&f.Sinks[i].Limit))
 	}
 }
 

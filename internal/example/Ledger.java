@@ -1,12 +1,16 @@
 package dev.waterwheel.e2e;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.serialization.BulkWriter;
 import org.apache.flink.api.common.serialization.SimpleStringEncoder;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -37,11 +41,12 @@ import org.apache.flink.util.Collector;
  * Arguments, each with a value unless noted: --out DIR, or --print (no value), or --transactions
  * committed|fenced, which writes nowhere: see Transactions; --rate per second; --keys; --n: end after so many; --fault none|throw-once|throw-always|fail-main|oom|slow|no-job|
  * two-jobs, from number --fault-at on; --marker FILE: tells throw-once that it is done; --snapshot-ms:
- * time each snapshot takes; --pad: bytes of extra state per key; --uid and --max-parallelism.
+ * time each snapshot takes; --pad: bytes of extra state per key; --uid and --max-parallelism;
+ * --rolling default|checkpoint|bulk: when a file of --out ends. An automatic failover needs one of the last two.
  */
 public final class Ledger {
   private static final List<String> KNOWN = Arrays.asList("out", "rate", "keys", "n", "fault", "fault-at", "marker",
-      "snapshot-ms", "pad", "uid", "max-parallelism", "transactions");
+      "snapshot-ms", "pad", "uid", "max-parallelism", "transactions", "rolling");
   private static final List<String> FAULTS = Arrays.asList("none", "throw-once", "throw-always", "fail-main", "oom",
       "slow", "no-job", "two-jobs");
 
@@ -75,10 +80,29 @@ public final class Ledger {
     String transactions = args.get("transactions");
     if (args.containsKey("print")) lines.print().name("print").uid("print");
     else if (transactions != null) lines.sinkTo(new Transactions(transactions.equals("fenced"))).name("transactions").uid("transactions");
-    else lines.sinkTo(FileSink.forRowFormat(new Path(args.get("out")), new SimpleStringEncoder<String>())
-        .withBucketAssigner(new BasePathBucketAssigner<>())
-        .withRollingPolicy(OnCheckpointRollingPolicy.build())
-        .build()).name("files").uid("files");
+    else lines.sinkTo(files(new Path(args.get("out")), args.getOrDefault("rolling", "default"))).name("files").uid("files");
+  }
+
+  private static FileSink<String> files(Path out, String rolling) {
+    if (rolling.equals("bulk")) return FileSink.forBulkFormat(out, BulkLines::new).withBucketAssigner(new BasePathBucketAssigner<>()).build();
+    FileSink.DefaultRowFormatBuilder<String> rows = FileSink.forRowFormat(out, new SimpleStringEncoder<String>())
+        .withBucketAssigner(new BasePathBucketAssigner<>());
+    if (rolling.equals("checkpoint")) return rows.withRollingPolicy(OnCheckpointRollingPolicy.build()).build();
+    if (rolling.equals("default")) return rows.build();
+    throw new IllegalArgumentException("--rolling is none of default, checkpoint and bulk: " + rolling);
+  }
+
+  /** The same lines as a bulk format, which Flink rolls at each checkpoint. */
+  private static final class BulkLines implements BulkWriter<String> {
+    private final OutputStream out;
+
+    BulkLines(OutputStream out) { this.out = out; }
+
+    @Override public void addElement(String line) throws IOException { out.write((line + "\n").getBytes(StandardCharsets.UTF_8)); }
+
+    @Override public void flush() {}
+
+    @Override public void finish() {}
   }
 
   private static Map<String, String> parse(String[] argv) {

@@ -29,8 +29,8 @@ func TestNothingOfAFenceIsLostOnTheWire(t *testing.T) {
 }
 
 func TestTheListsOfAFenceAreBounded(t *testing.T) {
-	got := fenceFromProto(fenceToProto(flink.Fence{Limits: make([]flink.Limit, 99), Repeating: make([]string, 99)}))
-	if len(got.Limits) != maxLimits || len(got.Repeating) != flink.MaxRepeating {
+	got := fenceFromProto(fenceToProto(flink.Fence{Limits: make([]flink.Limit, 99), Repeating: make([]string, 99), Sinks: make([]flink.SinkLimit, 99)}))
+	if len(got.Limits) != maxLimits || len(got.Repeating) != flink.MaxRepeating || len(got.Sinks) != flink.MaxRepeating {
 		t.Errorf("%d limits, %d sinks", len(got.Limits), len(got.Repeating))
 	}
 }

@@ -53,6 +53,15 @@ func (r Report) Err() error {
 // after the job was stopped with a savepoint or has finished. Memory is one bit
 // per number.
 func Check(dir string, keys int64) (Report, error) {
+	return checkFiles(dir, keys, func(name string) bool { return strings.HasPrefix(name, ".") })
+}
+
+// CheckWithOpenFiles is Check for a job whose files outlast its stop. A task that crashed leaves open files that count as repeats.
+func CheckWithOpenFiles(dir string, keys int64) (Report, error) {
+	return checkFiles(dir, keys, func(name string) bool { return strings.HasPrefix(name, ".") && !strings.Contains(name, ".inprogress.") })
+}
+
+func checkFiles(dir string, keys int64, isHidden func(name string) bool) (Report, error) {
 	if keys <= 0 {
 		return Report{}, fmt.Errorf("check the ledger: %d keys", keys)
 	}
@@ -61,7 +70,7 @@ func Check(dir string, keys int64) (Report, error) {
 		switch {
 		case err != nil:
 			return err
-		case path != dir && strings.HasPrefix(e.Name(), "."):
+		case path != dir && isHidden(e.Name()):
 			if e.IsDir() {
 				return fs.SkipDir
 			}

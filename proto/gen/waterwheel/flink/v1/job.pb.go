@@ -3978,6 +3978,8 @@ type Fence struct {
 	xxx_hidden_On             bool                   `protobuf:"varint,1,opt,name=on"`
 	xxx_hidden_Limits         []string               `protobuf:"bytes,2,rep,name=limits"`
 	xxx_hidden_RepeatingSinks []string               `protobuf:"bytes,3,rep,name=repeating_sinks,json=repeatingSinks"`
+	xxx_hidden_Sinks          *[]*SinkLimit          `protobuf:"bytes,4,rep,name=sinks"`
+	xxx_hidden_SinksChecked   bool                   `protobuf:"varint,5,opt,name=sinks_checked,json=sinksChecked"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -4028,6 +4030,22 @@ func (x *Fence) GetRepeatingSinks() []string {
 	return nil
 }
 
+func (x *Fence) GetSinks() []*SinkLimit {
+	if x != nil {
+		if x.xxx_hidden_Sinks != nil {
+			return *x.xxx_hidden_Sinks
+		}
+	}
+	return nil
+}
+
+func (x *Fence) GetSinksChecked() bool {
+	if x != nil {
+		return x.xxx_hidden_SinksChecked
+	}
+	return false
+}
+
 func (x *Fence) SetOn(v bool) {
 	x.xxx_hidden_On = v
 }
@@ -4040,15 +4058,27 @@ func (x *Fence) SetRepeatingSinks(v []string) {
 	x.xxx_hidden_RepeatingSinks = v
 }
 
+func (x *Fence) SetSinks(v []*SinkLimit) {
+	x.xxx_hidden_Sinks = &v
+}
+
+func (x *Fence) SetSinksChecked(v bool) {
+	x.xxx_hidden_SinksChecked = v
+}
+
 type Fence_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	On bool
 	// Why it is off, and what it cannot prevent: OlderRun FlinkBuild SwitchedOff NoStorage NoCheckpoints CheckpointsElsewhere
-	// FileMerging Changelog AtLeastOnce KafkaPrefix.
+	// FileMerging Changelog AtLeastOnce KafkaPrefix OpenFile CommitsAtEnd UnknownSink.
 	Limits []string
 	// The names of at most 10 sinks without transactions.
 	RepeatingSinks []string
+	// At most 10 of the sinks that cause the limits OpenFile, CommitsAtEnd and UnknownSink.
+	Sinks []*SinkLimit
+	// Each sink without a limit is known to be exact. False: an older agent reported the fence or started the job's Flink.
+	SinksChecked bool
 }
 
 func (b0 Fence_builder) Build() *Fence {
@@ -4058,6 +4088,80 @@ func (b0 Fence_builder) Build() *Fence {
 	x.xxx_hidden_On = b.On
 	x.xxx_hidden_Limits = b.Limits
 	x.xxx_hidden_RepeatingSinks = b.RepeatingSinks
+	x.xxx_hidden_Sinks = &b.Sinks
+	x.xxx_hidden_SinksChecked = b.SinksChecked
+	return m0
+}
+
+// SinkLimit names a sink that causes a limit of the fence.
+type SinkLimit struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name  string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Limit string                 `protobuf:"bytes,2,opt,name=limit"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *SinkLimit) Reset() {
+	*x = SinkLimit{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SinkLimit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SinkLimit) ProtoMessage() {}
+
+func (x *SinkLimit) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SinkLimit) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *SinkLimit) GetLimit() string {
+	if x != nil {
+		return x.xxx_hidden_Limit
+	}
+	return ""
+}
+
+func (x *SinkLimit) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *SinkLimit) SetLimit(v string) {
+	x.xxx_hidden_Limit = v
+}
+
+type SinkLimit_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Name  string
+	Limit string
+}
+
+func (b0 SinkLimit_builder) Build() *SinkLimit {
+	m0 := &SinkLimit{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Limit = b.Limit
 	return m0
 }
 
@@ -4072,7 +4176,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4084,7 +4188,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4172,7 +4276,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4184,7 +4288,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4424,7 +4528,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4436,7 +4540,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4673,7 +4777,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4685,7 +4789,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4934,7 +5038,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4946,7 +5050,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5023,7 +5127,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5035,7 +5139,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5134,7 +5238,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5146,7 +5250,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5377,7 +5481,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5389,7 +5493,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5534,7 +5638,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5546,7 +5650,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5776,7 +5880,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5788,7 +5892,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5862,7 +5966,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5874,7 +5978,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6005,7 +6109,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6017,7 +6121,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6178,13 +6282,15 @@ type Sign struct {
 	xxx_hidden_Run         int32                  `protobuf:"varint,10,opt,name=run"`
 	xxx_hidden_Origin      string                 `protobuf:"bytes,11,opt,name=origin"`
 	xxx_hidden_SamePrefix  bool                   `protobuf:"varint,12,opt,name=same_prefix,json=samePrefix"`
+	xxx_hidden_Progress    *JobProgress           `protobuf:"bytes,13,opt,name=progress"`
+	xxx_hidden_Limited     bool                   `protobuf:"varint,14,opt,name=limited"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6302,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6291,6 +6397,20 @@ func (x *Sign) GetSamePrefix() bool {
 	return false
 }
 
+func (x *Sign) GetProgress() *JobProgress {
+	if x != nil {
+		return x.xxx_hidden_Progress
+	}
+	return nil
+}
+
+func (x *Sign) GetLimited() bool {
+	if x != nil {
+		return x.xxx_hidden_Limited
+	}
+	return false
+}
+
 func (x *Sign) SetRequest(v string) {
 	x.xxx_hidden_Request = v
 }
@@ -6339,6 +6459,14 @@ func (x *Sign) SetSamePrefix(v bool) {
 	x.xxx_hidden_SamePrefix = v
 }
 
+func (x *Sign) SetProgress(v *JobProgress) {
+	x.xxx_hidden_Progress = v
+}
+
+func (x *Sign) SetLimited(v bool) {
+	x.xxx_hidden_Limited = v
+}
+
 func (x *Sign) HasEvery() bool {
 	if x == nil {
 		return false
@@ -6360,6 +6488,13 @@ func (x *Sign) HasWatched() bool {
 	return x.xxx_hidden_Watched != nil
 }
 
+func (x *Sign) HasProgress() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Progress != nil
+}
+
 func (x *Sign) ClearEvery() {
 	x.xxx_hidden_Every = nil
 }
@@ -6370,6 +6505,10 @@ func (x *Sign) ClearAge() {
 
 func (x *Sign) ClearWatched() {
 	x.xxx_hidden_Watched = nil
+}
+
+func (x *Sign) ClearProgress() {
+	x.xxx_hidden_Progress = nil
 }
 
 type Sign_builder struct {
@@ -6398,6 +6537,10 @@ type Sign_builder struct {
 	Origin string
 	// The program gives a Kafka sink the same prefix in both terms.
 	SamePrefix bool
+	// What the last heartbeat tells of the job's work. Absent: an older agent started the run or the witness.
+	Progress *JobProgress
+	// The run that wrote the last heartbeat has a limit of the fence, or a sink without transactions.
+	Limited bool
 }
 
 func (b0 Sign_builder) Build() *Sign {
@@ -6416,6 +6559,144 @@ func (b0 Sign_builder) Build() *Sign {
 	x.xxx_hidden_Run = b.Run
 	x.xxx_hidden_Origin = b.Origin
 	x.xxx_hidden_SamePrefix = b.SamePrefix
+	x.xxx_hidden_Progress = b.Progress
+	x.xxx_hidden_Limited = b.Limited
+	return m0
+}
+
+// JobProgress is what a heartbeat tells of a job's tasks and checkpoints, by the clock of its JobManager.
+type JobProgress struct {
+	state                      protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tasks           string                 `protobuf:"bytes,1,opt,name=tasks"`
+	xxx_hidden_TasksFor        *durationpb.Duration   `protobuf:"bytes,2,opt,name=tasks_for,json=tasksFor"`
+	xxx_hidden_SinceCheckpoint *durationpb.Duration   `protobuf:"bytes,3,opt,name=since_checkpoint,json=sinceCheckpoint"`
+	xxx_hidden_CheckpointEvery *durationpb.Duration   `protobuf:"bytes,4,opt,name=checkpoint_every,json=checkpointEvery"`
+	unknownFields              protoimpl.UnknownFields
+	sizeCache                  protoimpl.SizeCache
+}
+
+func (x *JobProgress) Reset() {
+	*x = JobProgress{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobProgress) ProtoMessage() {}
+
+func (x *JobProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *JobProgress) GetTasks() string {
+	if x != nil {
+		return x.xxx_hidden_Tasks
+	}
+	return ""
+}
+
+func (x *JobProgress) GetTasksFor() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_TasksFor
+	}
+	return nil
+}
+
+func (x *JobProgress) GetSinceCheckpoint() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_SinceCheckpoint
+	}
+	return nil
+}
+
+func (x *JobProgress) GetCheckpointEvery() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_CheckpointEvery
+	}
+	return nil
+}
+
+func (x *JobProgress) SetTasks(v string) {
+	x.xxx_hidden_Tasks = v
+}
+
+func (x *JobProgress) SetTasksFor(v *durationpb.Duration) {
+	x.xxx_hidden_TasksFor = v
+}
+
+func (x *JobProgress) SetSinceCheckpoint(v *durationpb.Duration) {
+	x.xxx_hidden_SinceCheckpoint = v
+}
+
+func (x *JobProgress) SetCheckpointEvery(v *durationpb.Duration) {
+	x.xxx_hidden_CheckpointEvery = v
+}
+
+func (x *JobProgress) HasTasksFor() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_TasksFor != nil
+}
+
+func (x *JobProgress) HasSinceCheckpoint() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_SinceCheckpoint != nil
+}
+
+func (x *JobProgress) HasCheckpointEvery() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_CheckpointEvery != nil
+}
+
+func (x *JobProgress) ClearTasksFor() {
+	x.xxx_hidden_TasksFor = nil
+}
+
+func (x *JobProgress) ClearSinceCheckpoint() {
+	x.xxx_hidden_SinceCheckpoint = nil
+}
+
+func (x *JobProgress) ClearCheckpointEvery() {
+	x.xxx_hidden_CheckpointEvery = nil
+}
+
+type JobProgress_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// running; starting: they start, restore or restart; unplaced: they wait for a TaskManager.
+	Tasks string
+	// For how long that has been so.
+	TasksFor *durationpb.Duration
+	// Since the last completed checkpoint, or else since the start of the job.
+	SinceCheckpoint *durationpb.Duration
+	CheckpointEvery *durationpb.Duration
+}
+
+func (b0 JobProgress_builder) Build() *JobProgress {
+	m0 := &JobProgress{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tasks = b.Tasks
+	x.xxx_hidden_TasksFor = b.TasksFor
+	x.xxx_hidden_SinceCheckpoint = b.SinceCheckpoint
+	x.xxx_hidden_CheckpointEvery = b.CheckpointEvery
 	return m0
 }
 
@@ -6433,7 +6714,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6445,7 +6726,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6557,7 +6838,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6569,7 +6850,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6757,7 +7038,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6769,7 +7050,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6922,7 +7203,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6934,7 +7215,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7059,7 +7340,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7071,7 +7352,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7146,7 +7427,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7158,7 +7439,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7272,7 +7553,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7284,7 +7565,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7395,7 +7676,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7407,7 +7688,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7494,7 +7775,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7506,7 +7787,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7820,11 +8101,16 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"generation\x12\x14\n" +
 	"\x05empty\x18\x03 \x01(\bR\x05empty\x12\x12\n" +
 	"\x04keep\x18\x04 \x01(\bR\x04keep\x12\x1c\n" +
-	"\toperators\x18\x05 \x01(\tR\toperators\"X\n" +
+	"\toperators\x18\x05 \x01(\tR\toperators\"\xb3\x01\n" +
 	"\x05Fence\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12'\n" +
-	"\x0frepeating_sinks\x18\x03 \x03(\tR\x0erepeatingSinks\"Z\n" +
+	"\x0frepeating_sinks\x18\x03 \x03(\tR\x0erepeatingSinks\x124\n" +
+	"\x05sinks\x18\x04 \x03(\v2\x1e.waterwheel.flink.v1.SinkLimitR\x05sinks\x12#\n" +
+	"\rsinks_checked\x18\x05 \x01(\bR\fsinksChecked\"5\n" +
+	"\tSinkLimit\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\tR\x05limit\"Z\n" +
 	"\x0eFailoverStatus\x12\x1c\n" +
 	"\tautomatic\x18\x01 \x01(\bR\tautomatic\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12\x12\n" +
@@ -7942,7 +8228,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\atrouble\x18\x04 \x01(\tR\atrouble\x12\x16\n" +
 	"\x06copied\x18\x05 \x03(\tR\x06copied\x12=\n" +
 	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\x12-\n" +
-	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\x84\x03\n" +
+	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\xdc\x03\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
@@ -7957,7 +8243,14 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	" \x01(\x05R\x03run\x12\x16\n" +
 	"\x06origin\x18\v \x01(\tR\x06origin\x12\x1f\n" +
 	"\vsame_prefix\x18\f \x01(\bR\n" +
-	"samePrefix\"|\n" +
+	"samePrefix\x12<\n" +
+	"\bprogress\x18\r \x01(\v2 .waterwheel.flink.v1.JobProgressR\bprogress\x12\x18\n" +
+	"\alimited\x18\x0e \x01(\bR\alimited\"\xe7\x01\n" +
+	"\vJobProgress\x12\x14\n" +
+	"\x05tasks\x18\x01 \x01(\tR\x05tasks\x126\n" +
+	"\ttasks_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\btasksFor\x12D\n" +
+	"\x10since_checkpoint\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\x0fsinceCheckpoint\x12D\n" +
+	"\x10checkpoint_every\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x0fcheckpointEvery\"|\n" +
 	"\x0eSnapshotResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\arefused\x18\x02 \x01(\tR\arefused\x12\x14\n" +
@@ -8023,7 +8316,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -8053,61 +8346,63 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
 	(*RefusedChange)(nil),         // 26: waterwheel.flink.v1.RefusedChange
 	(*Fence)(nil),                 // 27: waterwheel.flink.v1.Fence
-	(*FailoverStatus)(nil),        // 28: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 29: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 30: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 31: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 32: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 33: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 34: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 35: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 36: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 37: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 38: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 39: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 40: waterwheel.flink.v1.Sign
-	(*SnapshotResult)(nil),        // 41: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 42: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 43: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 44: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 45: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 46: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 47: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 48: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 49: waterwheel.flink.v1.Nack
-	nil,                           // 50: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 51: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 52: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 53: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 54: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 55: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 56: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 57: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 58: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 59: google.protobuf.Duration
+	(*SinkLimit)(nil),             // 28: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 29: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 30: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 31: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 32: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 33: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 34: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 35: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 36: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 37: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 38: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 39: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 40: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 41: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 42: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 43: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 44: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 45: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 46: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 47: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 48: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 49: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 50: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 51: waterwheel.flink.v1.Nack
+	nil,                           // 52: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 53: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 54: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 55: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 56: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 57: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 58: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 59: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 60: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 61: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	50, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	57, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	57, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	51, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	52, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	59, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	59, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	53, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	52, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	54, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11, // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	53, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	58, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	55, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	60, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,  // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,  // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
@@ -8121,69 +8416,74 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13, // 31: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14, // 32: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14, // 33: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	54, // 34: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	56, // 34: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12, // 35: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	55, // 36: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	56, // 37: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	57, // 36: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	58, // 37: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19, // 38: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	43, // 39: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	44, // 40: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	45, // 41: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	57, // 42: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	46, // 43: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	47, // 44: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	48, // 45: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	49, // 46: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	39, // 47: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	38, // 48: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	59, // 49: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	36, // 50: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	36, // 51: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	35, // 52: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	36, // 53: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	34, // 54: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	31, // 55: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	33, // 56: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	57, // 57: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	29, // 58: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	45, // 39: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	46, // 40: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	47, // 41: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	59, // 42: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	48, // 43: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	49, // 44: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	50, // 45: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	51, // 46: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	40, // 47: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	39, // 48: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	61, // 49: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	37, // 50: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	37, // 51: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	36, // 52: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	37, // 53: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	35, // 54: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	32, // 55: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	34, // 56: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	59, // 57: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	30, // 58: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
 	27, // 59: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	28, // 60: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	29, // 60: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
 	26, // 61: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	57, // 62: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	30, // 63: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	3,  // 64: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	57, // 65: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	32, // 66: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	57, // 67: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	57, // 68: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	57, // 69: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	57, // 70: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	59, // 71: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	57, // 72: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	57, // 73: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	59, // 74: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	37, // 75: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	57, // 76: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	57, // 77: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	26, // 78: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	57, // 79: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	42, // 80: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	41, // 81: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	40, // 82: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	59, // 83: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	59, // 84: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	59, // 85: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	57, // 86: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	57, // 87: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	57, // 88: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	57, // 89: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	57, // 90: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	57, // 91: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	92, // [92:92] is the sub-list for method output_type
-	92, // [92:92] is the sub-list for method input_type
-	92, // [92:92] is the sub-list for extension type_name
-	92, // [92:92] is the sub-list for extension extendee
-	0,  // [0:92] is the sub-list for field type_name
+	28, // 62: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	59, // 63: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	31, // 64: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	3,  // 65: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	59, // 66: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	33, // 67: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	59, // 68: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	59, // 69: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	59, // 70: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	59, // 71: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	61, // 72: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	59, // 73: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	59, // 74: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	61, // 75: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	38, // 76: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	59, // 77: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	59, // 78: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	26, // 79: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	59, // 80: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	44, // 81: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	43, // 82: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	41, // 83: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	61, // 84: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	61, // 85: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	61, // 86: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	42, // 87: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	61, // 88: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	61, // 89: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	61, // 90: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	59, // 91: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	59, // 92: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	59, // 93: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	59, // 94: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	59, // 95: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	59, // 96: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	97, // [97:97] is the sub-list for method output_type
+	97, // [97:97] is the sub-list for method input_type
+	97, // [97:97] is the sub-list for extension type_name
+	97, // [97:97] is the sub-list for extension extendee
+	0,  // [0:97] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -8197,7 +8497,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   57,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

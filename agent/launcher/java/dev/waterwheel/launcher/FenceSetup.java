@@ -26,6 +26,9 @@ final class FenceSetup {
 
     public long beatMillis;
 
+    /** The longest that Flink waits before it begins the next checkpoint. */
+    public long checkpointMillis;
+
     /** Why the job runs without gates, as flink.Limit. */
     public List<String> unfit = new ArrayList<>();
 
@@ -34,6 +37,9 @@ final class FenceSetup {
 
     /** The names of its sinks without transactions. */
     public List<String> repeating = new ArrayList<>();
+
+    /** The sinks that cause some of the limits, as flink.SinkLimit. */
+    public List<Map<String, String>> sinks = new ArrayList<>();
 
     /** Of the transactions of its Kafka sinks. */
     public List<String> prefixes = new ArrayList<>();
@@ -54,7 +60,7 @@ final class FenceSetup {
             setup.read(graph, config, directory);
             OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
             graph.getJobConfiguration().setString(KEY, Answer.JSON.writeValueAsString(setup));
-        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(FenceSetup.class).warn("The fence does not fit this job, which runs without it", e);
         }
     }
@@ -65,7 +71,7 @@ final class FenceSetup {
         FenceSetup setup = new FenceSetup();
         try {
             Sinks.read(graph, setup);
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError e) {
             return; // its start will report that
         }
         if (run.matches() && !setup.prefixes.isEmpty()) {
@@ -80,6 +86,7 @@ final class FenceSetup {
 
     private void read(StreamGraph graph, Configuration config, String checkpoints) {
         beatMillis = Math.max(FASTEST_BEAT, Math.min(graph.getCheckpointConfig().getCheckpointInterval(), SLOWEST_BEAT));
+        checkpointMillis = Math.max(graph.getCheckpointConfig().getCheckpointInterval(), graph.getCheckpointConfig().getMinPauseBetweenCheckpoints());
         if (checkpoints != null && RUN.matcher(checkpoints).matches()) {
             directory = checkpoints;
         } else {
@@ -112,6 +119,10 @@ final class FenceSetup {
 
     boolean fits() {
         return unfit.isEmpty();
+    }
+
+    boolean isExact() {
+        return limits.isEmpty() && repeating.isEmpty();
     }
 
     int term() {

@@ -133,7 +133,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     }
 
     private Object store(Fence fence, JobID job, Object store) {
-        Heartbeat heartbeat = new Heartbeat(fence, () -> cancel(job));
+        Heartbeat heartbeat = new Heartbeat(fence, () -> askDispatcher("cancelJob", job), () -> askDispatcher("requestJob", job));
         return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
             switch (method.getName()) {
                 case "addCheckpointAndSubsumeOldestOne":
@@ -141,6 +141,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                         fence.beforeCommit((CompletedCheckpoint) args[0]);
                         Object subsumed = flink.call();
                         fence.afterCommit((CompletedCheckpoint) args[0]);
+                        heartbeat.progress.sawCheckpoint();
                         return subsumed;
                     } catch (Exception e) {
                         // After any other exception Flink deletes the checkpoint, which a later term may have chosen.
@@ -166,12 +167,12 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         return StackWalker.getInstance().walk(all -> all.anyMatch(f -> f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
     }
 
-    private Object cancel(JobID job) throws Exception {
+    private <T> T askDispatcher(String method, JobID job) throws Exception {
         LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(services.getDispatcherLeaderRetriever(), TIMEOUT);
         DispatcherGateway gateway = ((RpcService) rpcField().get(this))
                 .connect(leader.getLeaderAddress(), DispatcherId.fromUuid(leader.getLeaderSessionID()), DispatcherGateway.class)
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        return Cluster.ask(gateway, "cancelJob", job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return Cluster.<T>ask(gateway, method, job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private interface Around {

@@ -11,10 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.JobStatus;
+import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows in the state storage that a job lives, and cancels it when it finds the marker there. It needs no agent. */
+/** Shows in the state storage that a job lives and how it progresses, and cancels it when it finds the marker there. It needs no agent. */
 final class Heartbeat {
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -25,21 +26,37 @@ final class Heartbeat {
     /** The runs whose first job has finished, by their directories. A program can start further jobs after that. */
     private static final Set<String> FINISHED = ConcurrentHashMap.newKeySet();
 
+    final Progress progress;
     private final Fence fence;
     private final Callable<?> cancel;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile String state = "running";
     private boolean failing;
 
-    Heartbeat(Fence fence, Callable<?> cancel) {
+    Heartbeat(Fence fence, Callable<?> cancel, Callable<AccessExecutionGraph> readJob) {
         this.fence = fence;
         this.cancel = cancel;
+        progress = new Progress(fence.setup.checkpointMillis, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        repeatUntilEnd(this::beat);
+        repeatUntilEnd(() -> readTasks(readJob)); // apart, since a busy scheduler must not delay a heartbeat
+    }
+
+    private void repeatUntilEnd(Runnable work) {
         Fence.THREADS.submit(() -> {
             do {
-                beat();
+                work.run();
             } while (!ended.await(fence.setup.beatMillis, TimeUnit.MILLISECONDS));
             return null;
         });
+    }
+
+    private void readTasks(Callable<AccessExecutionGraph> readJob) {
+        try {
+            progress.sawJob(readJob.call());
+        } catch (Exception e) {
+            LOG.debug("Flink does not tell of the job's tasks", e);
+            progress.sawNoAnswer();
+        }
     }
 
     private void beat() {
@@ -55,6 +72,7 @@ final class Heartbeat {
                 LOG.warn("The job's heartbeat failed", e);
             }
             failing = true;
+            progress.sawStorageError();
         }
     }
 
@@ -63,6 +81,7 @@ final class Heartbeat {
         TermFiles files = fence.setup.files();
         Fence.within(limit, () -> TermFiles.write(files.alive(), Answer.JSON.writeValueAsString(Map.of(
                 "run", fence.setup.run(), "beat", UUID.randomUUID().toString(), "every", fence.setup.beatMillis, "probes", files.probes(records),
+                "progress", progress.report(), "limited", !fence.setup.isExact(),
                 "state", FINISHED.contains(fence.setup.directory) ? "finished" : state))));
     }
 

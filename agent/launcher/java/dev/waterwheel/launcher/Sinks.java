@@ -1,10 +1,11 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
@@ -12,39 +13,112 @@ import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.streaming.api.operators.AbstractUdfStreamOperator;
 import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
+import org.apache.flink.streaming.runtime.operators.sink.CommitterOperatorFactory;
 import org.apache.flink.streaming.runtime.operators.sink.SinkWriterOperatorFactory;
 
-/** Tells the sinks of a job that commit with its checkpoints from those that write at once. */
+/** Judges what the sinks of a job do in a failover. A sink gets no limit only if a test has shown it exact behind the fence. */
 final class Sinks {
-    private static final int MOST_NAMES = 10;
+    /** As flink.Limit. */
+    static final String UNKNOWN = "UnknownSink";
 
-    private Sinks() {}
+    private static final int MOST_NAMES = 10;
+    private static final String KAFKA_SINK = "org.apache.flink.connector.kafka.sink.KafkaSink";
+
+    private final StreamGraph graph;
+    private final FenceSetup setup;
+    private final List<Properties> kafkaClients = new ArrayList<>();
+
+    private Sinks(StreamGraph graph, FenceSetup setup) {
+        this.graph = graph;
+        this.setup = setup;
+    }
 
     /** Adds the sinks to a setup. The result are the client settings of the Kafka sinks with transactions. */
-    static List<Properties> read(StreamGraph graph, FenceSetup setup) throws ReflectiveOperationException {
-        List<Properties> clients = new ArrayList<>();
-        for (StreamNode node : graph.getStreamNodes()) {
-            Object sink = sinkOf(node, graph.getSinkIDs().contains(node.getId()));
-            // File and lake sinks commit in operators of their own, and end with a sink that discards.
-            if (sink == null || sink.getClass().getSimpleName().equals("DiscardingSink")) {
-                continue;
+    static List<Properties> read(StreamGraph graph, FenceSetup setup) {
+        Sinks sinks = new Sinks(graph, setup);
+        graph.getStreamNodes().forEach(sinks::judgeNode);
+        return sinks.kafkaClients;
+    }
+
+    private void judgeNode(StreamNode node) {
+        Object code = codeOf(node);
+        boolean isSink = node.getOperatorFactory() instanceof SinkWriterOperatorFactory
+                || graph.getSinkIDs().contains(node.getId());
+        if (node.getInEdges().isEmpty() || node.getOperatorFactory() instanceof CommitterOperatorFactory) {
+            return; // a source, or a part of a sink that is judged by its writer
+        }
+        if (isSink && code.getClass().getSimpleName().equals("DiscardingSink")) {
+            inputsOf(graph, node).forEach(input -> judgeLastOperator(input, node));
+        } else if (isSink) {
+            judgeSink(node, code);
+        } else if (node.getOutEdges().isEmpty()) {
+            judgeLastOperator(node, node);
+        } else if (isFunction(node) && code instanceof CheckpointListener) {
+            addLimit(UNKNOWN, nameOf(node)); // it can commit
+        }
+    }
+
+    /** SQL's files and the lake formats commit in operators of their own, and end with a sink that discards. */
+    private void judgeLastOperator(StreamNode last, StreamNode end) {
+        if (FileSinks.isPartOfTable(last)) {
+            StreamNode writer = FileSinks.writerOfTable(graph, last);
+            String name = writer == null ? nameOf(last) : FileSinks.nameOfTable(writer);
+            FileSinks.limitsOfTable(graph, writer, last).forEach(limit -> addLimit(limit, name));
+        } else if (!last.getInEdges().isEmpty() && !isBlackhole(last, end)) {
+            addLimit(UNKNOWN, nameOf(last));
+        }
+    }
+
+    private static boolean isBlackhole(StreamNode last, StreamNode end) {
+        boolean planned = codeOf(last).getClass().getName().startsWith("org.apache.flink.table.");
+        boolean namedAsTable = end.getOperatorName().matches(".*\\[[0-9]+]: Writer");
+        return planned || namedAsTable;
+    }
+
+    private void judgeSink(StreamNode node, Object outer) {
+        Object wrapped = Fields.get(outer, "wrappedSink"); // upsert-kafka with a buffer
+        Object sink = wrapped instanceof Sink ? wrapped : outer;
+        String name = nameOf(node);
+        if (!commits(sink)) {
+            if (setup.repeating.size() < MOST_NAMES) {
+                setup.repeating.add(name);
             }
-            Object prefix = value(sink, "transactionalIdPrefix");
-            if (!commits(sink)) {
-                if (setup.repeating.size() < MOST_NAMES) {
-                    setup.repeating.add(node.getOperatorName().replaceFirst("^Sink: ", "").replaceFirst("(\\[[0-9]+])?(: Writer)?$", ""));
-                }
-            } else if (prefix instanceof String && value(sink, "kafkaProducerConfig") instanceof Properties) {
-                setup.prefixes.add((String) prefix);
-                clients.add((Properties) value(sink, "kafkaProducerConfig"));
-                boolean pooled = String.valueOf(value(sink, "transactionNamingStrategy")).equals("POOLING");
-                setup.pooled |= pooled;
-                if (!hasTerm((String) prefix, setup.term(), pooled) && !setup.limits.contains("KafkaPrefix")) {
-                    setup.limits.add("KafkaPrefix");
-                }
+            return;
+        }
+        noteKafkaPrefix(sink);
+        if (FileSinks.isFileSink(sink)) {
+            FileSinks.limitsOf(sink).forEach(limit -> addLimit(limit, name));
+        } else if (!outer.getClass().getName().equals(KAFKA_SINK)) {
+            addLimit(UNKNOWN, name);
+        }
+    }
+
+    private void noteKafkaPrefix(Object sink) {
+        Object prefix = Fields.get(sink, "transactionalIdPrefix");
+        Object client = Fields.get(sink, "kafkaProducerConfig");
+        if (prefix instanceof String && client instanceof Properties) {
+            setup.prefixes.add((String) prefix);
+            kafkaClients.add((Properties) client);
+            boolean pooled = String.valueOf(Fields.get(sink, "transactionNamingStrategy"))
+                    .equals("POOLING");
+            setup.pooled |= pooled;
+            if (!hasTerm((String) prefix, setup.term(), pooled)) {
+                addOnce(setup.limits, "KafkaPrefix");
             }
         }
-        return clients;
+    }
+
+    private void addLimit(String limit, String sink) {
+        addOnce(setup.limits, limit);
+        if (setup.sinks.size() < MOST_NAMES) {
+            addOnce(setup.sinks, Map.of("name", sink, "limit", limit));
+        }
+    }
+
+    private static <T> void addOnce(List<T> list, T item) {
+        if (!list.contains(item)) {
+            list.add(item);
+        }
     }
 
     /**
@@ -55,21 +129,9 @@ final class Sinks {
         return prefix.matches("(.*[^0-9A-Za-z])?(t|term)?" + term + (pooled ? "[^0-9].*" : "([^0-9].*)?"));
     }
 
-    /** Null: the node is no sink. */
-    private static Object sinkOf(StreamNode node, boolean legacy) throws ReflectiveOperationException {
-        Object factory = node.getOperatorFactory();
-        if (factory instanceof SinkWriterOperatorFactory) {
-            Object sink = ((SinkWriterOperatorFactory<?, ?>) factory).getSink();
-            Object wrapped = value(sink, "wrappedSink"); // upsert-kafka with a buffer
-            return wrapped instanceof Sink ? wrapped : sink;
-        }
-        Object operator = legacy && factory instanceof SimpleOperatorFactory ? ((SimpleOperatorFactory<?>) factory).getOperator() : null;
-        return operator instanceof AbstractUdfStreamOperator ? ((AbstractUdfStreamOperator<?, ?>) operator).getUserFunction() : operator;
-    }
-
-    private static boolean commits(Object sink) throws ReflectiveOperationException {
+    private static boolean commits(Object sink) {
         for (String name : List.of("deliveryGuarantee", "semantic")) {
-            Object promise = value(sink, name);
+            Object promise = Fields.get(sink, name);
             if (promise instanceof Enum && !((Enum<?>) promise).name().equals("EXACTLY_ONCE")) {
                 return false;
             }
@@ -77,16 +139,30 @@ final class Sinks {
         return sink instanceof SupportsCommitter || sink instanceof CheckpointListener;
     }
 
-    /** Null: the object has no such field. */
-    private static Object value(Object of, String name) throws ReflectiveOperationException {
-        for (Class<?> type = of.getClass(); type != null && !type.getName().startsWith("java."); type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
-                if (field.getName().equals(name) && !Modifier.isStatic(field.getModifiers())) {
-                    field.setAccessible(true);
-                    return field.get(of);
-                }
-            }
+    private static String nameOf(StreamNode node) {
+        return node.getOperatorName().replaceFirst("^Sink: ", "").replaceFirst("(\\[[0-9]+])?(: Writer)?$", "");
+    }
+
+    static List<StreamNode> inputsOf(StreamGraph graph, StreamNode node) {
+        return node.getInEdges().stream().map(graph::getSourceVertex).collect(Collectors.toList());
+    }
+
+    /** What a node runs: its sink, function or operator, or else the factory of its operator. */
+    static Object codeOf(StreamNode node) {
+        Object factory = node.getOperatorFactory();
+        if (factory instanceof SinkWriterOperatorFactory) {
+            return ((SinkWriterOperatorFactory<?, ?>) factory).getSink();
         }
-        return null;
+        if (isFunction(node)) {
+            return ((AbstractUdfStreamOperator<?, ?>) node.getOperator()).getUserFunction();
+        }
+        return factory instanceof SimpleOperatorFactory
+                ? node.getOperator()
+                : Objects.requireNonNullElse(factory, node);
+    }
+
+    private static boolean isFunction(StreamNode node) {
+        return node.getOperatorFactory() instanceof SimpleOperatorFactory
+                && node.getOperator() instanceof AbstractUdfStreamOperator;
     }
 }

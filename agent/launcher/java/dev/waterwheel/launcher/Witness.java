@@ -41,6 +41,8 @@ public final class Witness {
             answer.put("run", beat.path("run").asInt());
             answer.put("every", beat.path("every").asLong());
             answer.put("state", beat.path("state").asText());
+            answer.put("progress", beat.get("progress"));
+            answer.put("limited", beat.path("limited").asBoolean());
             answer.put("echo", beat.path("probes").toString().contains('"' + written.getName() + '"'));
             answer.put("age", writtenAt(written) - writtenAt(files.alive())); // both by the storage's clock
         }
