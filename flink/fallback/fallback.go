@@ -65,6 +65,15 @@ func version(j flink.Job, generation int32, st flink.Status, overrides []flink.O
 	return &flink.Version{Generation: generation, Spec: spec, Overrides: overrides}
 }
 
+// Reported is a job with the fallback and the overrides that follow from a report. recordLost: its agent has forgotten the job.
+func Reported(j flink.Job, st flink.Status, recordLost bool, history History) flink.Job {
+	j.Fallback = Next(j, st, history)
+	if st.Run > 0 || recordLost {
+		j.Overrides = st.RunningOverrides()
+	}
+	return j
+}
+
 // Shown is a report as users see it. An agent that cannot get the fallback is ordered to run the earlier version, and knows nothing
 // of the refused one.
 func Shown(j flink.Job, st flink.Status) flink.Status {

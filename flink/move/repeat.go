@@ -6,42 +6,72 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 )
 
 // A cluster that is only cut off keeps running a job without a fence, and soon discards the checkpoint that a failover found. So until
 // the job has a snapshot of its own, its state is whatever is newest in the lost term.
 
-// foundBy is the last failover that found a checkpoint.
-func foundBy(earlier []Move, snapshot string) (Move, bool) {
+// SearchAgain repeats a failover if the job needs the checkpoint that it found, and that is gone.
+type SearchAgain struct{}
+
+func (SearchAgain) decide(d *draft) {
+	j := &d.job
+	checking := j.Check != nil && j.Check.Phase == Preparing
+	busy := j.Move == nil || j.Deleting || j.FailsOver()
+	if busy || checking || !j.Move.Settled() {
+		return
+	}
+	m, due := Repeat(j.AllMoves(), j.Job, d.holderSaid().Status)
+	if !due {
+		return
+	}
+	m.ID, m.To, m.Arrival, m.TargetRestart = retain.FreshID(j.Requests, d.now), j.Holder.ClusterUID, d.nextTerm(), j.Restart+1
+	j.Earlier, d.writes.Note = j.AllMoves(), "again, since its snapshot is gone: "+m.Snapshot
+	d.carryOutMove(Begin(m, d.now).read())
+}
+
+// foundBy is the last failover that found a checkpoint, and whether the lost cluster may have replaced that since.
+func foundBy(earlier []Move, snapshot string) (m Move, replaceable bool) {
 	_, checkpoint := flink.CheckpointID(snapshot)
 	for _, m := range slices.Backward(earlier) {
-		if term := termOf(snapshot); checkpoint && m.Kind == Rescue && m.Snapshot == snapshot {
-			return m, m.Chosen == "" && !m.Final && term > 0 && (term == m.Term || term == m.EarlierTerm)
+		if checkpoint && m.IsFailover() && flink.AddressOf(m.Snapshot) == flink.AddressOf(snapshot) {
+			term := termOf(snapshot)
+			ofLostTerm := term > 0 && (term == m.Term || term == m.EarlierTerm)
+			return m, m.Chosen == "" && !m.Final && ofLostTerm
 		}
 	}
 	return Move{}, false
 }
 
+// termFoundIn is the lost term that an earlier failover took a snapshot from, if that may have newer ones; otherwise 0.
+func termFoundIn(earlier []Move, snapshot string) int32 {
+	if _, replaceable := foundBy(earlier, snapshot); replaceable {
+		return termOf(snapshot)
+	}
+	return 0
+}
+
 // After is a failover that also looks in the term that an earlier one took the job's snapshot from.
 func (m Move) After(earlier []Move) Move {
-	if _, ok := foundBy(earlier, m.Snapshot); ok {
-		m.EarlierTerm = termOf(m.Snapshot)
-	}
+	m.EarlierTerm = cmp.Or(termFoundIn(earlier, m.Snapshot), m.EarlierTerm)
 	return m
 }
 
 // Repeat is the failover to do again, if a status says that the job cannot start since the checkpoint of that failover is gone.
 // The caller adds the target.
 func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
-	if st.State != flink.Failed || st.Situation != "StartImpossible" || st.RecordedRestart < j.Restart {
+	if st.State != flink.Failed || st.Situation != string(plan.StartImpossible) || st.RecordedRestart < j.Restart {
 		return Move{}, false
 	}
-	m, ok := foundBy(earlier, cmp.Or(st.Snapshot.Path, j.RestartFrom))
-	namedOther := j.RestartFrom != "" && j.RestartFrom != m.Snapshot
+	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, j.RestartFrom))
+	namedOther := j.RestartFrom != "" && flink.AddressOf(j.RestartFrom) != flink.AddressOf(m.Snapshot)
+	untried := !namedOther && m.Unusable != m.Snapshot
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,
 		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Message,
-	}, ok && snapshotMissing(st) && !namedOther && m.Unusable != m.Snapshot
+	}, replaceable && untried && snapshotMissing(st)
 }
 
 // snapshotMissing reports whether a status says that the job could not read the snapshot to start from.

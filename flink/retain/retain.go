@@ -122,5 +122,13 @@ func (f Facts) savepoints() []flink.Stored {
 	return slices.DeleteFunc(slices.Clone(f.Stored), func(s flink.Stored) bool { return s.Path == "" || s.Kind != flink.KindSavepoint })
 }
 
+// FreshID is one that none of a job's requests has. It is made of the time, so that a hub restored from a copy gives none again.
+func FreshID(requests []flink.Request, now time.Time) string {
+	for slices.ContainsFunc(requests, func(r flink.Request) bool { return r.ID == Stamp(now) }) {
+		now = now.Add(time.Second)
+	}
+	return Stamp(now)
+}
+
 // Stamp is a time as part of a name.
 func Stamp(at time.Time) string { return at.UTC().Format("20060102t150405") }

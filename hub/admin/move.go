@@ -87,7 +87,7 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	case job.AwaitsTarget() && cmp.Or(m.Why, m.UnusableWhy) != "":
 		p.SetMessage(fmt.Sprintf("Cluster %s is lost, and %s cannot run the job yet: %s. The hub asks again",
 			now.GetFrom(), now.GetTo(), withoutRestarts(withName(cmp.Or(m.Why, m.UnusableWhy), job.Name))))
-	case m.Kind == move.Rescue && !m.Over() && m.Phase != move.Undoing:
+	case m.IsFailover() && !m.Over() && m.Phase != move.Undoing:
 		p.SetMessage(fmt.Sprintf("Cluster %s is lost; the job continues in %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
 	case job.Moving():
 		p.SetMessage(fmt.Sprintf("Moving from %s to %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -87,7 +86,9 @@ func (f *Fleet) whileSilent(ctx context.Context, view *store.View, c store.Clust
 	slices.SortStableFunc(jobs, func(a, b store.Job) int { return cmp.Compare(b.Spec.Priority, a.Spec.Priority) })
 	due := false
 	for _, j := range jobs {
-		if f.step(ctx, view, j, c, away) {
+		if step := failover.Next(f.silentJob(view, j, c.UID)); step.Action != failover.StartWitness {
+			f.takeStep(ctx, j, step)
+		} else {
 			unwatched, due = append(unwatched, j), due || away >= failover.WatchAfter(j.Spec.Failover.Silence())
 		}
 	}
@@ -97,87 +98,46 @@ func (f *Fleet) whileSilent(ctx context.Context, view *store.View, c store.Clust
 	}
 }
 
-// step does what is due for a job of a silent cluster, and reports whether it needs a watch.
-func (f *Fleet) step(ctx context.Context, view *store.View, j store.Job, c store.Cluster, away time.Duration) (needsWatch bool) {
-	row, _ := f.Store.StatusOf(c.UID, j.UID)
-	after := j.Spec.Failover.Silence()
+// silentJob gathers what package failover decides by.
+func (f *Fleet) silentJob(view *store.View, j store.Job, clusterUID string) failover.SilentJob {
 	a, _ := view.Assignment(j.UID)
-	if row.Term != a.Term {
-		row = store.StatusRow{}
+	s := failover.SilentJob{Job: j.Job, Away: f.silence(clusterUID), Waits: j.FailoverWaits, Unclear: j.Unclear != ""}
+	if row, _ := f.Store.StatusOf(clusterUID, j.UID); row.Term == a.Term {
+		s.Status = row.Status
 	}
-	wanted := j.Spec.Failover.Auto() && !j.AwaitsTarget() && meantToRun(j, row.Status)
-	switch limit := f.limit(j, row.Status); {
-	case j.Watched() && (j.Moving() || j.Trial.Term != a.Term || f.silence(j.Trial.To) > awayAfter):
-		f.standDown(ctx, j, "the job or the watching cluster has changed")
-	case !wanted && j.Watched() && j.Trial.By == "hub": // a person's watch ends by itself
-		f.standDown(ctx, j, "the job needs no automatic failover")
-	case j.Watched() && j.Trial.By == "hub" && j.Trial.Ready && j.Trial.Storage == flink.StorageCopy:
-		f.standDown(ctx, j, "the watching cluster reads a copy of the state storage")
-	case !wanted:
-		f.hold(ctx, j, "")
-	case limit != "":
-		f.holdIf(ctx, j, away >= after, limit)
-	case j.Move != nil && j.Move.Kind == move.Rescue && j.Move.Canceled && time.Since(j.Move.Since) < away:
-		f.hold(ctx, j, "Its failover was canceled.")
-	case j.Moving() && j.Move.From == c.UID && (j.Move.Phase == move.Preparing || j.Move.Phase == move.Releasing):
-		if away >= after && !j.Move.Canceled { // it cannot end without that cluster
-			_, err := f.Watches.CancelMove(ctx, "hub", j.Tenant, j.Name)
-			f.did(j, err)
-		}
-	case j.Moving():
-		f.holdIf(ctx, j, away >= after, "The job was moving to that cluster.")
-	case j.Watched():
-		sign := f.sign(j)
-		troubled := slices.ContainsFunc(f.failedSince(j, c.UID), func(h store.Home) bool { return time.Since(h.At) < sign.Age })
-		f.decide(ctx, view, j, failover.Case{After: after, Away: away, Failing: row.Status.State == flink.Failing, Troubled: troubled, Sign: sign})
-	default:
-		return true
+	if s.Status.ObservedGeneration < j.Generation && !j.Fallback.IsRefused() {
+		ran, known := f.Store.History(j)(s.Status.ObservedGeneration)
+		s.ChangesStorage = known && ran.StateStorage != j.Spec.StateStorage
 	}
-	return false
-}
-
-func (f *Fleet) holdIf(ctx context.Context, j store.Job, late bool, why string) {
-	if late {
-		f.hold(ctx, j, why)
+	if j.Move != nil {
+		s.Move = j.Move.PartOf(clusterUID, time.Now().Add(-s.Away))
 	}
-}
-
-// meantToRun reports whether a job would work if its cluster did. One that was stopped there is silent without any loss.
-func meantToRun(j store.Job, st flink.Status) bool {
-	stopped := st.State == flink.Finished || st.State == flink.Failed && st.RecordedRestart >= j.Restart && st.RecordedGeneration >= j.Generation
-	return !j.Deleting && j.Unclear == "" && j.Spec.State != flink.StateSuspended && !stopped
-}
-
-// limit says why the hub must not fail a job over by itself; empty: it may. The spec's own limits were refused when it was applied.
-func (f *Fleet) limit(j store.Job, st flink.Status) string {
-	if held := st.Condition(flink.ConditionHeld); held.Status == flink.True {
-		return "The cluster's owner holds the job."
-	}
-	if limits := st.Fence.Sentences(); len(limits) > 0 {
-		return limits[0]
-	}
-	if st.ObservedGeneration < j.Generation && !j.Fallback.IsRefused() {
-		if ran, ok := f.Store.History(j)(st.ObservedGeneration); ok && ran.StateStorage != j.Spec.StateStorage {
-			return "A change of spec.stateStorage was under way, so it is not known where the job writes."
+	s.ManySilent = s.Away >= j.Spec.Failover.Silence() && f.tooMany(view, j.Tenant, s.Away)
+	if w, sign := j.Trial, f.sign(j); j.Watched() {
+		s.Witness = &failover.Witness{
+			ByHub: w.By == "hub", Sign: sign, ReadsCopy: w.Ready && w.Storage == flink.StorageCopy,
+			Outdated:  j.Moving() || w.Term != a.Term || f.silence(w.To) > awayAfter,
+			AfterFail: slices.ContainsFunc(f.failedSince(j, clusterUID), func(h store.Home) bool { return time.Since(h.At) < sign.Age }),
 		}
 	}
-	return ""
+	return s
 }
 
-const manySilent = "Many clusters went silent together."
-
-func (f *Fleet) decide(ctx context.Context, view *store.View, j store.Job, c failover.Case) {
-	now, held := failover.Decide(c)
-	switch {
-	case now && f.tooMany(view, j.Tenant, c.Away):
-		f.hold(ctx, j, manySilent)
-	case now:
-		err := f.Watches.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, failover.Words(c.Sign))
+func (f *Fleet) takeStep(ctx context.Context, j store.Job, step failover.Step) {
+	switch step.Action {
+	case failover.Wait:
+		f.hold(ctx, j, step.Why)
+	case failover.EndWitness:
+		f.standDown(ctx, j, step.Why)
+	case failover.CancelMove:
+		_, err := f.Watches.CancelMove(ctx, "hub", j.Tenant, j.Name)
+		f.did(j, err)
+	case failover.TakeOver:
+		err := f.Watches.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, step.Why)
 		if _, refused := errors.AsType[*flink.Invalid](err); !f.did(j, err) && refused { // such as by a cordon since the watch began
 			f.standDown(ctx, j, "the watching cluster may no longer take the job")
 		}
-	case c.Sign.Request != "":
-		f.hold(ctx, j, held)
+	case failover.Nothing, failover.StartWitness:
 	}
 }
 
@@ -218,11 +178,8 @@ func (f *Fleet) startWatches(ctx context.Context, view *store.View, c store.Clus
 		case s.To != "":
 			_, err := f.Watches.Watch(ctx, "hub", j.Tenant, j.Name, to.Name, time.Now().Add(hubWatches))
 			f.did(j, err)
-		case j.FailoverWaits != "" || away < j.Spec.Failover.Silence(): // the first reason stands: free memory changes all the time
-		case f.tooMany(view, j.Tenant, away):
-			f.hold(ctx, j, manySilent)
 		default:
-			f.hold(ctx, j, "No other cluster can take the job: "+strings.TrimSuffix(s.Why, ".")+".")
+			f.takeStep(ctx, j, failover.WithoutTarget(f.silentJob(view, j, c.UID), strings.TrimSuffix(s.Why, ".")))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -122,7 +123,7 @@ func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 // refusal is what stands against a change, with the faults of its cluster; nil: nothing.
 func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault) error {
 	have := o.have
-	if o.exists && (mayHaveState(c.heard) || s.arrivedWith(t, have) != "") {
+	if o.exists && (mayHaveState(c.heard) || s.world(t, have, t.Now()).ArrivedWith() != "") {
 		wrote := have.Spec // the state
 		if f := s.store.Reported(have, holderOf(t, have).UID).Fallback; f.IsRefused() {
 			wrote = f.Running.Spec
@@ -176,7 +177,7 @@ func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard fli
 	what := "labels and annotations"
 	if diff := flink.Diff(j.Spec, want.Spec); !flink.SpecEqual(j.Spec, want.Spec) {
 		j.Fallback = s.edited(j, want.Spec, heard)
-		j.Generation = after(j.Generation, heard.RecordedGeneration)
+		j.Generation = recovery.CountOn(j.Generation, heard.RecordedGeneration)
 		what = fmt.Sprintf("generation %d: %v", j.Generation, diff) + allowedText(j.Spec, want.Spec, heard)
 	}
 	j.Labels, j.Annotations, j.Spec, j.UpdatedAt = want.Labels, want.Annotations, want.Spec, t.Now()
@@ -205,15 +206,16 @@ func (s *Service) relocate(t *store.Txn, o outcome, c change, who string) (store
 	j.Labels, j.Annotations = c.want.Labels, c.want.Annotations
 	a, _ := t.Assignment(j.UID)
 	if from, _ := t.Cluster(a.ClusterUID); from.State != store.ClusterInvited {
-		spec := c.want.Spec
-		err := s.begin(t, &j, a, departure{to: o.home, by: who, spec: &spec})
+		note := "to " + o.home.Name + allowedText(j.Spec, c.want.Spec, flink.Status{})
+		err := s.decide(t, &j, move.Depart{To: o.home.UID, By: who, Spec: &c.want.Spec}, o.home.UID)
+		t.Note(note)
 		return j, err
 	}
 	t.DropOrder(a.ClusterUID, j.UID)
-	j.Generation, j.Spec = j.Generation+1, c.want.Spec
+	j.Generation, j.Spec, j.LastTerm, j.UpdatedAt = j.Generation+1, c.want.Spec, movable(t, j).NextTerm(), t.Now()
 	t.Note(fmt.Sprintf("configured generation %d: now on cluster %s", j.Generation, o.home.Name))
-	err := s.hand(t, &j, flink.Assignment{JobUID: j.UID, ClusterUID: o.home.UID, Term: nextTerm(&j, a)}, neverJoined)
-	return j, err
+	t.PutAssignment(flink.Assignment{JobUID: j.UID, ClusterUID: o.home.UID, Term: j.LastTerm, Since: t.Now(), Why: neverJoined})
+	return s.rewrite(t, j)
 }
 
 // heard is what its agent last said of a job.

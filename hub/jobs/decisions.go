@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -175,7 +176,7 @@ func (s *Service) Pause(ctx context.Context, who, tenant, name string, until tim
 			}}}
 		}
 		t.Note("until " + until.UTC().Format(time.RFC3339))
-		return []flink.Request{{ID: freshID(j, t.Now()), Verb: flink.HoldTuning, NotAfter: until}}, nil
+		return []flink.Request{{ID: retain.FreshID(j.Requests, t.Now()), Verb: flink.HoldTuning, NotAfter: until}}, nil
 	})
 }
 
@@ -183,7 +184,7 @@ func (s *Service) Pause(ctx context.Context, who, tenant, name string, until tim
 func (s *Service) Resume(ctx context.Context, who, tenant, name string) error {
 	audit := store.Audit{Who: who, Verb: "job.resume-decisions", Object: object(tenant, name)}
 	return s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
-		return []flink.Request{{ID: freshID(j, t.Now()), Verb: flink.HoldTuning, NotAfter: t.Now()}}, nil
+		return []flink.Request{{ID: retain.FreshID(j.Requests, t.Now()), Verb: flink.HoldTuning, NotAfter: t.Now()}}, nil
 	})
 }
 
@@ -216,9 +217,4 @@ func settled(r flink.Request, all []flink.Decision) bool {
 	return r.Verb == flink.UndoDecision && !slices.ContainsFunc(all, func(d flink.Decision) bool {
 		return strconv.Itoa(int(d.ID)) == r.Target && (inForce(d) || d.Outcome == flink.Advised)
 	})
-}
-
-// pauses are the requests that a job keeps when it moves.
-func pauses(all []flink.Request) []flink.Request {
-	return slices.DeleteFunc(slices.Clone(all), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
 }

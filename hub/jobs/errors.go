@@ -62,8 +62,8 @@ func movingConflict(j store.Job) *Conflict {
 	return &Conflict{Field: "status.move", Want: "over", Have: string(j.Move.Phase), Remedy: fmt.Sprintf(remedy, j.Name)}
 }
 
-func nothingToCancel(j store.Job) *Conflict {
-	if failsOver(j) {
+func nothingToCancel(j move.Job) *Conflict {
+	if j.FailsOver() {
 		return &Conflict{
 			Field: "status.move", Want: string(move.Preparing), Have: string(j.Move.Phase),
 			Remedy: "the other cluster has the job already: you can change, move or delete it there",

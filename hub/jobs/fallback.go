@@ -10,13 +10,15 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // Heard notes a report about a job for SaveFallbacks. It does not block.
 func (s *Service) Heard(uid string) {
-	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 && !fenced(row.Status) {
+	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 && !move.IsFenced(row.Status) {
 		return // it has no earlier version
 	}
 	s.mu.Lock()
@@ -43,7 +45,7 @@ func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 		s.reported = map[string]bool{}
 		s.mu.Unlock()
 		for _, uid := range slices.Sorted(maps.Keys(uids)) {
-			if err := errors.Join(s.saveFallback(ctx, uid), s.repeatFailover(ctx, uid), s.resumeFenced(ctx, uid)); err != nil && ctx.Err() == nil {
+			if err := errors.Join(s.saveFallback(ctx, uid), s.followUpFailover(ctx, uid)); err != nil && ctx.Err() == nil {
 				failed(err)
 				s.Heard(uid)
 				timer.Reset(movesRetry)
@@ -110,7 +112,7 @@ func (s *Service) edited(j store.Job, spec flink.Spec, heard flink.Status) flink
 	if !sameVersion(j.Spec, spec) {
 		j.Fallback = j.Fallback.Retry()
 	}
-	j.Generation = after(j.Generation, heard.RecordedGeneration)
+	j.Generation = recovery.CountOn(j.Generation, heard.RecordedGeneration)
 	return fallback.Next(j.Job, heard, history)
 }
 
@@ -125,23 +127,6 @@ func restarted(f flink.Fallback, from string, heard flink.Status) flink.Fallback
 		return f
 	}
 	return f.Retry()
-}
-
-// interrupted is the fallback of a job that a move stops and starts.
-func interrupted(j store.Job) flink.Fallback {
-	j.Fallback.Resume = j.Spec.State != flink.StateSuspended || j.Fallback.IsRefused()
-	return j.Fallback
-}
-
-// atTarget is the fallback of a job that has a spec in the cluster that it moves to. If that is an edit, the target starts it.
-func atTarget(j store.Job, spec flink.Spec) flink.Fallback {
-	if sameVersion(j.Spec, spec) {
-		return interrupted(j)
-	}
-	return flink.Fallback{Good: j.Fallback.Good}.WithSpecs(func(s flink.Spec) flink.Spec {
-		s.StateStorage = spec.StateStorage
-		return s
-	})
 }
 
 // maxWithFallback bounds an order that has several specs, so that it fits a frame beside others.

@@ -1,14 +1,12 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -64,10 +62,7 @@ func underWay(j store.Job) bool {
 	return j.Move != nil && !j.Move.Over() || j.Trial != nil && !j.Trial.Over()
 }
 
-// errStill ends a write when there is nothing to write.
-var errStill = errors.New("nothing has changed")
-
-// goOn has the moves of a job come to their next phase, if it is time. What follows from a phase is in the same write.
+// goOn has the moves of a job come to their next phase, if it is time.
 func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 	view := s.store.View()
 	j, ok := view.Job(uid)
@@ -77,96 +72,28 @@ func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 	if _, waits := firstAwaited(&view, moveEnds(j)...); waits {
 		return false, nil
 	}
-	for _, of := range []func(*store.Job) **move.Move{moveOf, trialOf} {
-		if m := *of(&j); m == nil || m.Over() {
-			continue
-		} else if _, changed := s.Next(*m, s.facts(&view, j, *m)); !changed {
+	for i, m := range []*move.Move{j.Move, j.Trial} {
+		if m == nil || m.Over() {
 			continue
 		}
-		if err := s.step(ctx, uid, of); err != nil && !errors.Is(err, errStill) {
-			return false, fmt.Errorf("move job %s: %w", object(j.Tenant, j.Name), err)
+		isCheck := i == 1
+		next, due, err := s.decideIfDue(ctx, uid, cmp.Or(m.By, "hub"), "job.move", move.Advance{Check: isCheck})
+		if err != nil {
+			return false, err
+		}
+		if due {
+			s.Heard(uid) // reports during the move were passed over
+		}
+		if ended := due && !isCheck && next.Move.Over(); ended && s.Moved != nil {
+			s.Moved(next)
 		}
 	}
 	return false, nil
 }
 
-func moveOf(j *store.Job) **move.Move  { return &j.Move }
-func trialOf(j *store.Job) **move.Move { return &j.Trial }
-
-// step writes the next phase of a job's move or trial.
-func (s *Service) step(ctx context.Context, uid string, of func(*store.Job) **move.Move) error {
-	view := s.store.View()
-	j, _ := view.Job(uid)
-	audit := store.Audit{Who: "hub", Verb: "job.move", Object: object(j.Tenant, j.Name)}
-	if m := *of(&j); m != nil && m.By != "" {
-		audit.Who = m.By
-	}
-	var moved store.Job // written in the committer's turn: read only after a nil error
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
-		j, ok := t.Job(uid)
-		m := of(&j)
-		if !ok || *m == nil || (*m).Over() {
-			return errStill
-		}
-		next, changed := s.Next(**m, s.facts(t, j, **m))
-		if !changed {
-			return errStill
-		}
-		note := string(next.Phase)
-		if next.Why != "" {
-			note += ": " + next.Why
-		}
-		*m = &next
-		if next.Kind == move.Trial {
-			t.Note("trial: " + note)
-			return s.carryOutTrial(t, &j)
-		}
-		t.Note(note)
-		a, _ := t.Assignment(uid)
-		err := s.carryOut(t, &j, a)
-		moved = j
-		return err
-	})
-	s.Heard(uid) // reports during the move were passed over
-	if err == nil && s.Moved != nil && moved.Move != nil && moved.Move.Over() {
-		s.Moved(moved)
-	}
-	return err
-}
-
-// reader is a view, or a write under way.
-type reader interface {
-	Order(clusterUID, uid string) (store.FeedRow, bool)
-	Cluster(uid string) (store.Cluster, bool)
-}
-
-// facts are what both ends of a move last said.
-func (s *Service) facts(r reader, j store.Job, m move.Move) move.Facts {
-	gone := func(cluster string) bool {
-		_, told := r.Order(cluster, j.UID)
-		c, _ := r.Cluster(cluster)
-		return !told || c.State == store.ClusterRemoved
-	}
-	target := s.said(m.To, j.UID, m.ArrivalTerm())
-	if n := target.Nack; n != nil && target.Status.Check.ID != m.Request() {
-		target.Status.Check.ID, target.Status.Check.Done, target.Status.Check.Message = m.Request(), true, n.Text
-	}
-	source := s.said(m.From, j.UID, m.Term).Status
-	if _, known := s.takesFallback(m.To, j.UID); !known && m.Phase == move.Releasing && j.Fallback.For(j.Spec) != (flink.Fallback{}) {
-		source = flink.Status{} // the next order depends on the target's release: wait until it has reconnected
-	}
-	return move.Facts{
-		Source: source, Target: target.Status, SourceGone: gone(m.From), TargetGone: gone(m.To),
-		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: time.Now(),
-	}
-}
-
-// said is what a cluster last said of a job in a term; nothing if that was in another one.
-func (s *Service) said(cluster, uid string, term int32) store.StatusRow {
-	row, _ := s.store.StatusOf(cluster, uid)
-	if row.Term != term {
-		return store.StatusRow{}
-	}
-	row.Status.Term = term
-	return row
+// look has a job's moves looked at from now on.
+func (s *Service) look(uid string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.moving[uid] = time.Now()
 }

@@ -132,7 +132,7 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 		release(t, before.ClusterUID, a)
 	}
 	if a.Term != before.Term { // its last move is not the one that brought it here
-		j.Moves, j.Move = allMoves(j), nil
+		j.Moves, j.Move = movable(t, j).AllMoves(), nil
 	}
 	j.Unclear, j.OldState, j.LastTerm, j.UpdatedAt = "", order.OldState(), max(j.LastTerm, a.Term), t.Now()
 	if stopped {
@@ -289,9 +289,8 @@ func (s *Service) settleOrder(t *store.Txn, row store.FeedRow, facts recovery.Or
 	case recovery.Stop:
 		stopCopy(t, row, flink.DeleteCancel)
 	default:
-		if j.Moving() { // the age of the backup does not count against the limit of the phase
-			j.Move = new(*j.Move)
-			j.Move.Since = t.Now()
+		if j.Moving() {
+			j.Move = new(j.Move.Resumed(t.Now()))
 			t.PutJob(j)
 		}
 	}

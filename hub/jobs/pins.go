@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -39,7 +38,7 @@ func (s *Service) pin(t *store.Txn, j store.Job) error {
 func (s *Service) savePins(t *store.Txn, owner store.Job, pins []store.Pin) error {
 	owner.Pins = pins
 	t.PutJob(owner)
-	if owner.Moving() && owner.Move.Kind == move.Rescue {
+	if owner.AwaitsTarget() {
 		return nil // the next phase writes the order
 	}
 	_, err := s.tellAgain(t, owner)

@@ -26,17 +26,6 @@ func orSoon(notAfter, now time.Time) time.Time {
 	return notAfter
 }
 
-// freshID is one that no request to the job has. It is made of the time, so that a hub restored from a copy gives none again.
-func freshID(j store.Job, now time.Time) string {
-	for {
-		id := retain.Stamp(now)
-		if !slices.ContainsFunc(j.Requests, func(r flink.Request) bool { return r.ID == id }) {
-			return id
-		}
-		now = now.Add(time.Second)
-	}
-}
-
 // Check asks a job's cluster to try what Apply would set, beside the run that works. It is given up at notAfter; zero: after 15
 // minutes. The job's status has the answer by the id; an empty one: nothing would restart, so there is nothing to try.
 func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfter time.Time) (id string, err error) {
@@ -58,7 +47,7 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 		if r == nil {
 			return nil, nil
 		}
-		id = freshID(j, t.Now())
+		id = retain.FreshID(j.Requests, t.Now())
 		t.Note("check " + id)
 		r.ID, r.NotAfter = id, orSoon(notAfter, t.Now())
 		return []flink.Request{*r}, nil

@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -40,7 +42,9 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 		case j.Deleting:
 			return deletingConflict()
 		case j.AwaitsTarget():
-			job, err = s.restartFailover(t, j, from)
+			t.Note("restart of its failover" + restartText(from, false))
+			err = s.decide(t, &j, move.Correct{From: &from})
+			job = j
 			return err
 		case j.Moving():
 			return movingConflict(j)
@@ -62,24 +66,20 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 	if from == "" && leftNothing(j, heard) {
 		return j, finishedConflict(j.Name, heard.State)
 	}
-	if first := s.arrivedWith(t, j); from == "" && first != "" {
+	if first := s.world(t, j, t.Now()).ArrivedWith(); from == "" && first != "" {
 		if s.tuned(t, j).State != flink.Failed { // the start is under way, and may be further than the hub knows
 			return j, nil
 		}
 		from, unsaved = first, false
 	}
 	j = s.store.Reported(j, holderOf(t, j).UID)
-	s.leaveFencedTerm(t, &j)
 	j.Fallback = restarted(j.Fallback, from, heard)
-	j.Restart = after(j.Restart, heard.RecordedRestart)
+	j.Restart = recovery.CountOn(j.Restart, heard.RecordedRestart)
 	j.RestartFrom, j.Unsaved = from, unsaved
 	j.UpdatedAt = t.Now()
-	if failsOver(j) {
-		j.Move = new(*j.Move)
-		j.Move.Chosen, j.Move.TargetRestart = from, j.Restart
-	}
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
-	return s.rewrite(t, j)
+	err := s.decide(t, &j, move.Restarted{})
+	return j, err
 }
 
 // restartText says for the audit record how a restart differs from a plain one.

@@ -68,18 +68,6 @@ func New(s *store.Store, encode func(flink.Order) ([]byte, error), random io.Rea
 	return &Service{store: s, encode: encode, random: random, moving: map[string]time.Time{}, reported: map[string]bool{}, Next: move.Next}
 }
 
-// maxLost bounds how many changes a hub believes to have lost.
-const maxLost = 1 << 16
-
-// after counts on from what a hub has, or from what its agent has on record: a hub that was restored from a copy has lost
-// changes, and the agent takes a number that it knows for what it was then.
-func after(have, recorded int32) int32 {
-	if lost := int64(recorded) - int64(have); 0 < lost && lost <= maxLost {
-		have = recorded
-	}
-	return have + 1
-}
-
 // Delete puts a tombstone for the job, which stands until its agent reports it gone. An empty policy is the default:
 // savepoint, or cancel for a stateless job; asked again, it keeps the one that stands. A job whose cluster never joined,
 // or was removed or banned, is dropped at once: nobody is left to report it gone.
@@ -102,10 +90,7 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 		if err := changeable(t, j, ""); err != nil {
 			return err
 		}
-		if err := s.endMove(t, &j, policy); err != nil {
-			return err
-		}
-		if err := s.endTrial(t, &j); err != nil {
+		if err := s.endMoves(t, &j, policy); err != nil {
 			return err
 		}
 		policy := policyFor(j, policy)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -24,7 +25,7 @@ func (s *Service) TakeSnapshot(ctx context.Context, who, tenant, name string, no
 				Remedy: "only a running job can take a savepoint; the one of its stop is in `waterwheel snapshot list " + name + "`",
 			}
 		}
-		id = freshID(j, t.Now())
+		id = retain.FreshID(j.Requests, t.Now())
 		t.Note("savepoint " + id)
 		return []flink.Request{{ID: id, Verb: flink.TakeSnapshot, NotAfter: orSoon(notAfter, t.Now())}}, nil
 	})
@@ -93,7 +94,7 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 		if remedy != "" {
 			return nil, &Invalid{Faults: []flink.Fault{{Field: "snapshot", Value: snapshot, Remedy: remedy}}}
 		}
-		id = freshID(j, t.Now())
+		id = retain.FreshID(j.Requests, t.Now())
 		t.Note(snapshot + " to " + to)
 		return []flink.Request{{ID: id, Verb: flink.CopySnapshot, Target: snapshot, To: to, NotAfter: orSoon(notAfter, t.Now())}}, nil
 	})

@@ -153,16 +153,6 @@ func unflag(t *store.Txn, clusterUID, uid string) {
 	}
 }
 
-// lostTerms is more than the terms that a job can have had since a backup.
-const lostTerms = 100
-
-// leaveOutTerms keeps a job whose last terms the hub may have lost from getting them again: their snapshots are in the storage, and
-// their runs may still exist.
-func leaveOutTerms(t *store.Txn, j *store.Job) {
-	a, _ := t.Assignment(j.UID)
-	j.LastTerm = max(j.LastTerm, a.Term+lostTerms)
-}
-
 func notUnclear(name string) error {
 	return recovery.Refusal(fmt.Sprintf("job %s is not one to settle in this way: `waterwheel recover` lists the unclear jobs, with the commands for each", name))
 }
@@ -183,7 +173,7 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 		if j.Unclear == recovery.Missing {
 			a, _ := t.Assignment(j.UID)
 			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated
-			leaveOutTerms(t, &j)
+			j.LastTerm = movable(t, j).LastTermAfterLoss()
 			next = fmt.Sprintf("cluster %s gets it again, and waits until you name the state to start from: see `waterwheel why %s`", u.Cluster, name)
 		}
 		t.Note(string(j.Unclear))

@@ -94,7 +94,9 @@ func transcriptOf(t *testing.T, seed uint64) (transcript []byte) {
 		r.Service = jobs.New(r.store, func(o flink.Order) ([]byte, error) { return json.Marshal(o) }, rand.NewChaCha8([32]byte{}))
 		r.Features = r.featuresOf
 		for _, uid := range slices.Sorted(maps.Keys(recordedClusters)) {
-			r.changeCluster(uid, func(c *store.Cluster) { *c = store.Cluster{UID: uid, Name: recordedClusters[uid], State: store.ClusterJoined} })
+			r.changeCluster(uid, func(c *store.Cluster) {
+				*c = store.Cluster{UID: uid, Name: recordedClusters[uid], State: store.ClusterJoined}
+			})
 			r.features[uid] = ^uint64(0)
 		}
 		ctx, stop := context.WithCancel(t.Context())

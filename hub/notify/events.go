@@ -104,11 +104,11 @@ func failoverEvents(told *store.Notice, j jobFacts, at moment) (events []store.E
 }
 
 func lastFailover(j store.Job) (move.Move, bool) {
-	if j.Move != nil && j.Move.Kind == move.Rescue {
+	if j.Move != nil && j.Move.IsFailover() {
 		return *j.Move, true
 	}
 	for _, m := range slices.Backward(j.Moves) {
-		if m.Kind == move.Rescue {
+		if m.IsFailover() {
 			return m, true
 		}
 	}

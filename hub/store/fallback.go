@@ -8,10 +8,7 @@ import (
 // Reported is a job with the fallback and the overrides that follow from the last report of the cluster that holds it.
 func (s *Store) Reported(j Job, clusterUID string) Job {
 	row, _ := s.StatusOf(clusterUID, j.UID)
-	j.Fallback = fallback.Next(j.Job, row.Status, s.History(j))
-	if row.Status.Run > 0 || row.Before != nil {
-		j.Overrides = row.Status.RunningOverrides()
-	}
+	j.Job = fallback.Reported(j.Job, row.Status, row.Before != nil, s.History(j))
 	return j
 }
 

@@ -263,4 +263,4 @@ func (j Job) Watched() bool { return j.Trial != nil && j.Trial.Watches() && !j.T
 
 // AwaitsTarget reports whether a job fails over, and its target is not starting it yet. Until then a person can change its spec,
 // its snapshot and the target.
-func (j Job) AwaitsTarget() bool { return j.Moving() && j.Move.Kind == move.Rescue }
+func (j Job) AwaitsTarget() bool { return j.Moving() && j.Move.IsFailover() }

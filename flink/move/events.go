@@ -1,0 +1,90 @@
+package move
+
+import "github.com/waterwheel-io/waterwheel/flink"
+
+// Advance has the job's move or failover take the next step that follows from the reports. With Check, its check or witness.
+type Advance struct{ Check bool }
+
+func (e Advance) decide(d *draft) {
+	m := d.job.Move
+	if e.Check {
+		m = d.job.Check
+	}
+	if m == nil || m.Over() {
+		return
+	}
+	next, changed := d.rules(*m, d.facts(*m))
+	if !changed {
+		return
+	}
+	if d.writes.Note = string(next.Phase); next.Why != "" {
+		d.writes.Note += ": " + next.Why
+	}
+	if e.Check {
+		d.writes.Note = "trial: " + d.writes.Note
+		d.carryOutCheck(next.read())
+		return
+	}
+	d.carryOutMove(next.read())
+}
+
+func (d *draft) facts(m Move) Facts {
+	j, from, to := d.job, d.clusters[m.From], d.clusters[m.To]
+	source, target := d.said(m.From, m.Term), d.said(m.To, m.ArrivalTerm())
+	if c := &target.Status.Check; target.Refused && c.ID != m.Request() {
+		c.ID, c.Done, c.Message = m.Request(), true, target.Refusal
+	}
+	if !to.Agent.Known && m.Phase == Releasing && j.Fallback.For(j.Spec) != (flink.Fallback{}) {
+		source = Report{} // the next order depends on the target's release: wait until it has reconnected
+	}
+	return Facts{
+		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
+		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
+	}
+}
+
+// Cancel has a job that is moving stay where it was, or go back.
+type Cancel struct{}
+
+func (Cancel) decide(d *draft) { d.job.Move = asCanceled(d.job.Move) }
+
+func asCanceled(m *Move) *Move {
+	m = new(*m)
+	m.Canceled = true
+	return m
+}
+
+// Delete ends the move and the check of a job that is being deleted, and whose move has nowhere to go back to. After a failover the
+// target confirms the deletion, since the lost cluster may never do so.
+type Delete struct{ Policy flink.DeletePolicy }
+
+func (e Delete) decide(d *draft) {
+	defer DropCheck{}.decide(d) // once the job is gone, nothing would end the run there
+	j := &d.job
+	if !j.FailsOver() {
+		d.abandonMove("")
+		return
+	}
+	m := j.Move.Abort(d.now, "the job was deleted")
+	j.Move, j.Holder.ClusterUID, j.Holder.Term = &m, m.To, m.ArrivalTerm()
+	deleted := tombstone(j.Job)
+	if e.Policy == flink.DeleteOrphan {
+		deleted.Policy = e.Policy
+	}
+	if !m.Replaces() {
+		d.dismiss(deleted, m.From, m.Term)
+	}
+}
+
+// abandonMove ends a move that a lost cluster had a part in. Each end forgets the job, but for its holder and its next target.
+func (d *draft) abandonMove(next string) {
+	m := d.job.Move
+	if m == nil || m.Settled() {
+		return
+	}
+	for _, end := range []flink.Assignment{{ClusterUID: m.From, Term: m.Term}, {ClusterUID: m.To, Term: m.ArrivalTerm()}} {
+		if end.ClusterUID != d.job.Holder.ClusterUID && end.ClusterUID != next {
+			d.order(tombstone(d.job.Job), end.ClusterUID, end.Term)
+		}
+	}
+}

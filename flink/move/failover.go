@@ -1,0 +1,201 @@
+package move
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// failover is a handover without the source. There is nothing to go back to, so it waits until the target can start the job.
+type failover struct {
+	handover
+	Below       string    // the job's directory in the state storage
+	EarlierTerm int32     // a term that was lost before, if the job has saved nothing since
+	SnapshotAt  time.Time // what the job did since is done again
+	Final       bool      // Snapshot was chosen behind the fence, and no later one may replace it
+	Fences      bool      // the target is asked for a marker
+	Storage     string    // what is known of the target's, see flink.LifeSign
+	Missing     bool
+	// Unusable is the last snapshot that the job could not start from.
+	Unusable, UnusableWhy string
+}
+
+// FailsOver reports whether the job is in a failover, and has not run at the target yet.
+func (j Job) FailsOver() bool {
+	return j.Move != nil && j.Move.IsFailover() && slices.Contains([]Phase{Preparing, Starting}, j.Move.Phase)
+}
+
+// FailOver has the job continue from its newest snapshot. To may be its own cluster.
+type FailOver struct{ To, By string }
+
+func (e FailOver) decide(d *draft) {
+	d.abandonMove(e.To)
+	d.beginFailover(e, nil)
+}
+
+func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
+	j, term := &d.job, int32(0)
+	if w := j.witness(); w != nil && w.canTakeOver(*j, e.To) {
+		term = w.Arrival
+	}
+	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
+	heard := d.clusters[f.From].Report.LastWords
+	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.Earlier, f.Snapshot)
+	if d.arrivedWith() == "" {
+		f.SnapshotAt = heard.Snapshot.CompletedAt
+	}
+	if beat := d.now.Add(-d.sign.Age); d.sign.State != "" && beat.After(f.StopsAt) {
+		f.StopsAt = beat // it has worked for longer than its agent could report
+	}
+	d.carryOutMove(f)
+}
+
+// canTakeOver reports whether a failover can keep the witness's term, and with it the run that stands by.
+func (w *witness) canTakeOver(j Job, target string) bool {
+	return w.To == target && w.Arrival == j.LastTerm && w.Term == j.Holder.Term
+}
+
+// Correct changes a failover that waits for its target, which is then asked anew. What is not set stays.
+type Correct struct {
+	To, By string
+	Spec   *flink.Spec // the job has it once it starts at the target
+	From   *string     // a snapshot, flink.FromNothing, or empty for the newest
+}
+
+func (e Correct) decide(d *draft) {
+	j, f := &d.job, d.job.Move.asFailover()
+	f.By, f.Spec, f.Chosen = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec), *cmp.Or(e.From, &f.Chosen)
+	f.retry(d.now)
+	if e.To != "" && e.To != f.To {
+		d.dismiss(tombstone(j.Job), f.To, f.Arrival)
+		if j.Holder.ClusterUID == f.To { // a cluster cannot forget a job that is assigned to it
+			j.Holder.ClusterUID, j.Holder.Since = e.To, d.now
+		}
+		f.To, f.Arrival = e.To, d.nextTerm()
+		if f.Spec != nil && f.Spec.Cluster != "" {
+			f.Spec = new(*f.Spec)
+			f.Spec.Cluster = d.clusters[e.To].Name
+		}
+		if j.Check != nil && j.Check.To == e.To {
+			j.Check = nil
+		}
+	}
+	d.carryOutMove(f)
+}
+
+// retry has the target asked at once. Its earlier answers do not count.
+func (f *failover) retry(now time.Time) {
+	f.Asked++
+	f.TargetRestart++
+	f.Unusable, f.UnusableWhy, f.Canceled = "", "", false
+	f.enter(Preparing, now, "")
+}
+
+func (f *failover) advance(facts Facts) {
+	switch f.Phase {
+	case Preparing:
+		f.awaitState(facts)
+	case Starting:
+		f.awaitStart(facts)
+	default:
+		f.awaitCleanUp(facts)
+	}
+}
+
+// awaitState waits until the target can run the job, and has told what is in its state storage.
+func (f *failover) awaitState(facts Facts) {
+	have := facts.Target.Inventory
+	passed, failed := f.answer(facts.Target)
+	listed := slices.Contains(have.Copied, f.request())
+	needsList := f.Chosen == "" && facts.Stateful
+	triedFence := f.sign(facts.Target).Request != ""
+	fenceIsOpen := f.Fences && !listed && (needsList || !triedFence)
+	switch {
+	case f.Canceled:
+		f.enter(Undoing, facts.Now, canceled)
+	case failed:
+		f.askAgain(facts.Now, facts.Target.Check.Explanation())
+	case passed && fenceIsOpen:
+		f.awaitFence(facts)
+	case passed && (listed || !needsList):
+		f.chooseState(facts)
+	case passed && f.Below == "":
+		f.askAgain(facts.Now, "the lost cluster never reported where it keeps the job's state")
+	case f.late(facts.Now, PrepareWithin):
+		f.askAgain(facts.Now, notReady(facts.Target))
+	case passed && have.Trouble != "":
+		f.Why = have.Trouble
+	}
+}
+
+// awaitFence says why the job cannot start yet without the risk that output is written twice.
+func (f *failover) awaitFence(facts Facts) {
+	have, sign := facts.Target.Inventory, f.sign(facts.Target)
+	switch {
+	case sign.Request != "" && have.Trouble != "":
+		f.askAgain(facts.Now, have.Trouble+". A start from a named snapshot does not wait for the fence")
+	case sign.Stopping:
+		last, _, _ := f.newest(have, facts)
+		f.askAgain(facts.Now, fmt.Sprintf("the lost cluster had begun to stop the job, and its savepoint can still come and commit output. "+
+			"If that cluster is down for good, continue from %s", cmp.Or(last, "no state")))
+	case f.late(facts.Now, PrepareWithin):
+		f.askAgain(facts.Now, fmt.Sprintf("the other cluster has not fenced the job within %s: %s", PrepareWithin, lastMessage(facts.Target)))
+	}
+}
+
+// askAgain has the target told anew what it is asked for, after a while: what stands against it may pass or be mended.
+func (f *failover) askAgain(now time.Time, why string) {
+	f.Why = why
+	if f.late(now, AskAgainAfter) {
+		f.Asked++
+		f.Since = now
+	}
+}
+
+func (f *failover) awaitStart(facts Facts) {
+	t := facts.Target
+	failed := t.State == flink.Failed && t.Term == f.Arrival
+	// Its state is then newer than any that the lost cluster left.
+	ranUnseen := termOf(t.Snapshot.Path) == f.Arrival && t.Snapshot.Path != f.startsFrom()
+	switch {
+	case f.hasArrived(facts), failed && ranUnseen:
+		f.RunsAt = facts.Now
+		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
+	case failed && t.RecordedRestart >= f.TargetRestart:
+		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
+		f.Unusable, f.UnusableWhy, f.Missing = f.startsFrom(), t.Message, snapshotMissing(t)
+		f.Arrival++
+		f.Asked++
+		f.enter(Preparing, facts.Now, "")
+	}
+}
+
+func (f *failover) carryOut(d *draft) {
+	f.takeReports(d)
+	switch target := d.clusters[f.To]; {
+	case f.Phase == Preparing:
+		f.Fences, f.Storage = target.Agent.Fences && f.Below != "", ""
+		if target.ReadsCopy {
+			f.Storage = flink.StorageCopy
+		}
+		r := flink.Request{Below: f.Below}
+		if f.Fences {
+			r.Watch, r.Fence = f.Term, true
+		}
+		f.standBy(d, f.Spec, r)
+	case f.Phase == Starting:
+		f.arrive(d)
+		f.Spec = nil // the job cannot go back, and may arrive again from another snapshot
+		if f.From != f.To {
+			d.dismiss(tombstone(d.job.Job), f.From, f.Term) // it hears that when it comes back
+		}
+	case f.Phase == Undoing && (f.From == f.To || d.job.Holder.ClusterUID == f.To): // there is nowhere else to go
+		f.arrive(d)
+		f.Phase, f.Spec = Failed, nil
+	case f.Phase == Undoing:
+		f.stayAtSource(d)
+	}
+}

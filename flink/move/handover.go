@@ -1,0 +1,127 @@
+package move
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
+)
+
+// handover is what a move and a failover have in common: the job changes its cluster.
+type handover struct {
+	journey
+	Spec            *flink.Spec // that the job has at the end where it is not; nil: the same
+	Chosen          string      // a person's choice instead of Snapshot, or flink.FromNothing
+	StopsAt, RunsAt time.Time   // the job does not work between these
+}
+
+func (h *handover) startsFrom() string { return cmp.Or(h.Chosen, h.Snapshot) }
+
+// hasArrived reports whether the target has proven that the job is as its spec says.
+func (h *handover) hasArrived(f Facts) bool {
+	t := f.Target
+	if f.Suspended {
+		return t.Term == h.Arrival && t.State == flink.Suspended && t.Situation != string(plan.Standby)
+	}
+	hasRun := t.State == flink.Running || t.State == flink.Finished || t.Situation == string(plan.Unstable)
+	return t.Term == h.Arrival && hasRun && t.Restored.Proven
+}
+
+// takeReports adds to the job what its clusters have reported since the last phase, in the phases that write an order from it.
+func (h *handover) takeReports(d *draft) {
+	switch h.Phase {
+	case Preparing, Starting:
+		d.job.Fallback = d.reported().Fallback
+		h.noteOldState(d)
+	case Releasing, Returning, Undoing:
+		d.job.Fallback = d.reported().Fallback
+	case Moved, Failed:
+		d.job.SourceFallback = flink.Fallback{}
+	case Tidying:
+	}
+	if staysAtSource := h.Phase == Undoing && d.job.Holder.ClusterUID != h.To; !staysAtSource {
+		d.job.UpdatedAt = d.now
+	}
+}
+
+// noteOldState saves the last snapshot of an earlier major version of Flink. If the job still runs on that version, this is the
+// snapshot that it leaves with: its next run may be the upgrade.
+func (h *handover) noteOldState(d *draft) {
+	j, heard := &d.job, d.said(h.From, h.Term).Status
+	if old := heard.OldState(); old != nil {
+		j.OldState = old
+		return
+	}
+	if heard.Run == 0 {
+		return
+	}
+	ran, _ := d.history(j.Job)(heard.ObservedGeneration)
+	upgradable := slices.ContainsFunc(flink.FlinkVersions(), func(v string) bool { return flink.Newer(v, ran.FlinkVersion) })
+	keptByAgent := func(s flink.Stored) bool {
+		return s.InUse && flink.AddressOf(s.Path) == flink.AddressOf(j.OldState.Path)
+	}
+	switch {
+	case h.Snapshot != "" && ran.Stateful() && upgradable:
+		j.OldState = &flink.OldState{Version: ran.FlinkVersion, Path: h.Snapshot, At: d.now}
+	case j.OldState != nil && !slices.ContainsFunc(heard.Inventory.Stored, keptByAgent):
+		j.OldState = nil // an older agent has no condition for it, but lists it as in use
+	}
+}
+
+// arrive gives the job to the target.
+func (h *handover) arrive(d *draft) {
+	j := &d.job
+	h.switchSpec(d, h.To)
+	j.Restart, j.RestartFrom, j.Unsaved = h.TargetRestart, h.startsFrom(), false
+	j.Requests = slices.DeleteFunc(slices.Clone(j.Requests), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
+	if !j.RunningSpec().Stateful() {
+		j.RestartFrom = ""
+	}
+	d.assign(h.To, h.Arrival, "moved here")
+}
+
+// switchSpec gives the job the spec that it has in a cluster, as a new generation.
+func (h *handover) switchSpec(d *draft, cluster string) {
+	j := &d.job
+	j.Generation++
+	j.Fallback = interrupted(j.Job)
+	switch {
+	case h.Spec == nil && j.Spec.Cluster != "":
+		j.Spec.Cluster = d.clusters[cluster].Name
+	case h.Spec == nil:
+	case cluster == h.To:
+		j.SourceFallback, j.Fallback = j.Fallback, fallbackAtTarget(j.Job, *h.Spec)
+		h.Spec, j.Spec = new(j.Spec), *h.Spec
+	default:
+		j.Fallback = j.SourceFallback
+		h.Spec, j.Spec = new(j.Spec), *h.Spec
+	}
+}
+
+// stayAtSource ends a handover whose target never got the job.
+func (h *handover) stayAtSource(d *draft) {
+	if d.job.RestartFrom == "" && d.said(h.From, h.Term).Status.Run == 0 {
+		d.job.RestartFrom = d.arrivedWith()
+	}
+	d.orderAtHolder()
+	d.order(tombstone(d.job.Job), h.To, h.Arrival)
+}
+
+// interrupted is the fallback of a job that a move stops and starts.
+func interrupted(j flink.Job) flink.Fallback {
+	j.Fallback.Resume = j.Spec.State != flink.StateSuspended || j.Fallback.IsRefused()
+	return j.Fallback
+}
+
+// fallbackAtTarget is the fallback of a job that has a spec in the cluster that it moves to. If that is an edit, the target starts it.
+func fallbackAtTarget(j flink.Job, spec flink.Spec) flink.Fallback {
+	if flink.SpecEqual(j.Spec.At(spec), spec) {
+		return interrupted(j)
+	}
+	return flink.Fallback{Good: j.Fallback.Good}.WithSpecs(func(s flink.Spec) flink.Spec {
+		s.StateStorage = spec.StateStorage
+		return s
+	})
+}

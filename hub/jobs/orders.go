@@ -1,0 +1,47 @@
+package jobs
+
+import (
+	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+)
+
+// tell writes the order that a cluster gets about a job.
+func (s *Service) tell(t *store.Txn, j flink.Job, a flink.Assignment) error {
+	saved, _ := t.Job(j.UID)
+	if err := changeable(t, saved, a.ClusterUID); err != nil {
+		return err
+	}
+	unflag(t, a.ClusterUID, j.UID)
+	return s.saveOrder(t, j, a)
+}
+
+// saveOrder is tell without the question whether the job may be changed.
+func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error {
+	if j.Spec.Cluster == "" {
+		j.Spec.Cluster = clusterName(t, a.ClusterUID) // an agent gets no job without
+	}
+	order := flink.OrderFor(j, a)
+	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
+		order.TenantRules = tenant.HealingRules
+	}
+	if err := s.annotatePins(t, &order); err != nil {
+		return err
+	}
+	body, err := s.encodeFor(a.ClusterUID, &order, j.Fallback.Resume)
+	if err != nil {
+		return fmt.Errorf("encode the order: %w", err)
+	}
+	saved, _ := t.Job(j.UID)
+	t.PutOrder(store.FeedRow{
+		ClusterUID: a.ClusterUID, UID: j.UID, Generation: order.Generation, Term: order.Term,
+		Deleted: order.Deleted, Policy: order.Policy, Body: body, Schema: OrderSchema, MayHaveRun: saved.MayHaveRun == a.Term,
+	})
+	return nil
+}
+
+func clusterName(t *store.Txn, uid string) string {
+	c, _ := t.Cluster(uid)
+	return c.Name
+}
