@@ -302,6 +302,7 @@ func names(m plan.Memory, o flink.Order, others ...flink.Order) (func(string) bo
 	text.WriteString(m.Text())
 	for _, order := range append(others, o) {
 		order.Requests = nil // what is to be deleted is named there
+		order.RestartFrom, order.Spec.StartFrom.Snapshot = flink.NormalizePath(order.RestartFrom), flink.NormalizePath(order.Spec.StartFrom.Snapshot)
 		order.Annotations = maps.Clone(order.Annotations)
 		delete(order.Annotations, flink.OldStateAnnotation) // the memory has it for as long as it is needed
 		b, err := json.Marshal(order)

@@ -143,7 +143,7 @@ func names(s *storage) []string { return slices.Sorted(maps.Keys(s.parts)) }
 func TestOldSnapshotsGoAndNeededOnesStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, w := newStorage(all...), newWorld(flink.Snapshots{Keep: 1})
-		w.others = []flink.Order{{UID: "k", Spec: flink.Spec{StartFrom: flink.StartFrom{Snapshot: directory + "/savepoints/t1-r2-0/savepoint-9"}}}}
+		w.others = []flink.Order{{UID: "k", Spec: flink.Spec{StartFrom: flink.StartFrom{Snapshot: directory + "//savepoints/./t1-r2-0/savepoint-9"}}}}
 		k := w.keeper(s)
 		w.live(t, k, time.Minute)
 		want := []string{"savepoints/t1-r2-0", "savepoints/t1-r4-0", "t1/r4", "t1/r5"} // of another job, its origin, the newest other one, its own
