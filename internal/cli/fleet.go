@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -148,6 +149,9 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			case m.GetPhase() == string(move.Failed):
 				stay++
 				say(cmd, "job/%s stays in %s: %s", p.GetName(), m.GetFrom(), oneLine(m.GetMessage()))
+			case j.GetSpec().GetState() == flink.StateSuspended:
+				moved++
+				say(cmd, "job/%s is suspended in %s (%d of %d)", p.GetName(), m.GetTo(), moved, len(goes))
 			default:
 				moved++
 				say(cmd, "job/%s runs in %s%s (%d of %d)", p.GetName(), m.GetTo(), downFor(m), moved, len(goes))

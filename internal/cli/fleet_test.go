@@ -101,6 +101,16 @@ func TestWhatPeopleDoWithClusters(t *testing.T) {
 	}
 }
 
+func TestASuspendedJobDoesNotRunAfterItsFailover(t *testing.T) {
+	j := arrivedJob("Moved")
+	j.GetSpec().SetState("suspended")
+	f := &fakeHub{jobs: []*flinkv1.Job{j}}
+	got := f.do(t.Context(), "", "failover", "eu-1", "--to", "eu-2", "--confirm-it-is-down")
+	if !strings.Contains(got.out, "job/clicks is suspended in eu-2 (1 of 1)") {
+		t.Errorf("exit %d\n%s%s", got.code, got.out, got.err)
+	}
+}
+
 func TestADryMoveSaysWhatItWouldMean(t *testing.T) {
 	f := &fakeHub{jobs: []*flinkv1.Job{runningJob()}}
 	home := func(ready bool) {
