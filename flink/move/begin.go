@@ -40,9 +40,6 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 	source := d.clusters[holder.ClusterUID]
 	restart := recovery.CountOn(d.job.Restart, source.Report.Status.RecordedRestart)
 	d.job.Job = d.reported()
-	if source.Unconfirmed {
-		d.job.LastTerm = d.job.LastTermAfterLoss()
-	}
 	if term == 0 {
 		term = d.nextTerm()
 	}

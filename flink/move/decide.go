@@ -17,6 +17,9 @@ type World struct {
 	Sign     flink.LifeSign // that the job's witness has seen lately
 	Now      time.Time
 	Rules    func(Move, Facts) (Move, bool) // nil: Next
+
+	LostOrders  bool // since the job came to its holder, the hub was restored or has lost commits
+	Unconfirmed bool // and not all clusters have told it since what they have
 }
 
 // Job is a job with all that its moves change.
@@ -27,6 +30,7 @@ type Job struct {
 	Earlier        []Move // oldest first
 	Check          *Move  // the last check or witness
 	LastTerm       int32  // the highest that any cluster ever got; 0: that of Holder
+	Wish           Wish
 	FailoverWaits  string
 	OldState       *flink.OldState
 	SourceFallback flink.Fallback // that the job gets back if a move that came with an edit is undone
@@ -36,7 +40,6 @@ type Job struct {
 type Cluster struct {
 	Name            string
 	Removed, Banned bool
-	Unconfirmed     bool // it has not offered its orders since the hub lost some
 	ReadsCopy       bool // of the job's state storage
 	HasOrder        bool
 	HasTombstone    bool // that order is one
@@ -98,13 +101,18 @@ type draft struct {
 	now      time.Time
 	rules    func(Move, Facts) (Move, bool)
 	writes   Writes
+
+	lostOrders, unconfirmed bool
 }
 
 func draftOf(w World) *draft {
 	if w.Rules == nil {
 		w.Rules = Next
 	}
-	return &draft{job: w.Job, clusters: maps.Clone(w.Clusters), history: w.History, sign: w.Sign, now: w.Now, rules: w.Rules}
+	return &draft{
+		job: w.Job, clusters: maps.Clone(w.Clusters), history: w.History, sign: w.Sign, now: w.Now, rules: w.Rules,
+		lostOrders: w.LostOrders, unconfirmed: w.Unconfirmed,
+	}
 }
 
 // said is what a cluster last said of the job in a term; nothing if that was in another one.

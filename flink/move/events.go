@@ -40,6 +40,7 @@ func (d *draft) facts(m Move) Facts {
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
+		Named: []string{j.Spec.StartFrom.Snapshot, j.RestartFrom},
 	}
 }
 

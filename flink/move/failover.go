@@ -12,15 +12,9 @@ import (
 // failover is a handover without the source. There is nothing to go back to, so it waits until the target can start the job.
 type failover struct {
 	handover
-	Below       string    // the job's directory in the state storage
-	EarlierTerm int32     // a term that was lost before, if the job has saved nothing since
-	SnapshotAt  time.Time // what the job did since is done again
-	Final       bool      // Snapshot was chosen behind the fence, and no later one may replace it
-	Fences      bool      // the target is asked for a marker
-	Storage     string    // what is known of the target's, see flink.LifeSign
-	Missing     bool
-	// Unusable is the last snapshot that the job could not start from.
-	Unusable, UnusableWhy string
+	search
+	Fences  bool   // the target is asked for a marker
+	Storage string // what is known of the target's, see flink.LifeSign
 }
 
 // FailsOver reports whether the job is in a failover, and has not run at the target yet.
@@ -29,7 +23,10 @@ func (j Job) FailsOver() bool {
 }
 
 // FailOver has the job continue from its newest snapshot. To may be its own cluster.
-type FailOver struct{ To, By string }
+type FailOver struct {
+	To, By string
+	From   string // a person's choice instead of the newest
+}
 
 func (e FailOver) decide(d *draft) {
 	d.abandonMove(e.To)
@@ -41,7 +38,9 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	if w := j.witness(); w != nil && w.canTakeOver(*j, e.To) {
 		term = w.Arrival
 	}
+	wish, lostTerms := d.openWish(), d.unconfirmed || d.wasTakenOver()
 	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
+	f.Chosen, f.Wish, f.LostTerms = e.From, wish, lostTerms
 	heard := d.clusters[f.From].Report.LastWords
 	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.Earlier, f.Snapshot)
 	if d.arrivedWith() == "" {
@@ -68,7 +67,9 @@ type Correct struct {
 func (e Correct) decide(d *draft) {
 	j, f := &d.job, d.job.Move.asFailover()
 	f.By, f.Spec, f.Chosen = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec), *cmp.Or(e.From, &f.Chosen)
-	f.retry(d.now)
+	if f.retry(d.now); e.From != nil {
+		f.Wish = Wish{}
+	}
 	if e.To != "" && e.To != f.To {
 		d.dismiss(tombstone(j.Job), f.To, f.Arrival)
 		if j.Holder.ClusterUID == f.To { // a cluster cannot forget a job that is assigned to it
@@ -138,7 +139,7 @@ func (f *failover) awaitFence(facts Facts) {
 	case sign.Request != "" && have.Trouble != "":
 		f.askAgain(facts.Now, have.Trouble+". A start from a named snapshot does not wait for the fence")
 	case sign.Stopping:
-		last, _, _ := f.newest(have, facts)
+		last := f.newestState(facts).path
 		f.askAgain(facts.Now, fmt.Sprintf("the lost cluster had begun to stop the job, and its savepoint can still come and commit output. "+
 			"If that cluster is down for good, continue from %s", cmp.Or(last, "no state")))
 	case f.late(facts.Now, PrepareWithin):
@@ -159,7 +160,7 @@ func (f *failover) awaitStart(facts Facts) {
 	t := facts.Target
 	failed := t.State == flink.Failed && t.Term == f.Arrival
 	// Its state is then newer than any that the lost cluster left.
-	ranUnseen := termOf(t.Snapshot.Path) == f.Arrival && t.Snapshot.Path != f.startsFrom()
+	ranUnseen := termOf(t.Snapshot.Path) == f.Arrival && !sameSnapshot(t.Snapshot.Path, f.startsFrom())
 	switch {
 	case f.hasArrived(facts), failed && ranUnseen:
 		f.RunsAt = facts.Now
@@ -167,7 +168,9 @@ func (f *failover) awaitStart(facts Facts) {
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
 		f.Unusable, f.UnusableWhy, f.Missing = f.startsFrom(), t.Message, snapshotMissing(t)
-		f.Arrival++
+		if f.Arrival++; IsFenced(t) {
+			f.Arrival += lostTerms
+		}
 		f.Asked++
 		f.enter(Preparing, facts.Now, "")
 	}
@@ -183,7 +186,7 @@ func (f *failover) carryOut(d *draft) {
 		}
 		r := flink.Request{Below: f.Below}
 		if f.Fences {
-			r.Watch, r.Fence = f.Term, true
+			r.Watch, r.Fence = cmp.Or(f.Watched, f.Term), true
 		}
 		f.standBy(d, f.Spec, r)
 	case f.Phase == Starting:

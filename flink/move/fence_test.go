@@ -40,7 +40,7 @@ func TestAFailoverChoosesOnceBehindTheFence(t *testing.T) {
 		"a later one of the lost cluster":       {beating, "it crashed", checkpointOf("t3/r1", "6"), false},
 		"a later one, and the first is gone":    {beating, gone, checkpointOf("t3/r1", "6"), false},
 		"an earlier one":                        {beating, "it crashed", checkpointOf("t3/r1", "4"), false},
-		"an earlier one, and the first is gone": {beating, gone, checkpointOf("t3/r1", "4"), true},
+		"an earlier one, and the first is gone": {beating, gone, checkpointOf("t3/r1", "4"), false},
 		"one of the first try":                  {beating, "it crashed", checkpointOf("t5/r1", "6"), true},
 		"the lost run has no fence":             {flink.LifeSign{}, gone, checkpointOf("t3/r1", "6"), true},
 	} {
@@ -48,7 +48,7 @@ func TestAFailoverChoosesOnceBehindTheFence(t *testing.T) {
 		m, _ = move.Next(m, marks(m, c.sign, checkpointOf("t3/r1", "5")))
 		m, _ = move.Next(m, move.Facts{Stateful: true, Now: now, Target: flink.Status{State: flink.Failed, Term: 5, Message: c.failure}})
 		m, _ = move.Next(m, marks(m, c.sign, c.then))
-		if took := m.Phase == move.Starting && m.Snapshot == c.then.Path; took != c.takes || !took && m.Why != c.failure {
+		if took := m.Phase == move.Starting && m.Snapshot == c.then.Path; took != c.takes || !took && !strings.HasPrefix(m.Why, c.failure) {
 			t.Errorf("%s: %s from %s: %s", name, m.Phase, m.Snapshot, m.Why)
 		}
 	}

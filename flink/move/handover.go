@@ -14,6 +14,7 @@ type handover struct {
 	journey
 	Spec            *flink.Spec // that the job has at the end where it is not; nil: the same
 	Chosen          string      // a person's choice instead of Snapshot, or flink.FromNothing
+	Wish            Wish        // that was open when the source was last asked or heard
 	StopsAt, RunsAt time.Time   // the job does not work between these
 }
 
@@ -60,7 +61,7 @@ func (h *handover) noteOldState(d *draft) {
 	ran, _ := d.history(j.Job)(heard.ObservedGeneration)
 	upgradable := slices.ContainsFunc(flink.FlinkVersions(), func(v string) bool { return flink.Newer(v, ran.FlinkVersion) })
 	keptByAgent := func(s flink.Stored) bool {
-		return s.InUse && flink.AddressOf(s.Path) == flink.AddressOf(j.OldState.Path)
+		return s.InUse && sameSnapshot(s.Path, j.OldState.Path)
 	}
 	switch {
 	case h.Snapshot != "" && ran.Stateful() && upgradable:

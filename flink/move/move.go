@@ -13,18 +13,27 @@ import (
 // plannedMove is a move: both clusters take part, and at most one of them runs the job.
 type plannedMove struct{ handover }
 
-// Depart begins a move. It is a failover if the job's cluster cannot take part.
+// Depart begins a move. It is a failover if the job's cluster cannot take part, or may not have the job's newest state.
 type Depart struct {
 	To, By string
 	Spec   *flink.Spec // that the job is to have there; nil: the one it has
 }
 
 func (e Depart) decide(d *draft) {
-	if d.clusters[d.job.Holder.ClusterUID].Lost() {
+	if d.clusters[d.job.Holder.ClusterUID].Lost() || d.wasTakenOver() || d.mayHaveRunElsewhere(e.To) {
 		d.beginFailover(FailOver{To: e.To, By: e.By}, e.Spec)
 		return
 	}
 	d.carryOutMove(&plannedMove{d.beginHandover(e.To, e.By, e.Spec, 0)})
+}
+
+// mayHaveRunElsewhere reports whether a failover that the hub has lost may have taken the job, and the target can find out. A job
+// that runs proves the contrary by its stop. One that is suspended never looks for a marker.
+func (d *draft) mayHaveRunElsewhere(target string) bool {
+	st := d.holderSaid().Status
+	suspended := d.job.Spec.State == flink.StateSuspended && st.State == flink.Suspended
+	canLook := d.watchableDirectory(&journey{route: route{From: d.job.Holder.ClusterUID, To: target}, Snapshot: st.Snapshot.Path}) != ""
+	return d.unconfirmed && suspended && canLook
 }
 
 func (m *plannedMove) advance(f Facts) {
@@ -61,6 +70,8 @@ func (m *plannedMove) awaitStop(f Facts) {
 		m.Snapshot = cmp.Or(s.Snapshot.Path, m.Snapshot) // a job that never started here keeps the snapshot that it came with
 		if !f.Stateful {
 			m.Snapshot = ""
+		} else if s.Run <= m.Wish.AfterRun {
+			m.Chosen = m.Wish.From
 		}
 		m.enter(Starting, f.Now, "")
 	case s.State == flink.Finished:
@@ -71,7 +82,7 @@ func (m *plannedMove) awaitStop(f Facts) {
 }
 
 func (m *plannedMove) isNewSavepoint(s flink.Snapshot) bool {
-	return s.Kind == flink.KindSavepoint && s.Path != m.Snapshot
+	return s.Kind == flink.KindSavepoint && !sameSnapshot(s.Path, m.Snapshot)
 }
 
 func (m *plannedMove) awaitStart(f Facts) {
@@ -111,6 +122,7 @@ func (m *plannedMove) carryOut(d *draft) {
 	case Preparing:
 		m.standBy(d, m.Spec, flink.Request{Target: m.Snapshot})
 	case Releasing:
+		m.Wish = d.openWish()
 		j.Fallback = interrupted(j.Job)
 		j.Restart, j.RestartFrom, j.Unsaved = m.SourceRestart, "", false
 		d.order(m.leaving(d), m.From, m.Term)
@@ -123,6 +135,7 @@ func (m *plannedMove) carryOut(d *draft) {
 		d.order(tombstone(j.Job), m.From, m.Term)
 	case Undoing:
 		if j.Holder.ClusterUID != m.To {
+			m.keepWish(d)
 			m.stayAtSource(d)
 			return
 		}
@@ -131,6 +144,19 @@ func (m *plannedMove) carryOut(d *draft) {
 		d.assign(m.From, d.nextTerm(), "came back")
 		d.order(tombstone(j.Job), m.To, m.Arrival)
 	case Moved, Failed:
+	}
+}
+
+// keepWish gives a person's choice back to the source, which the order to stop has replaced. If the source may have carried it out
+// unseen, a second time would repeat output: then the move says that it is dropped.
+func (m *plannedMove) keepWish(d *draft) {
+	switch st := d.said(m.From, m.Term).Status; {
+	case m.Wish.From == "" || st.Run > m.Wish.AfterRun:
+	case st.RecordedRestart >= m.SourceRestart:
+		d.job.Restart, d.job.RestartFrom = d.job.Restart+1, m.Wish.From
+		d.job.Wish = Wish{From: m.Wish.From, Restart: d.job.Restart, AfterRun: st.Run}
+	default:
+		m.Why += ". The restart " + fromWords(m.Wish.From) + " may not have been carried out"
 	}
 }
 

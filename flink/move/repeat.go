@@ -36,7 +36,7 @@ func (SearchAgain) decide(d *draft) {
 func foundBy(earlier []Move, snapshot string) (m Move, replaceable bool) {
 	_, checkpoint := flink.CheckpointID(snapshot)
 	for _, m := range slices.Backward(earlier) {
-		if checkpoint && m.IsFailover() && flink.AddressOf(m.Snapshot) == flink.AddressOf(snapshot) {
+		if checkpoint && m.IsFailover() && sameSnapshot(m.Snapshot, snapshot) {
 			term := termOf(snapshot)
 			ofLostTerm := term > 0 && (term == m.Term || term == m.EarlierTerm)
 			return m, m.Chosen == "" && !m.Final && ofLostTerm
@@ -66,22 +66,18 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 		return Move{}, false
 	}
 	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, j.RestartFrom))
-	namedOther := j.RestartFrom != "" && flink.AddressOf(j.RestartFrom) != flink.AddressOf(m.Snapshot)
+	namedOther := j.RestartFrom != "" && !sameSnapshot(j.RestartFrom, m.Snapshot)
 	untried := !namedOther && m.Unusable != m.Snapshot
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,
-		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Message,
+		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Message, Missing: true,
 	}, replaceable && untried && snapshotMissing(st)
 }
 
+const reasonSnapshotMissing = "SnapshotMissing"
+
 // snapshotMissing reports whether a status says that the job could not read the snapshot to start from.
 func snapshotMissing(st flink.Status) bool {
-	return st.Condition(flink.ConditionStalled).Reason == "SnapshotMissing" ||
+	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing ||
 		failure.ClassifyCause(&flink.Cause{Message: st.Message}, failure.AtRestore).OfSnapshot()
-}
-
-// termOf is the term that wrote a snapshot; 0: its path does not tell.
-func termOf(snapshot string) int32 {
-	_, part, _ := flink.PartOf(snapshot)
-	return flink.Stored{Name: part}.Term()
 }

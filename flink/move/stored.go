@@ -58,12 +58,15 @@ type Move struct {
 	SnapshotAt                   time.Time   `json:",omitzero"`  // of a Rescue: what the job did since is done again
 	Below                        string      `json:",omitempty"` // of a Rescue: the job's directory in the state storage
 	EarlierTerm                  int32       `json:",omitzero"`  // of a Rescue: a term that was lost before, if the job has saved nothing since
-	Chosen                       string      `json:",omitempty"` // of a Rescue: a person's choice instead of Snapshot, or flink.FromNothing
+	Chosen                       string      `json:",omitempty"` // a person's choice instead of Snapshot, or flink.FromNothing
 	Unusable                     string      `json:",omitempty"` // of a Rescue: the last snapshot that the job could not start from, and
 	UnusableWhy                  string      `json:",omitempty"` // the reason
 	Fences                       bool        `json:",omitzero"`  // the target is asked to watch the source's term in Below, and in a Rescue to fence it
 	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
-	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read, so no task started from it
+	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read
+	LostTerms                    bool        `json:",omitzero"`  // of a Rescue: the job may have had terms that the hub does not know
+	Watched                      int32       `json:",omitzero"`  // of a Rescue: such a term, whose traces the target reads
+	Wish                         Wish        `json:",omitzero"`  // a person's choice that the source may not have carried out
 	Until                        time.Time   `json:",omitzero"`  // of a Trial that is a watch: its run stands by until then at most
 	Storage                      string      `json:",omitempty"` // what is known of the target's, see flink.LifeSign
 	Spec                         *flink.Spec `json:",omitempty"` // that the job has at the end where it is not; nil: the same
@@ -118,26 +121,27 @@ func (j *journey) stored() Move {
 }
 
 func (m Move) handover() handover {
-	return handover{journey: m.journey(), Spec: m.Spec, Chosen: m.Chosen, StopsAt: m.StopsAt, RunsAt: m.RunsAt}
+	return handover{journey: m.journey(), Spec: m.Spec, Chosen: m.Chosen, Wish: m.Wish, StopsAt: m.StopsAt, RunsAt: m.RunsAt}
 }
 
 func (h *handover) stored() Move {
 	m := h.journey.stored()
-	m.Spec, m.Chosen, m.StopsAt, m.RunsAt = h.Spec, h.Chosen, h.StopsAt, h.RunsAt
+	m.Spec, m.Chosen, m.Wish, m.StopsAt, m.RunsAt = h.Spec, h.Chosen, h.Wish, h.StopsAt, h.RunsAt
 	return m
 }
 
 func (m Move) asFailover() *failover {
-	return &failover{
-		handover: m.handover(), Below: m.Below, EarlierTerm: m.EarlierTerm, SnapshotAt: m.SnapshotAt, Final: m.Final,
-		Fences: m.Fences, Storage: m.Storage, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing,
-	}
+	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
+		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
+		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing,
+	}}
 }
 
 func (f *failover) stored() Move {
 	m := f.handover.stored()
-	m.Kind, m.Below, m.EarlierTerm, m.SnapshotAt, m.Final = Rescue, f.Below, f.EarlierTerm, f.SnapshotAt, f.Final
-	m.Fences, m.Storage, m.Unusable, m.UnusableWhy, m.Missing = f.Fences, f.Storage, f.Unusable, f.UnusableWhy, f.Missing
+	m.Kind, m.Fences, m.Storage = Rescue, f.Fences, f.Storage
+	m.Below, m.EarlierTerm, m.LostTerms, m.Watched = f.Below, f.EarlierTerm, f.LostTerms, f.Watched
+	m.SnapshotAt, m.Final, m.Unusable, m.UnusableWhy, m.Missing = f.SnapshotAt, f.Final, f.Unusable, f.UnusableWhy, f.Missing
 	return m
 }
 
@@ -169,6 +173,9 @@ func (m Move) Watches() bool { return m.Phase == Preparing && !m.Until.IsZero() 
 
 // Replaces reports whether the job stays in its cluster, and only gets a new term there.
 func (m Move) Replaces() bool { return m.From == m.To }
+
+// CanBeCanceled is false for a failover that has nowhere to go back to, and has not found the job's state yet.
+func (m Move) CanBeCanceled() bool { return !m.Replaces() || m.Ready }
 
 // PartOf is the part that a cluster has in the move, which has been silent since a time.
 func (m Move) PartOf(cluster string, silentSince time.Time) auto.Move {
@@ -241,6 +248,7 @@ type Facts struct {
 	Stateful               bool
 	Suspended              bool // the job is to stay suspended
 	Now                    time.Time
+	Named                  []string // what the job's spec and its last restart say to start from
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.

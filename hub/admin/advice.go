@@ -75,10 +75,13 @@ func (s *service) waysOut(view *store.View, job store.Job, holder store.Cluster,
 			return []string{fmt.Sprintf("Cluster %s is not connected", target.Name), elsewhere}
 		}
 		if cmp.Or(m.Why, m.UnusableWhy) != "" {
-			return append(corrections(job), elsewhere, cancel)
+			ways = append(corrections(job), elsewhere)
+		}
+		if len(ways) > 0 && m.CanBeCanceled() {
+			ways = append(ways, cancel)
 		}
 
-		return nil
+		return ways
 	case freshness == Frozen:
 		return []string{elsewhere}
 	case job.Moving() && m.Phase != move.Returning:

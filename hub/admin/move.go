@@ -83,12 +83,16 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 		now.SetMessage(s.waitsFor(job))
 	}
 	p.SetMove(now)
+	cause := "Cluster " + now.GetFrom() + " is lost"
+	if job.Move.LostTerms && s.cfg.Session(job.Move.From).Up {
+		cause = "The hub has lost track of where the job last ran"
+	}
 	switch m := job.Move; {
 	case job.AwaitsTarget() && cmp.Or(m.Why, m.UnusableWhy) != "":
-		p.SetMessage(fmt.Sprintf("Cluster %s is lost, and %s cannot run the job yet: %s. The hub asks again",
-			now.GetFrom(), now.GetTo(), withoutRestarts(withName(cmp.Or(m.Why, m.UnusableWhy), job.Name))))
+		p.SetMessage(fmt.Sprintf("%s, and %s cannot run the job yet: %s. The hub asks again",
+			cause, now.GetTo(), withoutRestarts(withName(cmp.Or(m.Why, m.UnusableWhy), job.Name))))
 	case m.IsFailover() && !m.Over() && m.Phase != move.Undoing:
-		p.SetMessage(fmt.Sprintf("Cluster %s is lost; the job continues in %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
+		p.SetMessage(fmt.Sprintf("%s; the job continues in %s (%s). %s", cause, now.GetTo(), m.Phase, p.GetMessage()))
 	case job.Moving():
 		p.SetMessage(fmt.Sprintf("Moving from %s to %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
 	}

@@ -24,7 +24,7 @@ type reader interface {
 func movable(r clusterReader, j store.Job) move.Job {
 	a, _ := r.Assignment(j.UID)
 	return move.Job{
-		Job: j.Job, Holder: a, Move: j.Move, Earlier: j.Moves, Check: j.Trial, LastTerm: j.LastTerm,
+		Job: j.Job, Holder: a, Move: j.Move, Earlier: j.Moves, Check: j.Trial, LastTerm: j.LastTerm, Wish: j.Wish,
 		FailoverWaits: j.FailoverWaits, OldState: j.OldState, SourceFallback: j.SourceFallback,
 	}
 }
@@ -35,6 +35,10 @@ func (s *Service) world(r reader, j store.Job, now time.Time, clusterUIDs ...str
 		Job: movable(r, j), Clusters: map[string]move.Cluster{}, Sign: s.store.Sign(j, now), Now: now, Rules: s.Next,
 		History: func(of flink.Job) fallback.History { return s.store.History(store.Job{Job: of}) },
 	}
+	holder, _ := r.Cluster(w.Job.Holder.ClusterUID)
+	confirmedSince := holder.Recovery.Epoch > w.Job.Holder.Since.Unix() // an epoch's number is the time of its beginning
+	w.LostOrders = holder.Recovery.Unconfirmed || confirmedSince || w.Job.Holder.Why == foundAfterRestore
+	w.Unconfirmed = w.LostOrders && slices.ContainsFunc(r.Clusters(), func(c store.Cluster) bool { return c.Recovery.Unconfirmed })
 	for _, m := range w.Job.AllMoves() {
 		if m.IsFailover() && !j.Moving() { // it may have to be repeated
 			clusterUIDs = append(clusterUIDs, m.From)
@@ -52,7 +56,7 @@ func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
 	row, _ := s.store.StatusOf(uid, j.UID)
 	last := row.LastWords()
 	c := move.Cluster{
-		Name: cluster.Name, Removed: cluster.State == store.ClusterRemoved, Banned: cluster.Banned, Unconfirmed: cluster.Recovery.Unconfirmed,
+		Name: cluster.Name, Removed: cluster.State == store.ClusterRemoved, Banned: cluster.Banned,
 		ReadsCopy: j.CopyIn(uid), HasOrder: hasOrder, HasTombstone: order.Deleted,
 		Report: move.Report{
 			Term: row.Term, Status: row.Status, RecordLost: row.Before != nil,
@@ -75,7 +79,7 @@ func (s *Service) decide(t *store.Txn, j *store.Job, e move.Event, clusterUIDs .
 		return nil
 	}
 	j.Job, j.Move, j.Moves, j.Trial, j.LastTerm = w.Job.Job, w.Job.Move, w.Job.Earlier, w.Job.Check, w.Job.LastTerm
-	j.FailoverWaits, j.OldState, j.SourceFallback = w.Job.FailoverWaits, w.Job.OldState, w.Job.SourceFallback
+	j.Wish, j.FailoverWaits, j.OldState, j.SourceFallback = w.Job.Wish, w.Job.FailoverWaits, w.Job.OldState, w.Job.SourceFallback
 	if f := w.Finding; f != nil {
 		wasCopy := slices.ContainsFunc(j.Homes, func(h store.Home) bool { return h.ClusterUID == f.Cluster && h.Copy })
 		isCopy := f.Storage == flink.StorageCopy || f.Storage == "" && wasCopy

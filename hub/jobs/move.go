@@ -127,6 +127,9 @@ func (s *Service) CancelMove(ctx context.Context, who, tenant, name string) (sto
 		if !j.Moving() {
 			return nothingToCancel(movable(t, *j))
 		}
+		if !j.Move.CanBeCanceled() {
+			return movingConflict(*j)
+		}
 		return s.decide(t, j, move.Cancel{})
 	})
 }

@@ -109,6 +109,8 @@ func knownJob(t *store.Txn, row store.FeedRow) *recovery.Job {
 	return &recovery.Job{Here: a.ClusterUID == row.ClusterUID, Term: a.Term, Deleting: j.Deleting}
 }
 
+const foundAfterRestore = "found here after a restore of the hub"
+
 // adopt makes an offered order the job. The cluster gets the same bytes again, so nothing restarts.
 func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 	if _, ok := t.Tenant(order.Tenant); !ok {
@@ -118,7 +120,7 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 	before, _ := t.Assignment(row.UID)
 	a := before
 	if a.ClusterUID != row.ClusterUID || a.Term != row.Term {
-		a = flink.Assignment{JobUID: row.UID, ClusterUID: row.ClusterUID, Term: row.Term, Since: t.Now(), Why: "found here after a restore of the hub"}
+		a = flink.Assignment{JobUID: row.UID, ClusterUID: row.ClusterUID, Term: row.Term, Since: t.Now(), Why: foundAfterRestore}
 		t.PutAssignment(a)
 	}
 	var stopped bool

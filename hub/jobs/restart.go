@@ -48,12 +48,20 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 			return err
 		case j.Moving():
 			return movingConflict(j)
+		case s.world(t, j, t.Now()).WasTakenOver() && len(homeless(t, j)) == 0:
+			err = s.decide(t, &j, move.FailOver{To: holderOf(t, j).UID, By: who, From: from})
+			t.Note("as a failover, since its term was fenced" + restartText(from, false))
+			job = j
+			return err
 		}
 		job, err = s.restartInPlace(t, j, heard, from, unsaved)
 		return err
 	})
 	if err != nil {
 		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
+	}
+	if job.Moving() {
+		s.look(job.UID)
 	}
 	return job, nil
 }
@@ -66,6 +74,7 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 	if from == "" && leftNothing(j, heard) {
 		return j, finishedConflict(j.Name, heard.State)
 	}
+	restart := move.Restarted{Named: from != ""}
 	if first := s.world(t, j, t.Now()).ArrivedWith(); from == "" && first != "" {
 		if s.tuned(t, j).State != flink.Failed { // the start is under way, and may be further than the hub knows
 			return j, nil
@@ -78,7 +87,7 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 	j.RestartFrom, j.Unsaved = from, unsaved
 	j.UpdatedAt = t.Now()
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
-	err := s.decide(t, &j, move.Restarted{})
+	err := s.decide(t, &j, restart)
 	return j, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -173,7 +174,7 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 		if j.Unclear == recovery.Missing {
 			a, _ := t.Assignment(j.UID)
 			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated
-			j.LastTerm = movable(t, j).LastTermAfterLoss()
+			j.LastTerm = max(j.LastTerm, move.LastTermAfterLoss(a, t.Now()))
 			next = fmt.Sprintf("cluster %s gets it again, and waits until you name the state to start from: see `waterwheel why %s`", u.Cluster, name)
 		}
 		t.Note(string(j.Unclear))

@@ -153,6 +153,7 @@ type Job struct {
 	Moves     []move.Move `json:",omitempty"` // earlier ones, oldest first
 	Trial     *move.Move  `json:",omitempty"` // the last check whether another cluster can take the job over
 	LastTerm  int32       `json:",omitzero"`  // highest term that any cluster ever got; 0: that of the assignment
+	Wish      move.Wish   `json:",omitzero"`  // of its last restart
 	Homes     []Home      `json:",omitempty"` // what came of the last check in each cluster, newest last
 	// FailoverWaits is why the hub holds back the job's automatic failover; empty: it does not.
 	FailoverWaits string `json:",omitempty"`

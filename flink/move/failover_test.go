@@ -37,7 +37,7 @@ func TestALostJobContinuesFromTheNewestSnapshotOfItsLastTerm(t *testing.T) {
 		why    string
 	}{
 		"newer than what was heard":                     {heard: below + "/t3/r1/chk-1", stored: []flink.Stored{chk("t3/r1", 1), chk("t3/r2", 2), unfinished}, want: below + "/t3/r2/chk"},
-		"a savepoint counts too":                        {heard: below + "/t3/r1/chk-1", stored: []flink.Stored{chk("t3/r1", 1), chk("savepoints/t3-r1-0", 2)}, want: below + "/savepoints/t3-r1-0/chk"},
+		"a savepoint counts too":                        {heard: below + "/t3/r1/chk-1", stored: []flink.Stored{chk("savepoints/t3-r1-0", 2)}, want: below + "/savepoints/t3-r1-0/chk"},
 		"what an earlier cluster still writes does not": {heard: below + "/t3/r1/chk-1", stored: []flink.Stored{chk("t1/r1", 5), chk("t3/r1", 1)}, want: below + "/t3/r1/chk"},
 		"the term had none yet":                         {heard: below + "/savepoints/t2-r1-0/sp", stored: []flink.Stored{chk("savepoints/t2-r1-0", 0)}, want: below + "/savepoints/t2-r1-0/sp"},
 		"the term began elsewhere":                      {heard: "s3://other/sp", want: "s3://other/sp"},

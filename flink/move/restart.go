@@ -1,0 +1,82 @@
+package move
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
+)
+
+// Wish is a snapshot that a person has named in a restart. It stays open until a run later than AfterRun begins.
+type Wish struct {
+	From              string // or flink.FromNothing
+	Restart, AfterRun int32
+}
+
+// openWish is the person's choice that the job's cluster is not known to have carried out; zero: there is none.
+func (d *draft) openWish() Wish {
+	j, st := d.job, d.holderSaid().Status
+	byPerson := j.Wish.Restart == j.Restart && j.Wish.From != ""
+	unseen := st.RecordedRestart < j.Restart && (byPerson || d.arrivedWith() == "")
+	refused := st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing
+	notBegun := byPerson && st.Run <= j.Wish.AfterRun && !refused
+	if j.RestartFrom == "" || !unseen && !notBegun {
+		return Wish{}
+	}
+	return Wish{From: j.RestartFrom, Restart: j.Restart, AfterRun: st.Run}
+}
+
+// IsFenced reports whether a status says that a marker has ended the job's term. That is for good: the job needs a new term.
+func IsFenced(st flink.Status) bool { return st.Situation == string(plan.Fenced) }
+
+// WasTakenOver reports whether a failover that the hub does not know has fenced the job. Only another failover finds its state then.
+func (w World) WasTakenOver() bool { return draftOf(w).wasTakenOver() }
+
+func (d *draft) wasTakenOver() bool {
+	return IsFenced(d.holderSaid().Status) && !d.job.failoverWasCanceled() && !d.job.FailsOver()
+}
+
+// failoverWasCanceled reports whether the job is still in the term that a canceled failover may have fenced, and ran nowhere else.
+func (j Job) failoverWasCanceled() bool {
+	m := j.Move
+	if m == nil || !m.IsFailover() || m.LostTerms {
+		return false
+	}
+	return m.Canceled && m.Settled() && m.Term == j.Holder.Term
+}
+
+// Restarted orders the job at its holder, after the hub has counted a restart.
+type Restarted struct {
+	Named bool // a person has named its snapshot
+}
+
+func (e Restarted) decide(d *draft) {
+	j, st := &d.job, d.holderSaid().Status
+	if j.Wish = (Wish{}); e.Named {
+		j.Wish = Wish{From: j.RestartFrom, Restart: j.Restart, AfterRun: st.Run}
+	}
+	if j.FailsOver() {
+		f := j.Move.asFailover()
+		f.Chosen, f.TargetRestart = j.RestartFrom, j.Restart
+		j.Move = new(f.stored())
+	} else if IsFenced(st) {
+		d.assign(j.Holder.ClusterUID, d.nextTerm(), "its term was fenced")
+		return
+	}
+	d.orderAtHolder()
+}
+
+// ResumeFenced restarts a job that a canceled failover has stopped. Of any other marker the hub does not know whether the job runs
+// elsewhere, so a person has to ask for that.
+type ResumeFenced struct{}
+
+func (ResumeFenced) decide(d *draft) {
+	j := &d.job
+	if j.Deleting || !j.failoverWasCanceled() || !IsFenced(d.holderSaid().Status) {
+		return
+	}
+	from := d.openWish().From
+	j.Job = d.reported()
+	j.Fallback = interrupted(j.Job)
+	j.Restart, j.RestartFrom, j.Unsaved, j.UpdatedAt = j.Restart+1, from, false, d.now
+	d.writes.Note = "in a new term, since its failover was canceled"
+	Restarted{Named: from != ""}.decide(d)
+}
