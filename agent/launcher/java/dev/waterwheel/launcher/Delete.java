@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.flink.core.fs.FileStatus;
-import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 
 /** Deletes parts of a job's state storage, by the names that {@link Stored} gave. Takes the directory of the job, then the names. */
@@ -20,20 +19,19 @@ public final class Delete {
             }
             Path part = new Path(args[0], name);
             invalidate(part);
-            part.getFileSystem().delete(part, true);
+            Storage.delete(part);
         }
         Answer.give(Map.of("deleted", args.length - 1));
     }
 
     /** What is deleted in part must not look complete. */
     private static void invalidate(Path directory) throws IOException {
-        FileSystem files = directory.getFileSystem();
-        for (FileStatus below : Snapshots.list(directory)) {
+        for (FileStatus below : Storage.list(directory)) {
             Path path = below.getPath();
             if (below.isDir() && !path.getName().equals("shared") && !path.getName().equals("taskowned")) {
                 invalidate(path);
             } else if (path.getName().equals(Snapshots.COMPLETE)) {
-                files.delete(path, false);
+                Storage.delete(path);
             }
         }
     }

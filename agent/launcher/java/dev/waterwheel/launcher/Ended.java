@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -43,13 +42,7 @@ public final class Ended {
 
     /** Flink 1.20 writes the file into the directory, 2.3 some levels below it. */
     private static Path find(Path directory, String name, int depth) throws IOException {
-        FileStatus[] all;
-        try {
-            all = directory.getFileSystem().listStatus(directory);
-        } catch (FileNotFoundException e) {
-            return null;
-        }
-        for (FileStatus status : all == null ? new FileStatus[0] : all) {
+        for (FileStatus status : Storage.list(directory)) {
             Path path = status.getPath();
             if (!status.isDir() && path.getName().equals(name)) {
                 return path;

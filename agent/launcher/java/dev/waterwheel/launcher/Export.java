@@ -36,7 +36,7 @@ public final class Export {
             return Map.of("occupied", true);
         }
         long end = System.currentTimeMillis() + BUDGET_MILLIS;
-        for (FileStatus file : Snapshots.list(from)) {
+        for (FileStatus file : Storage.list(from)) {
             if (file.isDir() || file.getPath().getName().equals(Snapshots.COMPLETE)) {
                 continue;
             }
@@ -58,7 +58,7 @@ public final class Export {
     private static void copyPlan(Path savepoint, Path to) throws IOException {
         Path copy = new Path(to, "_plan.json");
         Path plan = new Path(savepoint.toString().replaceFirst("(.*)/savepoints/(t\\d+-r\\d+)-.*", "$1/plans/$2.json"));
-        copy.getFileSystem().delete(copy, false); // of an export that was interrupted
+        Storage.delete(copy); // of an export that was interrupted
         if (!plan.equals(savepoint) && plan.getFileSystem().exists(plan)) {
             copy(plan.getFileSystem().getFileStatus(plan), copy);
         }
@@ -69,7 +69,7 @@ public final class Export {
         Path copy = new Path(to, GraphStore.EXPORTED);
         Path graph = GraphStore.fileOf(savepoint.toString());
         if (graph != null) {
-            copy.getFileSystem().delete(copy, false);
+            Storage.delete(copy);
             if (graph.getFileSystem().exists(graph)) {
                 copy(graph.getFileSystem().getFileStatus(graph), copy);
             }

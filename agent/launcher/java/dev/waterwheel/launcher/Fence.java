@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Fence {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
     private static final Map<JobID, Fence> ALL = new ConcurrentHashMap<>();
-    static final ExecutorService THREADS = Executors.newCachedThreadPool(task -> Cluster.daemon(task, "waterwheel-fence"));
+    static final ExecutorService THREADS = Executors.newCachedThreadPool(task -> Storage.newThread(task, "waterwheel-fence"));
 
     /** A gate holds the lock of Flink's checkpoint coordinator. */
     private static final Duration GATE_LIMIT = Duration.ofSeconds(30);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class FenceSetup {
     private static final String KEY = "waterwheel.fence";
     private static final Pattern RUN = Pattern.compile(".*/t([0-9]{1,9})/r([0-9]{1,10})/checkpoints");
-    private static final long FASTEST_BEAT = 2_000, SLOWEST_BEAT = 10_000;
+    static final long FASTEST_BEAT = 2_000, SLOWEST_BEAT = 10_000;
     private static final Map<String, List<String>> CHECKED = new ConcurrentHashMap<>();
 
     /** Of the run's checkpoints, as the agent named it; empty: the job has no state storage. */

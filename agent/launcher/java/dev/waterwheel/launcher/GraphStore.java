@@ -1,13 +1,10 @@
 package dev.waterwheel.launcher;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.core.fs.EntropyInjector;
-import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.DeserializationFeature;
 
@@ -28,13 +25,12 @@ final class GraphStore {
     static ProgramGraph read(String snapshot) throws IOException {
         Path exported = new Path(snapshot.replaceFirst("/_metadata$", ""), EXPORTED);
         for (Path file : Arrays.asList(fileOf(snapshot), exported)) {
-            if (file != null && file.getFileSystem().exists(file)) {
-                try (InputStream in = file.getFileSystem().open(file)) {
-                    return Answer.JSON
-                            .readerFor(ProgramGraph.class)
-                            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .readValue(in.readNBytes(MOST_BYTES));
-                }
+            byte[] json = file == null ? null : Storage.read(file, MOST_BYTES);
+            if (json != null) {
+                return Answer.JSON
+                        .readerFor(ProgramGraph.class)
+                        .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .readValue(json);
             }
         }
         return null;
@@ -43,11 +39,8 @@ final class GraphStore {
     /** Saves the graph of the run with a directory of checkpoints. A job without state storage has none. */
     static void write(String checkpoints, ProgramGraph graph) throws IOException {
         Path file = checkpoints == null ? null : fileOf(checkpoints);
-        if (file == null) {
-            return;
-        }
-        try (OutputStream out = file.getFileSystem().create(file, FileSystem.WriteMode.OVERWRITE)) {
-            out.write(Answer.JSON.writeValueAsBytes(graph));
+        if (file != null) {
+            Storage.write(file, Answer.JSON.writeValueAsBytes(graph));
         }
     }
 

@@ -79,10 +79,20 @@ final class Heartbeat {
     /** Repeats the probes of witnesses, which shows them that they share this storage and not a copy of it. */
     private void write(List<String> records, Duration limit) throws IOException {
         TermFiles files = fence.setup.files();
-        Fence.within(limit, () -> TermFiles.write(files.alive(), Answer.JSON.writeValueAsString(Map.of(
-                "run", fence.setup.run(), "beat", UUID.randomUUID().toString(), "every", fence.setup.beatMillis, "probes", files.probes(records),
-                "progress", progress.report(), "limited", !fence.setup.isExact(),
-                "state", FINISHED.contains(fence.setup.directory) ? "finished" : state))));
+        Fence.within(limit, () -> {
+            String written;
+            do {
+                written = currentState();
+                TermFiles.write(files.alive(), Answer.JSON.writeValueAsString(Map.of(
+                        "run", fence.setup.run(), "beat", UUID.randomUUID().toString(), "every", fence.setup.beatMillis, "probes", files.probes(records),
+                        "progress", progress.report(), "limited", !fence.setup.isExact(), "state", written)));
+            } while (!written.equals(currentState())); // a slow write may have replaced the record of the job's end
+            return null;
+        });
+    }
+
+    private String currentState() {
+        return FINISHED.contains(fence.setup.directory) ? "finished" : state;
     }
 
     /** Records the end of the job. Returns whether Flink may delete checkpoints, as it does for that status. */

@@ -36,7 +36,7 @@ final class KeptFiles {
         Path path = new Path(new Path(savepoints).getParent(), name);
         try {
             path = EntropyInjector.removeEntropyMarkerIfPresent(path.getFileSystem(), path);
-            for (FileStatus file : Snapshots.list(path)) {
+            for (FileStatus file : Storage.list(path)) {
                 listed.put(file.getPath().getName(), file);
             }
             directory = path;
@@ -66,7 +66,7 @@ final class KeptFiles {
         try (OutputStream out = directory.getFileSystem().create(new Path(directory, name), FileSystem.WriteMode.OVERWRITE)) {
             content.transferTo(out);
             grown = true;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.warn("{} cannot be kept in {}", name, directory, e);
         }
     }
@@ -84,7 +84,7 @@ final class KeptFiles {
 
     private static void delete(Path file) {
         try {
-            file.getFileSystem().delete(file, false);
+            Storage.delete(file);
         } catch (IOException e) {
             LOG.warn("{} cannot be deleted", file, e);
         }

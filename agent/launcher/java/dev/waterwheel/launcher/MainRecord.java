@@ -1,15 +1,12 @@
 package dev.waterwheel.launcher;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +20,7 @@ final class MainRecord {
     private static final String SUFFIX = ".main";
 
     private final Path file;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(task -> Cluster.daemon(task, "waterwheel-record"));
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(task -> Storage.newThread(task, "waterwheel-record"));
 
     MainRecord(Configuration config, JobID run) {
         String archive = config.getString("jobmanager.archive.fs.dir", "");
@@ -42,8 +39,8 @@ final class MainRecord {
     }
 
     private void replace(Map<String, ?> answer) {
-        try (OutputStream out = file.getFileSystem().create(file, FileSystem.WriteMode.OVERWRITE)) {
-            out.write(Answer.JSON.writeValueAsBytes(answer));
+        try {
+            Storage.write(file, Answer.JSON.writeValueAsBytes(answer));
         } catch (IOException e) {
             LOG.warn("What became of main() cannot be written to {}", file, e);
         }
@@ -51,13 +48,7 @@ final class MainRecord {
 
     /** Reads what an earlier life of this JobManager wrote; null when there is nothing. */
     static String read(String archive, String run) throws IOException {
-        Path file = file(archive, run);
-        FileSystem files = file.getFileSystem();
-        if (!files.exists(file)) {
-            return null;
-        }
-        try (InputStream in = files.open(file)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        byte[] json = Storage.read(file(archive, run), Integer.MAX_VALUE);
+        return json == null ? null : new String(json, StandardCharsets.UTF_8);
     }
 }

@@ -2,7 +2,6 @@ package dev.waterwheel.launcher;
 
 import java.io.DataInputStream;
 import java.io.EOFException;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.util.regex.Matcher;
@@ -111,13 +110,7 @@ final class Snapshots {
         return snapshot.getFileSystem().getFileStatus(new Path(snapshot, COMPLETE)).getModificationTime();
     }
 
-    /** What is not there is empty: object storage has no directories. */
     static FileStatus[] list(Path directory) throws IOException {
-        try {
-            FileStatus[] all = directory.getFileSystem().listStatus(directory);
-            return all == null ? new FileStatus[0] : all;
-        } catch (FileNotFoundException e) {
-            return new FileStatus[0];
-        }
+        return Storage.list(directory);
     }
 }

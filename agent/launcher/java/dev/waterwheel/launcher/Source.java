@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.core.fs.UnsupportedFileSystemSchemeException;
@@ -48,8 +49,11 @@ final class Source implements AutoCloseable {
     /** Reads with the job's own credentials. */
     static Source of(Path path) throws IOException {
         FileSystem files = path.getFileSystem();
-        long size = files.getFileStatus(path).getLen();
-        return new Source(files.open(path), size);
+        FileStatus status = Storage.status(path);
+        if (status == null) {
+            throw new FileNotFoundException(path + " does not exist");
+        }
+        return new Source(files.open(path), status.getLen());
     }
 
     private static Source ofServer(String uri, String given) throws IOException {

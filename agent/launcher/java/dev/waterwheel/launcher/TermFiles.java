@@ -1,17 +1,10 @@
 package dev.waterwheel.launcher;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 
 /**
@@ -53,7 +46,7 @@ final class TermFiles {
 
     /** The names of the records of all terms. */
     List<String> names() throws IOException {
-        return Stream.of(Snapshots.list(directory)).map(status -> status.getPath().getName()).collect(Collectors.toList());
+        return Stream.of(Storage.list(directory)).map(status -> status.getPath().getName()).collect(Collectors.toList());
     }
 
     List<String> probes(List<String> names) {
@@ -64,26 +57,14 @@ final class TermFiles {
         return names.stream().anyMatch(name -> name.matches("t[0-9]{1,9}") && Integer.parseInt(name.substring(1)) >= term);
     }
 
-    /** Replaces a file, so that readers see the old text or the new one. Object storage does that by itself. */
     static Path write(Path file, String text) throws IOException {
-        FileSystem files = file.getFileSystem();
-        boolean local = "file".equals(files.getUri().getScheme());
-        Path part = local ? new Path(file.getParent(), "." + UUID.randomUUID()) : file;
-        try (OutputStream out = files.create(part, FileSystem.WriteMode.OVERWRITE)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
-        }
-        if (local) {
-            Files.move(java.nio.file.Path.of(part.getPath()), java.nio.file.Path.of(file.getPath()), StandardCopyOption.ATOMIC_MOVE);
-        }
+        Storage.write(file, text.getBytes(StandardCharsets.UTF_8));
         return file;
     }
 
     /** Null: there is no such file. */
     static String read(Path file) throws IOException {
-        try (InputStream in = file.getFileSystem().open(file)) {
-            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
-        } catch (FileNotFoundException e) {
-            return null;
-        }
+        byte[] bytes = Storage.read(file, MOST_BYTES);
+        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
     }
 }

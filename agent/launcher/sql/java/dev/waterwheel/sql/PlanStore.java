@@ -18,7 +18,7 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessin
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.DeserializationFeature;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
 
-/** The directory "plans" in a job's state storage: the plan of each run, and an empty file for each statement that runs only once. */
+/** The directory "plans" in a job's state storage: the plan of each run, and a file for each statement that runs only once. */
 final class PlanStore {
     static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -106,7 +106,7 @@ final class PlanStore {
         Set<String> marked = keys.isEmpty() ? keys : doneStatements();
         for (String key : keys) {
             if (!marked.contains(key)) {
-                write(new Path(done, key), new byte[0]);
+                write(new Path(done, key), new byte[] {'\n'}); // the native S3 plugin cannot delete an empty file
             }
         }
     }
