@@ -153,19 +153,19 @@ scenarios.kind-cluster := -tags e2e,kind -run '^Test($(CLUSTER))'
 scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
 scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
-PARTS := packages console postgres explore oracle release spire versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence
+PARTS := packages console postgres explore oracle release spire storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle host-state,$(PART)),maven) $(if $(filter spire,$(PART)),cc)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage host-state,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle
+.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage
 long-console: test-console
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
@@ -184,6 +184,11 @@ long-spire:
 	@$(RETRY) go list -modfile=.ci/tools/long/spire.mod -deps tool >/dev/null
 	CGO_ENABLED=1 go build -v -modfile=.ci/tools/long/spire.mod -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o bin/spire/ tool 2>&1 | $(COUNTED)
 	go test -count=1 -timeout 30m -tags long -v -run TestSPIRE ./e2e/spiffe
+long-storage:
+	@$(RETRY) npm ci --prefer-offline --prefix e2e/storage/azurite
+	retry go list -modfile=.ci/tools/long/gcs.mod -deps tool >/dev/null
+	go build -v -modfile=.ci/tools/long/gcs.mod -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o bin/storage/ tool 2>&1 | $(COUNTED)
+	for v in $(LONG_VERSIONS); do go test -count=1 -timeout 30m -tags long -v ./e2e/storage -flink $$v; done
 
 ##@ Parts of the tests
 

@@ -17,6 +17,9 @@
         <maven.compiler.release>11</maven.compiler.release>
         <maven.compiler.proc>none</maven.compiler.proc>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+        <!-- e2e/storage sets these two: it has the servers that tests with this tag need. -->
+        <excludedGroups>server</excludedGroups>
+        <test.jvm/>
         <!-- The same parts of Java as flink/config/jvm.go opens. -->
         <flink.opens>
             --add-exports=java.rmi/sun.rmi.registry=ALL-UNNAMED
@@ -48,7 +51,7 @@
             **/launcher/Launcher.java, **/launcher/Main.java, **/launcher/MainRecord.java, **/launcher/Newest.java, **/launcher/OldTransactions.java,
             **/launcher/Program.java, **/launcher/PyFlink.java, **/launcher/Python.java, **/launcher/PythonException.java,
             **/launcher/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java, **/launcher/Shared.java,
-            **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/State.java, **/launcher/Storage.java, **/launcher/Stored.java,
+            **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/State.java, **/launcher/Stored.java,
             **/launcher/Submitter.java, **/launcher/TermFiles.java, **/launcher/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
             **/launcher/Witness.java,
             **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java, **/sql/Lineage.java,
@@ -143,7 +146,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.4</version>
                 <configuration>
-                    <argLine>${flink.opens} -Dfile.encoding=UTF-8 -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+                    <argLine>${flink.opens} ${test.jvm} -Dfile.encoding=UTF-8 -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
                     <!-- Only the variable CLASSPATH, which is used without a manifest, expands the star. -->
                     <useManifestOnlyJar>false</useManifestOnlyJar>
                     <additionalClasspathElements>
