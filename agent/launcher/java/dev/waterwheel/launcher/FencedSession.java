@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -92,10 +93,17 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                 case "getJobGraphStore":
                 case "getExecutionPlanStore":
                     return wrap(method.getReturnType(), flink.call(), FencedSession::noteJob);
+                case "getApplicationResultStore":
+                    return wrap(method.getReturnType(), flink.call(), this::addMissingResults);
                 default:
                     return flink.call();
             }
         });
+    }
+
+    private Object addMissingResults(Method method, Object[] args, Callable<Object> flink) throws Exception {
+        Object result = flink.call();
+        return method.getName().equals("getDirtyResults") ? ApplicationResults.withMissing((Set<?>) result, services.getJobResultStore()) : result;
     }
 
     /** Each job passes Flink's store of graphs before it starts, also one that high availability brings back. */
