@@ -100,8 +100,8 @@ const (
 var sinkLimits = map[Limit]struct{ effect, remedy string }{
 	LimitOpenFile: {
 		"A file sink keeps its file open across checkpoints, so a task of the lost cluster can damage it after a failover",
-		"Roll at each checkpoint: in SQL with 'auto-compaction' = 'true', in a jar with OnCheckpointRollingPolicy, " +
-			"in Python with RollingPolicy.on_checkpoint_rolling_policy().",
+		"Roll at each checkpoint: in SQL with a 'sink.rolling-policy.rollover-interval' no longer than the checkpoint interval, " +
+			"in a jar with OnCheckpointRollingPolicy, in Python with RollingPolicy.on_checkpoint_rolling_policy().",
 	},
 	LimitCommitsAtEnd: {
 		"A file sink of SQL commits past the fence when its input ends, so the last rows can be written twice",

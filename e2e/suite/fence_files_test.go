@@ -46,12 +46,15 @@ func TestFenceWithABulkFormat(t *testing.T) {
 	job.CheckLedger(t)
 }
 
-// ledgerInSQL writes the rows of a ledger in a row format and in a bulk format.
+// ledgerInSQL writes the rows of a ledger in a row format, in a bulk format, and with compaction.
 const ledgerInSQL = `CREATE TABLE ticks (x INT, t AS PROCTIME()) WITH ('connector' = 'datagen', 'rows-per-second' = '100');
 CREATE TABLE as_json (k BIGINT, c BIGINT, n BIGINT) WITH ('connector' = 'filesystem', 'path' = '%[1]s/json', 'format' = 'json'%[2]s);
 CREATE TABLE as_csv (k BIGINT, c BIGINT, n BIGINT) WITH ('connector' = 'filesystem', 'path' = '%[1]s/csv', 'format' = 'csv');
+CREATE TABLE compacted (k BIGINT, c BIGINT, n BIGINT) WITH ('connector' = 'filesystem', 'path' = '%[1]s/compacted', 'format' = 'json',
+  'auto-compaction' = 'true');
 CREATE VIEW numbers AS SELECT MOD(n, 10), n / 10, n FROM (SELECT COUNT(x) OVER (ORDER BY t) - 1 AS n FROM ticks);
 INSERT INTO as_json SELECT * FROM numbers;
+INSERT INTO compacted SELECT * FROM numbers;
 INSERT INTO as_csv SELECT * FROM numbers;`
 
 func TestFenceWithOpenFilesOfSQL(t *testing.T) {
@@ -61,23 +64,21 @@ func TestFenceWithOpenFilesOfSQL(t *testing.T) {
 	job.Spec.Sizing = "  checkpointing: {interval: 2s}"
 	startWithOpenFile(t, env, job)
 
-	job.Spec.SQL = fmt.Sprintf(ledgerInSQL, job.Output, ", 'auto-compaction' = 'true'")
+	job.Spec.SQL = fmt.Sprintf(ledgerInSQL, job.Output, ", 'sink.rolling-policy.rollover-interval' = '2s'")
 	job.Upgrade(t)
 	failOverAndThaw(t, env, job)
 	job.WaitCheckpoint(t)
 	job.Suspend(t)
-	out := env.Path(t, job.Output)
-	asCSV, err := ledger.Check(filepath.Join(out, "csv"), 10)
-	framework.Must(t, err)
-	asJSON, err := ledger.Check(jsonAsLedger(t, filepath.Join(out, "json")), 10)
-	framework.Must(t, err)
-	t.Logf("csv: %s; json: %s", asCSV, asJSON)
-	framework.Must(t, asCSV.Err())
-	framework.Must(t, asJSON.Err())
+	for _, table := range []string{"json", "csv", "compacted"} {
+		report, err := ledger.Check(withoutJSON(t, filepath.Join(env.Path(t, job.Output), table)), 10)
+		framework.Must(t, err)
+		t.Logf("%s: %s", table, report)
+		framework.Must(t, report.Err())
+	}
 }
 
-// jsonAsLedger copies the files of a directory without the syntax of JSON.
-func jsonAsLedger(t *testing.T, dir string) (copied string) {
+// withoutJSON copies the files of a directory without the syntax of JSON.
+func withoutJSON(t *testing.T, dir string) (copied string) {
 	t.Helper()
 	copied = t.TempDir()
 	files, err := os.ReadDir(dir)

@@ -21,7 +21,7 @@ CREATE TABLE ids (id BIGINT, t AS PROCTIME()) WITH ('connector' = 'datagen', 'ro
   'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '5000');
 SHOW TABLES;
 CREATE OR REPLACE TABLE nothing WITH ('connector' = 'blackhole') AS SELECT id FROM ids;
-CREATE TABLE counts WITH ('connector' = 'filesystem', 'path' = '$(OUT)/counts', 'format' = 'json', 'sink.rolling-policy.file-size' = '1b')
+CREATE TABLE counts WITH ('connector' = 'filesystem', 'path' = '$(OUT)/counts', 'format' = 'json', 'sink.rolling-policy.rollover-interval' = '1s')
 AS SELECT MIN(id) OVER (ORDER BY t) / 100 * COUNT(*) OVER (ORDER BY t) AS id FROM ids /*+ OPTIONS('fields.id.start' = '$(FIRST)') */;
 SELECT * FROM counts;
 `

@@ -30,7 +30,7 @@ func sqlJob(env *framework.Env, name, statements string) *framework.Job {
 func copyOf(name, source string) string {
 	return fmt.Sprintf(`CREATE TABLE %[1]s (id BIGINT) WITH (%[2]s);
 CREATE TABLE %[1]s_copy (id BIGINT) WITH ('connector' = 'filesystem', 'path' = '$(OUT)/%[1]s', 'format' = 'json',
-  'sink.rolling-policy.file-size' = '1b');
+  'sink.rolling-policy.rollover-interval' = '1s');
 INSERT INTO %[1]s_copy SELECT id FROM %[1]s;
 `, name, source)
 }

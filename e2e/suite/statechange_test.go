@@ -18,7 +18,7 @@ import (
 
 // changelogSink are the options of a table whose changes waitForRow reads.
 const changelogSink = `'connector' = 'filesystem', 'format' = 'debezium-json', 'path' = '$(OUT)/totals',
-  'sink.rolling-policy.rollover-interval' = '1s', 'sink.rolling-policy.check-interval' = '1s'`
+  'sink.rolling-policy.rollover-interval' = '1s'`
 
 // addInput puts a file into the directory $(OUT)/in, at once.
 func addInput(t *testing.T, env *framework.Env, job *framework.Job, name, text string) {

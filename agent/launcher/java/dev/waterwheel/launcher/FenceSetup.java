@@ -58,6 +58,7 @@ final class FenceSetup {
             config.addAll(graph.getJobConfiguration());
             FenceSetup setup = new FenceSetup();
             setup.read(graph, config, directory);
+            FileSinks.rollTablesAtCheckpoints(graph);
             OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
             graph.getJobConfiguration().setString(KEY, Answer.JSON.writeValueAsString(setup));
         } catch (IOException | RuntimeException | LinkageError e) {

@@ -32,6 +32,21 @@ final class FileSinks {
 
     private FileSinks() {}
 
+    /**
+     * Has each table roll at checkpoints whose rollover-interval is no longer than theirs. Flink's only option for that is
+     * auto-compaction, whose operators fail when a job with state gains them.
+     */
+    static void rollTablesAtCheckpoints(StreamGraph graph) {
+        for (StreamNode node : graph.getStreamNodes()) {
+            Object policy = isPartOfTable(node) ? Fields.get(builderOf(node), "rollingPolicy") : null;
+            Object rollover = classOf(policy).equals(TABLE_POLICY) ? Fields.get(policy, "rollingTimeInterval") : null;
+            if (rollover instanceof Long
+                    && (Long) rollover <= graph.getCheckpointConfig().getCheckpointInterval()) {
+                Fields.set(policy, "rollOnCheckpoint", true);
+            }
+        }
+    }
+
     static boolean isFileSink(Object sink) {
         return classOf(sink).equals(FILE_SINK)
                 || sink.getClass().getSimpleName().equals("StreamingFileSink");

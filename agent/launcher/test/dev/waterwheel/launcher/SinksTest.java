@@ -27,6 +27,7 @@ import org.apache.flink.streaming.api.functions.sink.filesystem.bucketassigners.
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.CheckpointRollingPolicy;
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.OnCheckpointRollingPolicy;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
@@ -46,7 +47,9 @@ class SinksTest {
     /** Each sink that is not exact, after its limit. */
     private static String judge(StreamExecutionEnvironment env) {
         FenceSetup setup = new FenceSetup();
-        Sinks.read(env.getStreamGraph(), setup);
+        StreamGraph graph = env.getStreamGraph();
+        FileSinks.rollTablesAtCheckpoints(graph);
+        Sinks.read(graph, setup);
         assertEquals(
                 setup.sinks.stream().map(sink -> sink.get("limit")).distinct().collect(Collectors.toList()),
                 setup.limits);
@@ -121,7 +124,8 @@ class SinksTest {
             delimiter = '|',
             value = {
                 "connector=datagen | format=json | OpenFile files in out",
-                "connector=datagen | format=json sink.rolling-policy.rollover-interval=1s | OpenFile files in out",
+                "connector=datagen | format=json sink.rolling-policy.rollover-interval=2s | OpenFile files in out",
+                "connector=datagen | format=json sink.rolling-policy.rollover-interval=1s | ''",
                 "connector=datagen | format=json auto-compaction=true | ''",
                 "connector=datagen | format=csv | ''",
                 "connector=datagen | format=csv sink.partition-commit.policy.kind=success-file | UnknownSink files in out",
