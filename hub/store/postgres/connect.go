@@ -28,8 +28,8 @@ type DB struct {
 	name string
 }
 
-// Open prepares connections; none is made before the first call. url is asked again for each connection, so that a new
-// password needs no restart.
+// Open prepares connections; none is made before the first call. url is asked again for each connection, and the files that it
+// names are read again: so a new password or certificate needs no restart.
 func Open(ctx context.Context, url func() (string, error)) (*DB, error) {
 	cfg, err := parse(url)
 	if err != nil {
@@ -38,23 +38,35 @@ func Open(ctx context.Context, url func() (string, error)) (*DB, error) {
 	cfg.MaxConns = connections
 	cfg.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
 		if now, err := parse(url); err == nil {
-			c.User, c.Password = now.ConnConfig.User, now.ConnConfig.Password
+			renewCredentials(&c.Config, &now.ConnConfig.Config)
 		}
 		return nil
 	}
 	c := cfg.ConnConfig
 	c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // prepared statements belong to a connection
-	if c.ConnectTimeout == 0 {
-		c.ConnectTimeout = connectLimit
-	}
-	if c.RuntimeParams["application_name"] == "" {
-		c.RuntimeParams["application_name"] = "waterwheel-hub"
-	}
 	pool, err := pgxpool.NewWithConfig(context.WithoutCancel(ctx), cfg)
 	if err != nil {
 		return nil, err
 	}
 	return &DB{pool: pool, name: fmt.Sprintf("database %q at %s:%d", c.Database, c.Host, c.Port)}, nil
+}
+
+// renewCredentials takes the login and the certificates of a configuration that was parsed later. It never changes the database.
+func renewCredentials(c, now *pgconn.Config) {
+	if c.Database == now.Database && slices.Equal(serversOf(c), serversOf(now)) {
+		*c = *now // pgx keeps a part of the TLS settings in private fields
+		return
+	}
+	c.User, c.Password = now.User, now.Password
+}
+
+// serversOf lists the addresses that a connection tries, in order.
+func serversOf(c *pgconn.Config) []string {
+	servers := []string{fmt.Sprint(c.Host, " ", c.Port)}
+	for _, next := range c.Fallbacks {
+		servers = append(servers, fmt.Sprint(next.Host, " ", next.Port))
+	}
+	return slices.Compact(servers) // some modes try a server with and without TLS
 }
 
 func parse(url func() (string, error)) (*pgxpool.Config, error) {
@@ -69,6 +81,13 @@ func parse(url func() (string, error)) (*pgxpool.Config, error) {
 	if err != nil || text == "" { // the error may quote the password
 		return nil, errors.New("the database's URL must have the form postgres://USER:PASSWORD@HOST:5432/NAME?sslmode=verify-full; " +
 			"write special characters of the password as %XX")
+	}
+	c := cfg.ConnConfig
+	if c.ConnectTimeout == 0 {
+		c.ConnectTimeout = connectLimit
+	}
+	if c.RuntimeParams["application_name"] == "" {
+		c.RuntimeParams["application_name"] = "waterwheel-hub"
 	}
 	return cfg, nil
 }
