@@ -83,9 +83,14 @@ func (f *Fleet) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
+			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookEvery)
+			defer cancel()
+			f.endSilences(last)
 			return nil
 		case <-tick.C:
 		}
+		f.endSilences(ctx)
+		f.saveSilences(ctx)
 		f.drains(ctx)
 		f.replacements(ctx)
 		f.failovers(ctx)

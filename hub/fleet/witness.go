@@ -28,19 +28,6 @@ const (
 	hubWatches    = time.Hour
 )
 
-// silence is how long a cluster's agent has not been heard of; 0: it is connected, or may be about to.
-func (f *Fleet) silence(clusterUID string) time.Duration {
-	l := f.Live(clusterUID)
-	switch since := time.Since(l.LastSeen); {
-	case l.LastSeen.IsZero() && !l.Up && time.Since(f.began) >= reconnectWithin:
-		return time.Since(f.began)
-	case l.LastSeen.IsZero(), l.Up && since < silentAfter+5*time.Second:
-		return 0
-	default:
-		return max(since, time.Nanosecond)
-	}
-}
-
 // Witness is PlanFailOver after it has had each job of a silent cluster watched from the cluster that it would go to.
 func (f *Fleet) Witness(ctx context.Context, who, name string, to []string) ([]place.Planned, error) {
 	plan, err := f.PlanFailOver(name, to)

@@ -85,6 +85,7 @@ type Cluster struct {
 	Recovery     Recovery          `json:",omitzero"`
 	Tenants      []string          `json:",omitempty"` // that own it, sorted; none: it is open to all
 	TenantsAt    time.Time         `json:",omitzero"`  // when Tenants last changed
+	SilentSince  time.Time         `json:",omitzero"`  // when its agent was last heard of; zero unless that is long ago
 }
 
 // Recovery is how far a cluster has repaired a hub that lost changes.
