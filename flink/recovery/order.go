@@ -11,6 +11,12 @@ import (
 // StoppedAnnotation is on an order that suspends a running job for a move. It tells that order from a user's suspension.
 const StoppedAnnotation = "waterwheel.dev/stopped-for-move"
 
+// FailoverAnnotation is on an order whose job has spec.failover, or had one. Agents only keep it.
+const FailoverAnnotation = "waterwheel.dev/failover"
+
+// FailoverText is the value of FailoverAnnotation.
+func FailoverText(f flink.Failover) string { return f.Mode + "," + f.After }
+
 // StandsBy reports whether an order only prepares a move to its cluster.
 func StandsBy(o flink.Order) bool {
 	return slices.ContainsFunc(o.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy })
@@ -27,8 +33,11 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
 	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()
 
-	// An order says neither where the job may run, nor its priority, nor who fails it over.
+	// An order says neither where the job may run, nor its priority. Not all say who fails it over.
 	j.Spec.Priority, j.Spec.Failover = have.Spec.Priority, have.Spec.Failover
+	if mode, after, says := strings.Cut(o.Annotations[FailoverAnnotation], ","); says {
+		j.Spec.Failover = flink.Failover{Mode: mode, After: after}
+	}
 	if have.Spec.Placed() {
 		j.Spec.Cluster, j.Spec.Placement = "", have.Spec.Placement
 	}

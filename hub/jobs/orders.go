@@ -26,6 +26,7 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
 	}
+	s.annotateFailover(t, a.ClusterUID, &order, j.Spec.Failover)
 	if err := s.annotatePins(t, &order); err != nil {
 		return err
 	}
