@@ -55,6 +55,7 @@ type Deps struct {
 type Hub struct {
 	cfg       Config
 	log       *slog.Logger
+	began     time.Time
 	authority *ca.Authority
 	workload  *workload.Source // nil: the hub has no Workload API
 	follow    []run.Task       // the Workload API, unless a Replica does
@@ -94,7 +95,7 @@ func New(ctx context.Context, cfg Config, deps Deps) (*Hub, error) {
 }
 
 func newHub(ctx context.Context, cfg Config, deps Deps, open func(context.Context, store.Options) (*store.Store, error)) (*Hub, error) {
-	h := &Hub{cfg: cfg, log: deps.Logger}
+	h := &Hub{cfg: cfg, log: deps.Logger, began: time.Now()}
 	var err error
 	if h.authority, err = openAuthority(cfg); err != nil {
 		return nil, err
@@ -156,6 +157,7 @@ func (h *Hub) wire(deps Deps) error {
 	h.members = ca.NewMembers(h.authority, h.store, h.cfg.CertificateLife,
 		func(outcome string) { metrics.Reattests.Inc(outcome) }, h.log)
 	measured := h.newFigures(registry)
+	h.exportLoss(registry)
 	h.sessions, err = session.New(session.Config{
 		Figures: measured.Put, Recovery: h.recovery(desired),
 		Heard: func(uid string) {

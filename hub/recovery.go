@@ -14,13 +14,13 @@ import (
 // recovery joins the parts that repair a hub which has lost changes.
 func (h *Hub) recovery(desired *jobs.Service) *session.Recovery {
 	desired.Signed, desired.Decode = h.mac.signed, wire.OrderFromBytes
-	h.members.SignReceipt = h.mac.receipt
+	h.members.SignReceipt, h.members.ReceiptIsAhead = h.mac.receipt, h.agentIsAhead
 
 	return &session.Recovery{
 		Readmit: func(ctx context.Context, p session.Peer, receipt []byte) error {
 			return h.members.Readmit(ctx, p.ClusterUID, receipt, p.Serial, p.NotAfter)
 		},
-		Offered: desired.Offered, Receipt: h.members.Receipt,
+		Offered: desired.Offered, Receipt: h.members.Receipt, CursorIsAhead: h.cursorIsAhead,
 		Confirm: func(ctx context.Context, clusterUID string, offered func(string) bool, maxEpoch int64, cursor string) error {
 			return desired.Confirm(ctx, clusterUID, jobs.Confirmation{Offered: offered, MaxEpoch: maxEpoch, Cursor: cursor})
 		},

@@ -116,6 +116,9 @@ func (r *Replica) take(ctx context.Context) error {
 		if errors.Is(err, store.ErrOtherHub) {
 			return fmt.Errorf("%w than those in %s: use that hub's keys, or an empty database", err, r.cfg.Dir)
 		}
+		if err == nil && !vacant {
+			vacant = r.deposeUnaware(ctx)
+		}
 		if vacant {
 			if err := r.lead(ctx); err != nil {
 				return err
@@ -125,6 +128,16 @@ func (r *Replica) take(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// deposeUnaware makes room for this replica, if it alone knows what the database has lost.
+func (r *Replica) deposeUnaware(ctx context.Context) (vacant bool) {
+	if deposed, err := r.rows.DeposeUnaware(ctx); !deposed || err != nil {
+		return false // the next look at the database has that error too
+	}
+	vacant, _ = r.follow(ctx)
+
+	return vacant
 }
 
 // linger forwards for a moment more, if another replica leads.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/backup"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
@@ -38,7 +39,8 @@ func needKeys(dir string) error {
 }
 
 // Restore makes a backup the store of the hub in dir, which must have its keys and must not run. Changes then wait for each cluster
-// until its agent has offered its jobs. After an error or a kill, the hub has its previous store or the restored one.
+// until its agent has offered its jobs. If the previous store can be read, its revocations, removals, cordons and quotas stay.
+// After an error or a kill, the hub has its previous store or the restored one.
 func Restore(ctx context.Context, dir string, from io.Reader) (store.BackupInfo, error) {
 	return restoreInto(ctx, dir, dir, from)
 }
@@ -65,7 +67,14 @@ func restoreInto(ctx context.Context, keys, dir string, from io.Reader) (store.B
 	if err != nil {
 		return store.BackupInfo{}, unusable(err)
 	}
-	if err := errors.Join(os.Remove(file), markBackup(ctx, opened, mac, keepRoots(ctx, keys), file), os.RemoveAll(opened)); err != nil {
+	previous, _ := store.Peek(ctx, filepath.Join(keys, storeDir)) // a damaged store is a reason to restore
+	mark := func(t *store.Txn) error {
+		t.RecordLoss(recovery.Restored, previous)
+		info.Loss = t.Loss()
+
+		return errors.Join(keepRoots(t, keys, previous), markRestored(t))
+	}
+	if err := errors.Join(os.Remove(file), markBackup(ctx, opened, mac, mark, file), os.RemoveAll(opened)); err != nil {
 		return store.BackupInfo{}, err
 	}
 	done, err := store.Restore(ctx, file, filepath.Join(dir, storeDir))
@@ -103,12 +112,11 @@ func copyTo(name string, from io.Reader) error {
 }
 
 // markBackup marks the store in dir as restored, and copies it to a file.
-func markBackup(ctx context.Context, dir string, mac macKey, roots func(*store.Txn) error, file string) error {
+func markBackup(ctx context.Context, dir string, mac macKey, mark func(*store.Txn) error, file string) error {
 	return withStore(ctx, store.Options{Dir: dir}, func(ctx context.Context, s *store.Store) error {
 		if !signedBy(s.View(), mac) {
 			return fmt.Errorf("the backup belongs to another hub than the %s here: use that hub's keys, in an empty directory. Nothing was changed", macFile)
 		}
-		mark := func(t *store.Txn) error { return errors.Join(roots(t), markRestored(t)) }
 		if _, err := s.Write(ctx, store.Audit{Who: "restore", Verb: "hub.restore", Object: "hub"}, mark); err != nil {
 			return err
 		}
@@ -129,27 +137,4 @@ func signedBy(view store.View, mac macKey) bool {
 	}
 
 	return true
-}
-
-// markRestored takes back what may no longer be true: that the clusters have these jobs, that a drain is wanted, and that a join
-// token is unused.
-func markRestored(t *store.Txn) error {
-	for _, c := range t.Clusters() {
-		if c.State == store.ClusterRemoved {
-			continue
-		}
-		c.Recovery.Unconfirmed, c.Recovery.Skipped, c.InvitedID = true, false, ""
-		if c.Drain != nil {
-			c.Drain = new(*c.Drain)
-			c.Drain.Paused = true
-		}
-		t.PutCluster(c)
-		for _, token := range t.TokensOf(c.UID) {
-			if token.UsedAt.IsZero() {
-				t.DeleteToken(token.Hash)
-			}
-		}
-	}
-
-	return nil
 }

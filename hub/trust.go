@@ -72,26 +72,26 @@ func storedAuthority(ctx context.Context, cfg Config) (*ca.Authority, error) {
 	return authority.Follow(func() store.Authority { return row })
 }
 
-// keepRoots returns what a restore adds to a backup: the roots of the store that it replaces, if that can still be read and has
-// seen a later rotation or retirement. Agents may trust only those, and a retired root must not return.
-func keepRoots(ctx context.Context, dir string) func(*store.Txn) error {
-	current, _ := store.PeekAuthority(ctx, filepath.Join(dir, storeDir)) // a damaged store is a reason to restore
-
-	return func(txn *store.Txn) error {
-		authority, err := openAuthority(Config{Dir: dir})
-		if err != nil {
-			return err
-		}
-		saved := txn.Authority()
-		if _, err := authority.Follow(func() store.Authority { return saved }); err != nil {
-			return fmt.Errorf("the backup belongs to another hub: %w. Nothing was changed", err)
-		}
-		if newestRoot(current) > newestRoot(saved) || newestRoot(current) == newestRoot(saved) && current.Retired > saved.Retired {
-			txn.PutAuthority(current)
-		}
-
+// keepRoots adds to a backup the roots of the store that it replaces, if that can still be read and has newer ones. It refuses a
+// backup whose roots are not of the keys in dir.
+func keepRoots(txn *store.Txn, dir string, previous *store.View) error {
+	authority, err := openAuthority(Config{Dir: dir})
+	if err != nil {
+		return err
+	}
+	saved := txn.Authority()
+	if _, err := authority.Follow(func() store.Authority { return saved }); err != nil {
+		return fmt.Errorf("the backup belongs to another hub: %w. Nothing was changed", err)
+	}
+	if previous == nil {
 		return nil
 	}
+	current := previous.Authority()
+	if newestRoot(current) > newestRoot(saved) || newestRoot(current) == newestRoot(saved) && current.Retired > saved.Retired {
+		txn.PutAuthority(current)
+	}
+
+	return nil
 }
 
 func newestRoot(a store.Authority) int {

@@ -20,14 +20,7 @@ const maxKeys = 1 << 20
 const afterRestore = `
 Start the hub. Agents reconnect without a token and return the newest version of each job.
 Then run ` + "`waterwheel recover`" + ` to see what is still open. Drains are paused, and unused join tokens no longer work.
-
-Lost for good, if it happened after the backup:
-  - changes that had not reached an agent, and spec.placement and spec.priority: apply your manifests again
-  - moves and failovers whose target was not starting the job yet
-  - earlier versions of jobs, their moves, and the audit log
-  - labels and cordons of clusters, quotas and healing rules of tenants, and tenants without jobs
-  - new tokens, and revocations: revoked tokens and admins work again, until you revoke them again
-  - removals of clusters: their agents can connect again, until you remove them again
+Earlier versions of jobs, their moves, and the audit log end with the backup.
 `
 
 // withDir adds the flag --dir, and calls run with it as an absolute path.
@@ -119,6 +112,10 @@ func restore(c *cobra.Command, cfg hub.Config, name string) error {
 		fmt.Fprintf(out, "The previous database is kept in %s.\n", info.PreviousDir)
 	}
 	fmt.Fprint(out, afterRestore)
+	fmt.Fprintf(out, "\n%s\nLost for good, if it happened after the backup:\n", info.Loss.Message())
+	for _, change := range info.Loss.ToRepeat() {
+		fmt.Fprintf(out, "  - %s\n", change)
+	}
 
 	return nil
 }

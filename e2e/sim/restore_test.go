@@ -376,21 +376,12 @@ func TestANewClusterWithTheNameOfARemovedOneReturnsAfterItsRemoval(t *testing.T)
 // The hub is not told of a volume snapshot. It learns of the loss from each agent.
 func TestAHubFromACopyOfItsDirectoryIsRepairedToo(t *testing.T) {
 	withBackup(t, []string{"j"}, func(f *fleet) {
-		dir, copied := filepath.Join(f.Dir, "hub"), filepath.Join(f.Dir, "copy")
-		f.must(f.StopHub())
-		f.must(os.CopyFS(copied, os.DirFS(dir)))
-		f.must(f.StartHub(f.t.Context()))
-		f.rest()
+		setBack := f.snapshotVolume()
 		f.run("move j --to south")
 		f.rest()
 		want := f.jobs("j")
-		f.disturbed = f.disturbances()
 
-		f.must(f.StopHub())
-		f.must(os.RemoveAll(dir))
-		f.must(os.Rename(copied, dir))
-		f.must(f.StartHub(f.t.Context()))
-		f.rest()
+		setBack()
 		f.sameJobs(want)
 		f.settled()
 	})

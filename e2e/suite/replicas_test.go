@@ -4,8 +4,10 @@ package suite
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -167,4 +169,73 @@ func TestReplicasLeaveJobsAloneWhileTheDatabaseIsAwayOrRestored(t *testing.T) {
 	leaderOf(t, replicas)
 	job.WaitReported(t)
 	job.CheckUndisturbed(t, before, 5*time.Second)
+}
+
+// rememberDatabase returns a function that takes back all later commits, as the promotion of an asynchronous standby does.
+func rememberDatabase(t *testing.T, server *postgres.Server, url string) (setBack func()) {
+	t.Helper()
+	run := func(sql string) {
+		_, err := server.QueryIn(t.Context(), path.Base(url), sql)
+		framework.Must(t, err)
+	}
+	run(`SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; DROP TABLE IF EXISTS old_hub, old_rows;
+		CREATE TABLE old_hub AS TABLE waterwheel_hub; CREATE TABLE old_rows AS TABLE waterwheel_rows`)
+	return func() {
+		run(`DELETE FROM waterwheel_hub; DELETE FROM waterwheel_rows; INSERT INTO waterwheel_hub TABLE old_hub; INSERT INTO waterwheel_rows TABLE old_rows`)
+	}
+}
+
+func waitRecover(t *testing.T, env *framework.Env, words ...string) {
+	t.Helper()
+	framework.Eventually(t, fmt.Sprintf("recover to say %q", words), func(ctx context.Context) error {
+		out, err := env.Client.Run(ctx, "", "recover")
+		return framework.Unless(!slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(out, w) }), err, "%s", out)
+	})
+}
+
+func TestReplicasSayThatTheDatabaseLostCommits(t *testing.T) {
+	env, server := setup(t), postgres.Start(t)
+	url, away, present := newDatabase(t, server), env.Clusters[0], env.Clusters[1]
+	replicas := host.MoveHubToDatabase(t, env, url)
+	leaderOf(t, replicas)
+	suspended := func(name, cluster string) string {
+		return fmt.Sprintf(`{"apiVersion":"waterwheel.dev/v1","kind":"Job","metadata":{"name":%q},
+			"spec":{"cluster":%q,"flinkVersion":"2.3","state":"suspended","jar":{"uri":"local:///opt/flink/usrlib/never-started.jar"}}}`, name, cluster)
+	}
+	deliver := func(name, cluster string) {
+		env.RunWith(t, suspended(name, cluster), "apply", "-f", "-", "--wait")
+	}
+
+	// No replica survives, so only an agent can tell.
+	setBack := rememberDatabase(t, server, url)
+	deliver("twice", away)
+	deliver("proof", present)
+	thaw := env.Freeze(t, away)
+	for _, r := range replicas {
+		r.Signal(t, syscall.SIGKILL)
+		_ = r.Wait() // it was killed
+	}
+	setBack()
+	for _, r := range replicas {
+		r.Start(t)
+	}
+	waitRecover(t, env, "cluster/"+away+": unconfirmed", "an agent had newer ones", "revoked tokens and admins work again")
+	env.RunFails(t, "recover skip "+away, suspended("twice", present), "apply", "-f", "-")
+	thaw()
+	waitRecover(t, env, "Nothing to settle")
+	env.Run(t, "get", "job", "twice")
+
+	// The replicas survive, with the revocation and the cordon in their memory.
+	env.Run(t, "token", "create", "leaked", "--role", "viewer")
+	setBack = rememberDatabase(t, server, url)
+	env.Run(t, "token", "revoke", "leaked")
+	env.Run(t, "cordon", away)
+	setBack()
+	waitRecover(t, env, "Nothing to settle", "its database lacked commits", "It has kept the revocations")
+	framework.Eventually(t, "the revocation and the cordon", func(ctx context.Context) error {
+		tokens, listed := env.Client.Run(ctx, "", "token", "list")
+		clusters, err := env.Client.Run(ctx, "", "get", "clusters")
+		kept := !strings.Contains(tokens, "leaked") && strings.Contains(strings.ToLower(clusters), "cordoned")
+		return framework.Unless(kept, errors.Join(listed, err), "%s%s", tokens, clusters)
+	})
 }

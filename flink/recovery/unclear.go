@@ -47,7 +47,7 @@ func (u Unclear) Message() string {
 
 // Awaited says that the hub waits for a cluster, and what to do.
 func Awaited(cluster string) string {
-	return fmt.Sprintf("The hub was restored, and changes wait until cluster %s reconnects and confirms its jobs. "+
+	return fmt.Sprintf("The hub was restored or has lost commits, and changes wait until cluster %s reconnects and confirms its jobs. "+
 		"If that cluster is down: `waterwheel recover skip %[1]s`", cluster)
 }
 

@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
@@ -33,6 +34,9 @@ func (s *service) GetRecovery(context.Context, *adminv1.GetRecoveryRequest) (*ad
 		resp.Clusters = append(resp.Clusters, adminv1.UnconfirmedCluster_builder{
 			Name: c.Name, Jobs: clamp(view.CountJobsOf(c.UID)), Skipped: c.Recovery.Skipped, Message: explainUnconfirmed(c, s.cfg.Session(c.UID)),
 		}.Build())
+	}
+	if loss := view.Loss(); loss.IsRecent(time.Now()) {
+		resp.Lost = adminv1.LostChanges_builder{FoundAt: stamp(loss.FoundAt), Message: loss.Message(), Repeat: loss.ToRepeat()}.Build()
 	}
 	unclear := s.cfg.Recovery.Unclear()
 	for _, u := range unclear[:min(len(unclear), maxUnclear)] {

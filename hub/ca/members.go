@@ -29,6 +29,9 @@ var (
 type Members struct {
 	// SignReceipt is the HMAC-SHA256 of a receipt; nil: agents get none. Set it before the first call.
 	SignReceipt func(text []byte) []byte
+	// ReceiptIsAhead is called first in a write that restores a receipt, if the hub did not know that it has lost that change; nil:
+	// nothing is. Set it before the first call.
+	ReceiptIsAhead func(txn *store.Txn, clusterName string)
 
 	authority *Authority
 	store     *store.Store

@@ -98,6 +98,13 @@ func (r receipt) hasNewerTenants(hub reader) bool {
 	return known && standing(c) == nil && c.TenantsAt.Before(r.TenantsAt)
 }
 
+// showsNewLoss reports whether a receipt records a lost change that is later than the last loss which the hub has found.
+func (r receipt) showsNewLoss(txn *store.Txn) bool {
+	found := txn.Loss().FoundAt
+
+	return r.lostFrom(txn) && r.JoinedAt.After(found) || r.hasNewerTenants(txn) && r.TenantsAt.After(found)
+}
+
 // restoreTenants takes the tenants of a receipt, if they are newer. The cluster then has to confirm its jobs.
 func (r receipt) restoreTenants(txn *store.Txn) {
 	if r.hasNewerTenants(txn) {
@@ -141,6 +148,9 @@ func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfte
 		return nil
 	}
 	_, err := m.store.Write(ctx, audit("cluster/"+r.UID, "cluster.readmit", r.UID, r.Name), func(txn *store.Txn) error {
+		if m.ReceiptIsAhead != nil && r.showsNewLoss(txn) {
+			m.ReceiptIsAhead(txn, r.Name)
+		}
 		defer r.restoreTenants(txn) // in the same write, so that the cluster is never open in between
 		if !r.lostFrom(txn) {
 			return nil

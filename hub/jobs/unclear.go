@@ -48,30 +48,32 @@ func notAwaited(c store.Cluster) error {
 	return nil
 }
 
-// applicable is changeable for a spec that is applied; have is zero for a new job. Any cluster that the hub waits for may have a job
-// with that name, so the hub chooses no cluster for a new one.
+// applicable is changeable for a spec that is applied; have is zero for a new job. A cluster that the hub waits for may have a job
+// with that name, which would then run twice. So a new job waits for the clusters that serve its tenant, and with spec.placement
+// for all.
 func applicable(r clusterReader, have store.Job, want flink.Job) error {
 	if have.UID != "" {
 		return changeable(r, have, "")
 	}
-	if !want.Spec.Placed() {
-		named, _ := seenBy(r, want.Tenant).ClusterByName(want.Spec.Cluster)
+	if named, _ := seenBy(r, want.Tenant).ClusterByName(want.Spec.Cluster); named.Awaited() {
 		return notAwaited(named)
 	}
 	clusters := r.Clusters()
-	if !slices.ContainsFunc(clusters, store.Cluster.Awaited) {
-		return nil
-	}
+	var refusal error
 	for _, c := range clusters {
-		if c.Awaited() && mayName(clusters, c, want.Tenant) {
+		switch {
+		case !c.Awaited():
+		case mayName(clusters, c, want.Tenant):
 			return notAwaited(c)
+		case want.Spec.Placed() || c.Serves(want.Tenant):
+			refusal = recovery.Refusal(othersAwaited)
 		}
 	}
-	return recovery.Refusal(othersAwaited)
+	return refusal
 }
 
 // othersAwaited stands for a cluster that is not the tenant's by the backup. It may have become so since.
-const othersAwaited = "The hub was restored, and not all clusters have confirmed their jobs yet; an admin of the hub sees them in `waterwheel recover`"
+const othersAwaited = "The hub was restored or has lost commits, and not all clusters have confirmed their jobs yet; an admin of the hub sees them in `waterwheel recover`"
 
 // Blocked says why a job cannot be changed after a restore, and what to do; empty: it can.
 func (s *Service) Blocked(view *store.View, j store.Job) string {

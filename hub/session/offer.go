@@ -19,6 +19,8 @@ type Recovery struct {
 	Readmit func(ctx context.Context, p Peer, receipt []byte) error
 	// Receipt is the signed record of a cluster as it is now; nil: agents get theirs only with a certificate.
 	Receipt func(clusterUID string) []byte
+	// CursorIsAhead is told of an agent that has changes which the hub did not know to have lost; nil: nobody is.
+	CursorIsAhead func(ctx context.Context, clusterUID string) error
 	// Offered takes some of the live rows of an agent. Nothing in them is checked yet but their size.
 	Offered func(ctx context.Context, clusterUID string, rows []store.FeedRow) error
 	// Confirm ends an offer. offered tells whether the agent has a job; maxEpoch and cursor are those of its Hello.

@@ -215,6 +215,11 @@ func (s *Server) admit(ctx context.Context, p Peer, h *agentv1.Hello) (decision,
 			dec = begin(g, s.cfg.Store.Ancestry(), time.Now())
 		}
 	}
+	if dec.Verdict == compare {
+		if err := s.reportLoss(ctx, cluster, g); err != nil {
+			return decision{}, err
+		}
+	}
 	if s.cfg.Recovery != nil {
 		dec = withRecovery(dec, g, cluster.Recovery)
 	}

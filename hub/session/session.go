@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -136,7 +137,7 @@ func (sn *session) watch(parts *sync.WaitGroup) error {
 	sending, due := false, true
 	for check := true; ; {
 		if check { // before the first wait too: a ban since the greeting was checked woke nobody
-			if err := sn.srv.allowed(sn.peer); err != nil {
+			if err := cmp.Or(sn.srv.allowed(sn.peer), sn.stillConfirmed()); err != nil {
 				return err
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store/postgres"
 )
 
-// authorityKey is the key of the one row of tableAuthority.
+// authorityKey is the key of the Authority in tableAuthority.
 const authorityKey = "roots"
 
 // Authority is what rotations have added to the first root, which is among the hub's keys. It is zero before the first rotation.
@@ -89,7 +89,7 @@ func peekAuthority(ctx context.Context, path string) (a Authority, err error) {
 	}
 	var decoding error
 	l := loader{keep: func(_ Revision, r Row) {
-		if r.Table == tableAuthority {
+		if r.Table == tableAuthority && r.Key == authorityKey {
 			decoding = json.Unmarshal(r.Header, &a)
 		}
 	}}

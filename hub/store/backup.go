@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 )
 
 // BackupInfo describes the content of a backup.
@@ -20,6 +22,8 @@ type BackupInfo struct {
 	Clusters  int // without removed ones
 	// PreviousDir is where Restore kept the store that it replaced. It is empty if there was none.
 	PreviousDir string
+	// Loss is what a restored hub has lost and kept. It is zero for a backup.
+	Loss recovery.Loss
 }
 
 // Backup copies the store at one commit to a file, while writes go on, and checks the whole copy. It replaces a file at
@@ -132,7 +136,7 @@ func summarize(ctx context.Context, path string) (info BackupInfo, err error) {
 	if len(l.head.spans) == 0 {
 		return info, errors.New("no hub has used this file")
 	}
-	info.Revision, info.LastWrite = l.head.revision, l.lastWrite
+	info.Revision, info.LastWrite = l.head.revision, l.head.writtenAt
 	return info, nil
 }
 

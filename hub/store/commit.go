@@ -167,7 +167,7 @@ func (s *Store) run(b *batch, r request) reply {
 		}
 		return reply{err: err}
 	}
-	b.head.revision, b.head.auditHash = t.revision, auditHash
+	b.head.revision, b.head.auditHash, b.head.writtenAt = t.revision, auditHash, t.now
 	b.edits, b.changes = append(b.edits, t.edits...), append(b.changes, t.changes...)
 	b.writes, b.rowBytes = b.writes+1, b.rowBytes+t.rowBytes
 	return reply{rev: t.revision}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hashicorp/go-memdb"
 )
@@ -9,8 +10,9 @@ import (
 // head describes the newest commit. It is a row of memdb, so that each snapshot has its own.
 type head struct {
 	revision  Revision
-	auditHash []byte // of the newest audit record
-	spans     []Span // the Last of the current epoch is not kept up to date
+	auditHash []byte    // of the newest audit record
+	writtenAt time.Time // of that record
+	spans     []Span    // the Last of the current epoch is not kept up to date
 }
 
 func headOf(txn *memdb.Txn) *head { return valueOf[*head](rowByKey(txn, tableHead, tableHead)) }

@@ -86,9 +86,8 @@ func pauseCollector() (resume func()) {
 
 // loader checks and decodes the values of a backend. Tables are read at the same time, so each has its own fields.
 type loader struct {
-	keep      func(Revision, Row) // gets the rows of savedTables and the statuses; their bytes are valid during the call only
-	head      head
-	lastWrite time.Time
+	keep func(Revision, Row) // gets the rows of savedTables and the statuses; their bytes are valid during the call only
+	head head
 }
 
 func (l *loader) value(table string, k, v []byte) (err error) {
@@ -134,7 +133,7 @@ func (l *loader) span(v []byte) error {
 
 func (l *loader) lastAudit(v []byte) error {
 	_, r, a, err := decodeValue[AuditRecord](v)
-	l.head.auditHash, l.lastWrite = link(r.Header), a.At
+	l.head.auditHash, l.head.writtenAt = link(r.Header), a.At
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store/postgres"
 )
 
@@ -23,6 +24,10 @@ type Replica struct {
 	logger  *slog.Logger
 	backend *database
 	rows    *Store // its memdb is at backend.at; nil: they must be loaded
+
+	previous  *View // the rows that it had before it loaded them again, until the database accounts for them; nil: none
+	repairDue bool  // the database says that it has lost commits
+	deposed   int   // leaders that were stopped for the sake of previous
 }
 
 // NewReplica has no rows before the first Follow. keys is the fingerprint with which the database was filled.
@@ -43,6 +48,7 @@ func (r *Replica) Follow(ctx context.Context) (postgres.State, error) {
 	poll, cancel := context.WithTimeout(ctx, pollLimit)
 	defer cancel()
 	state, err := r.backend.db.State(poll)
+	r.repairDue = state.Lost
 	switch {
 	case err != nil:
 		return state, err
@@ -56,9 +62,42 @@ func (r *Replica) Follow(ctx context.Context) (postgres.State, error) {
 		}
 	}
 	if r.rows == nil {
-		err = r.load(ctx)
+		if err := r.load(ctx); err != nil {
+			return state, err
+		}
 	}
-	return state, err
+	if r.previous != nil && !r.repairDue && r.rows.View().accountsFor(*r.previous) {
+		r.previous, r.deposed = nil, 0
+	}
+	return state, nil
+}
+
+// maxDeposed bounds how often a replica stops a leader to save what it alone knows. A leader of an older version never accounts for it.
+const maxDeposed = 5
+
+// DeposeUnaware stops the leader if the database has lost commits that this replica had, and the leader has not kept their
+// restrictions. Only a leader can write, so the caller then tries to lead. Call it after a Follow without an error.
+func (r *Replica) DeposeUnaware(ctx context.Context) (deposed bool, err error) {
+	if r.previous == nil || r.repairDue {
+		return false, nil
+	}
+	if r.deposed == maxDeposed {
+		r.previous, r.deposed = nil, 0
+		r.logger.Error("this replica could not save the revocations among the lost commits: repeat what `waterwheel recover` lists")
+		return false, nil
+	}
+	r.deposed++
+	return true, r.reportLoss(ctx)
+}
+
+func (r *Replica) reportLoss(ctx context.Context) error {
+	if err := r.backend.db.ReportLoss(ctx); err != nil {
+		return err
+	}
+	r.repairDue = true
+	r.logger.Error("the database has lost commits, after a failover without synchronous replication or a restore; " +
+		"the agents return what they have: run `waterwheel recover`")
+	return nil
 }
 
 func (r *Replica) load(ctx context.Context) error {
@@ -89,11 +128,12 @@ func (r *Replica) catchUp(ctx context.Context) error {
 		return err
 	}
 	if lacks {
-		if err := r.backend.db.ReportLoss(ctx); err != nil {
+		if err := r.reportLoss(ctx); err != nil {
 			return err
 		}
-		r.logger.Error("the database has lost commits, after a failover without synchronous replication or a restore; " +
-			"the agents return what they have: run `waterwheel recover`")
+	}
+	if r.previous == nil {
+		r.previous = new(r.rows.View())
 	}
 	r.rows = nil
 	return nil
@@ -136,7 +176,7 @@ func (r *Replica) apply(s postgres.Snapshot, after int64) error {
 type Candidacy struct {
 	Addresses postgres.Addresses
 	Lease     time.Duration
-	// Repair is written first if the database has lost commits.
+	// Repair is written first if the database has lost commits, after Txn.RecordLoss.
 	Repair func(*Txn) error
 }
 
@@ -175,12 +215,17 @@ func (r *Replica) Lead(ctx context.Context, o Options, c Candidacy) (*Store, err
 
 func (r *Replica) repair(s *Store, fn func(*Txn) error) error {
 	ctx, db := s.lease.ctx, r.backend.db
-	if state, err := db.State(ctx); err != nil || !state.Lost {
+	if state, err := db.State(ctx); err != nil || !state.Lost && r.previous == nil {
 		return err
 	}
-	write := request{ctx: ctx, audit: Audit{Who: "restore", Verb: "hub.restore", Object: "hub"}, fn: fn, reply: make(chan reply, 1)}
+	repair := func(t *Txn) error {
+		t.RecordLoss(recovery.DatabaseSetBack, r.previous)
+		return fn(t)
+	}
+	write := request{ctx: ctx, audit: Audit{Who: "restore", Verb: "hub.restore", Object: "hub"}, fn: repair, reply: make(chan reply, 1)}
 	if err := errors.Join(s.commit(write), (<-write.reply).err); err != nil {
 		return err
 	}
+	r.previous, r.deposed = nil, 0
 	return db.ClearLoss(ctx, r.backend.position())
 }

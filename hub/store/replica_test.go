@@ -261,6 +261,47 @@ func TestPostgresThatLostCommitsIsRepairedByTheNextLeader(t *testing.T) {
 	}
 }
 
+func TestPostgresGetsLostRevocationsBackFromAReplicaThatHadThem(t *testing.T) {
+	at := newSite(t)
+	knows, lagging := at.replica(), at.replica()
+	s := lead(t, knows)
+	s.write(t, func(txn *Txn) { txn.PutServiceToken(ServiceToken{Hash: "revoked", Name: "ci"}) })
+	follow(t, lagging)
+	at.sql(t, "CREATE TABLE old_hub AS TABLE waterwheel_hub; CREATE TABLE old_rows AS TABLE waterwheel_rows")
+	s.write(t, func(txn *Txn) { txn.DeleteServiceToken("revoked") })
+	s.stop(t)
+	at.sql(t, `TRUNCATE waterwheel_hub, waterwheel_rows; INSERT INTO waterwheel_hub TABLE old_hub; INSERT INTO waterwheel_rows TABLE old_rows;
+		UPDATE waterwheel_hub SET lease_end = now()`)
+	deposes := func(r *Replica) bool {
+		follow(t, r)
+		deposed, err := r.DeposeUnaware(t.Context())
+		check(t, err)
+		return deposed
+	}
+
+	follow(t, knows) // it reports the loss, and the other one is first to lead
+	unaware := lead(t, lagging)
+	unaware.write(t, func(txn *Txn) { txn.PutServiceToken(ServiceToken{Hash: "new", Name: "other"}) })
+	if loss := unaware.View().Loss(); loss.FoundAt.IsZero() || !loss.KeptUntil.IsZero() {
+		t.Errorf("the leader without the lost commits says %+v", loss)
+	}
+	if !deposes(knows) {
+		t.Fatal("the replica that has the revocation lets the other one lead")
+	}
+	if _, err := unaware.Write(t.Context(), who, func(txn *Txn) error { job("fenced")(txn); return nil }); !errors.Is(err, ErrClosed) {
+		t.Errorf("a write of the deposed leader: %v", err)
+	}
+	unaware.failed(t)
+	s = lead(t, knows)
+	defer s.stop(t)
+	if tokens := s.View().ServiceTokens(); len(tokens) != 1 || tokens[0].Hash != "new" || s.View().Loss().KeptUntil.IsZero() {
+		t.Errorf("the tokens are %+v after the loss %+v", tokens, s.View().Loss())
+	}
+	if deposes(lagging) {
+		t.Error("a replica that lost nothing deposes the leader")
+	}
+}
+
 func TestPostgresForgetsOldDeletionsAndALateStandbyLoadsAgain(t *testing.T) {
 	at := newSite(t)
 	s, late := lead(t, at.replica()), at.replica()

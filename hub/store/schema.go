@@ -27,7 +27,7 @@ const (
 	tableClusters    = "clusters"    // uid
 	tableTokens      = "tokens"      // hash
 	tableBindings    = "bindings"    // SPIFFE ID
-	tableAuthority   = "authority"   // authorityKey
+	tableAuthority   = "authority"   // authorityKey, lossKey
 	tableJobs        = "jobs"        // uid
 	tableAssignments = "assignments" // job uid
 	tableOrders      = "orders"      // cluster uid, job uid

@@ -9,7 +9,7 @@ import (
 )
 
 func (a *app) recoverCmd() *cobra.Command {
-	cmd := group("recover", "Show and settle what is unclear after a restore of the hub",
+	cmd := group("recover", "Show and settle what is unclear after the hub was restored or has lost changes",
 		a.settleCmd("accept", "Send unclear jobs to their clusters as the hub has them"),
 		a.settleCmd("discard", "Forget unclear jobs; their clusters delete what they have of them"),
 		a.skipCmd())
@@ -51,6 +51,12 @@ func (a *app) showRecovery(cmd *cobra.Command, h *hub, _ []string) error {
 	}
 	if more := open.GetMoreJobs(); more > 0 {
 		say(cmd, "%d more jobs are unclear; they are listed when these are settled.", more)
+	}
+	if lost := open.GetLost(); lost != nil {
+		say(cmd, "\n%s\nNo agent can return these changes. Repeat those that you made:", oneLine(lost.GetMessage()))
+		for _, change := range lost.GetRepeat() {
+			say(cmd, "  - %s", oneLine(change))
+		}
 	}
 	return nil
 }

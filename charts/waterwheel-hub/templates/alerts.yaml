@@ -74,6 +74,11 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: No agent is connected to the hub
+        - alert: WaterwheelLostChanges
+          expr: time() - (waterwheel_hub_lost_changes_timestamp_seconds > 0) < 3600 or waterwheel_hub_unconfirmed_clusters > 0
+          labels: {severity: critical}
+          annotations:
+            summary: The hub was restored or has lost changes; see waterwheel recover
         {{- if ($.Values.database).secret }}
         - alert: WaterwheelNoLeader
           expr: max by (namespace) (waterwheel_hub_leader) == 0

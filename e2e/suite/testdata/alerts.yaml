@@ -20,6 +20,8 @@ tests:
       - {series: 'waterwheel_job_heap_ratio{job_name="full"}', values: 0.99x90}
       - {series: 'waterwheel_cluster_connected{cluster="lost"}', values: 1x60 0x30}
       - {series: 'waterwheel_cluster_connected{cluster="restarts"}', values: 1x76 0x4 1x9}
+      - {series: 'waterwheel_hub_lost_changes_timestamp_seconds{job_name="hub"}', values: 0x60 1800x30}
+      - {series: 'waterwheel_hub_lost_changes_timestamp_seconds{job_name="sound-hub"}', values: 0x90}
     promql_expr_test:
       - expr: count by (alertname, job_name, cluster) (ALERTS{alertstate="firing"})
         eval_time: 40m
@@ -34,3 +36,4 @@ tests:
           - {labels: '{alertname="WaterwheelJobStopped", job_name="tried-again"}', value: 1}
           - {labels: '{alertname="WaterwheelJobHeapFull", job_name="full"}', value: 1}
           - {labels: '{alertname="WaterwheelClusterLost", cluster="lost"}', value: 1}
+          - {labels: '{alertname="WaterwheelLostChanges", job_name="hub"}', value: 1}
