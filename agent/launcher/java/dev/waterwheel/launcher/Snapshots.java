@@ -102,7 +102,7 @@ final class Snapshots {
     }
 
     private static boolean complete(Path snapshot) throws IOException {
-        return snapshot.getFileSystem().exists(new Path(snapshot, COMPLETE));
+        return Storage.status(new Path(snapshot, COMPLETE)) != null;
     }
 
     /** When a complete snapshot was completed, in milliseconds. */

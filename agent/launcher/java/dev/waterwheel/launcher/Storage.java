@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -120,8 +122,14 @@ final class Storage {
     /** Null: nothing is there. */
     static FileStatus status(Path path) throws IOException {
         try {
-            return path.getFileSystem().getFileStatus(path);
-        } catch (FileNotFoundException e) {
+            FileSystem files = path.getFileSystem();
+            if ("file".equals(files.getUri().getScheme())
+                    && !Files.isRegularFile(localPath(path).resolve("..").normalize())) {
+                // Flink takes each error for a missing file, such as a directory that it may not enter.
+                Files.readAttributes(localPath(path), BasicFileAttributes.class);
+            }
+            return files.getFileStatus(path);
+        } catch (FileNotFoundException | NoSuchFileException e) {
             return null;
         } catch (RuntimeException e) {
             throw new IOException(path + " cannot be read: " + e.getMessage(), e);

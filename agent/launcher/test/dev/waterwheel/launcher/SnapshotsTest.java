@@ -58,6 +58,15 @@ class SnapshotsTest {
         }
     }
 
+    /** A loop of links fails as a missing permission does, also for root. */
+    @Test
+    void aCheckpointThatCannotBeReadIsNotPassedOver() throws IOException {
+        snapshot(RUN_1 + "/chk-7", 7, 0);
+        java.nio.file.Path metadata = write(RUN_1 + "/chk-8/state", new byte[0]).resolveSibling("_metadata");
+        Files.createSymbolicLink(metadata, metadata);
+        assertThrows(IOException.class, () -> Snapshots.newestCheckpoint(at(RUN_1)));
+    }
+
     @Test
     void theLastStopCounts() throws IOException {
         for (int stop = 0; stop < 12; stop++) {
