@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -61,6 +62,14 @@ func NewStorage() *Storage {
 func (s *Storage) SetDown(down bool) {
 	defer s.lock()()
 	s.down = down
+}
+
+// Lose removes snapshots, as a lifecycle rule of a bucket would.
+func (s *Storage) Lose(files []File) {
+	defer s.lock()()
+	maps.DeleteFunc(s.files, func(_ string, f File) bool {
+		return slices.ContainsFunc(files, func(lost File) bool { return lost.Path == f.Path })
+	})
 }
 
 // lock takes the lock and lets the jobs catch up with the clock; call the result to unlock. So no job needs a goroutine.
