@@ -113,8 +113,12 @@ func (s *scenario) recovers() bool {
 	return true
 }
 
-// needsPerson reports whether the last good version cannot take the state that the job has.
+// needsPerson reports whether the last good version cannot take the state that the job has, or nobody else can know that state: a
+// lost cluster has announced a stop, and only a person knows that it will never come.
 func (s *scenario) needsPerson() bool {
+	if s.isLost() && s.storage.Stopping(s.uid()) {
+		return true
+	}
 	var state sim.File
 	s.oracle.with(func() { state = s.oracle.newest(s.job.GetStatus().GetTerm()) })
 	return sim.RestoreError(s.good[0], state) != nil

@@ -21,6 +21,7 @@ const (
 	newestState  rule = "a job continues from its newest committed state"
 	runsOnce     rule = "a job runs twice only after a failover"
 	writesOnce   rule = "with a fence, no output is written twice"
+	freshTerms   rule = "no term is used in two clusters"
 	staysPut     rule = "a job moves only when asked to"
 	lastGoodRuns rule = "when faults end, the last good version runs"
 	wayOut       rule = "no state is without a way out"
@@ -43,11 +44,12 @@ type oracle struct {
 	working   map[flink.Run]sim.Event // by the event of their start
 	committed []sim.File
 	settled   map[flink.Run]sim.Event
-	lostAt    map[int32]time.Time // terms that a failover gave up: what they write later does not count
-	named     map[string]int      // how often a restart named a path, and no run has continued from it
-	obeys     flink.Run           // started from such a path, and has saved nothing yet
-	given     map[string]bool     // parts that the user wants deleted
-	pinned    map[string][]string // the startFrom of another job, and the clusters that cannot know of it
+	terms     map[int32]*sim.Place // where a job of each has started
+	lostAt    map[int32]time.Time  // terms that a failover gave up: what they write later does not count
+	named     map[string]int       // how often a restart named a path, and no run has continued from it
+	obeys     flink.Run            // started from such a path, and has saved nothing yet
+	given     map[string]bool      // parts that the user wants deleted
+	pinned    map[string][]string  // the startFrom of another job, and the clusters that cannot know of it
 
 	output *output // nil: there are no fences
 
@@ -58,7 +60,7 @@ type oracle struct {
 func newOracle() *oracle {
 	return &oracle{
 		began: time.Now(), clusters: map[*sim.Place]string{}, working: map[flink.Run]sim.Event{}, settled: map[flink.Run]sim.Event{},
-		lostAt: map[int32]time.Time{}, named: map[string]int{}, given: map[string]bool{}, pinned: map[string][]string{},
+		terms: map[int32]*sim.Place{}, lostAt: map[int32]time.Time{}, named: map[string]int{}, given: map[string]bool{}, pinned: map[string][]string{},
 	}
 }
 
@@ -154,6 +156,9 @@ func (o *oracle) newest(term int32) (best sim.File) {
 
 func (o *oracle) checkStart(e sim.Event) {
 	run, from := e.Launch.Run, e.File
+	if o.terms[run.Term] = cmp.Or(o.terms[run.Term], e.Place); o.terms[run.Term] != e.Place {
+		o.breaks(freshTerms, "%s has had term %d", o.clusters[o.terms[run.Term]], run.Term)
+	}
 	for other := range o.working {
 		if _, lost := o.lostAt[min(run.Term, other.Term)]; !lost || other.Term == run.Term {
 			o.breaks(runsOnce, "%s still works", other)

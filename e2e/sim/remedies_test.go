@@ -14,6 +14,7 @@ import (
 var (
 	command     = regexp.MustCompile("`waterwheel ([^`]+)`")
 	advisesEdit = regexp.MustCompile(`(?i)(change|set) (the spec|flinkVersion)|allowNonRestoredState`)
+	likeliest   = regexp.MustCompile(`(?:for good, continue from|likeliest first:) (\S+:/\S+)`)
 	// Giving up the job or all its state is no way out, and nor is a command with a blank that the user cannot fill.
 	noRemedy = regexp.MustCompile(`^delete |--empty|PATH|CLUSTER`)
 )
@@ -25,6 +26,9 @@ func (s *scenario) remedies(text string) (lines []string) {
 		if sim.RestoreError(s.good[0], f) == nil {
 			path = f.Path
 		}
+	}
+	if named := likeliest.FindStringSubmatch(text); named != nil {
+		path = strings.TrimRight(named[1], ".,")
 	}
 	fill := strings.NewReplacer("PATH", path, "CLUSTER", s.spareCluster(), "GENERATION", fmt.Sprint(s.goodGeneration))
 	for _, m := range command.FindAllStringSubmatch(text, -1) {
@@ -60,6 +64,7 @@ func (s *scenario) obey(remedy, text string) {
 	out, code := s.run("%s", remedy)
 	switch first := command.FindStringSubmatch(out); {
 	case code == 0, strings.Contains(out, "try again"):
+	case strings.Contains(out, "nothing was done: add --confirm-it-is-down") && !strings.Contains(remedy, "--confirm"): // it asked for the plan
 	case first != nil && strings.HasPrefix(first[1], "uncordon"):
 		s.obey(first[1], out)
 		s.obey(remedy, text)
