@@ -31,6 +31,7 @@ type Job struct {
 	Check          *Move  // the last check or witness
 	LastTerm       int32  // the highest that any cluster ever got; 0: that of Holder
 	Wish           Wish
+	Replaceable    string // the checkpoint of an order with ReplaceableAnnotation that a restored hub has adopted
 	FailoverWaits  string
 	OldState       *flink.OldState
 	SourceFallback flink.Fallback // that the job gets back if a move that came with an edit is undone

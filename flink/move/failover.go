@@ -42,7 +42,7 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
 	f.Chosen, f.Wish, f.LostTerms = e.From, wish, lostTerms
 	heard := d.clusters[f.From].Report.LastWords
-	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.Earlier, f.Snapshot)
+	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.searches(), f.Snapshot)
 	if d.arrivedWith() == "" {
 		f.SnapshotAt = heard.Snapshot.CompletedAt
 	}

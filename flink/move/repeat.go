@@ -19,17 +19,37 @@ type SearchAgain struct{}
 func (SearchAgain) decide(d *draft) {
 	j := &d.job
 	checking := j.Check != nil && j.Check.Phase == Preparing
-	busy := j.Move == nil || j.Deleting || j.FailsOver()
-	if busy || checking || !j.Move.Settled() {
+	moving := j.Move != nil && !j.Move.Settled()
+	busy := moving || j.Deleting || j.FailsOver()
+	if busy || checking {
 		return
 	}
-	m, due := Repeat(j.AllMoves(), j.Job, d.holderSaid().Status)
+	m, due := Repeat(j.searches(), j.Job, d.holderSaid().Status)
 	if !due {
 		return
 	}
 	m.ID, m.To, m.Arrival, m.TargetRestart = retain.FreshID(j.Requests, d.now), j.Holder.ClusterUID, d.nextTerm(), j.Restart+1
 	j.Earlier, d.writes.Note = j.AllMoves(), "again, since its snapshot is gone: "+m.Snapshot
 	d.carryOutMove(Begin(m, d.now).read())
+}
+
+// ReplaceableAnnotation is on the orders of a job that StartsFromReplaceable. So that outlasts a restore of the hub.
+const ReplaceableAnnotation = "waterwheel.dev/replaceable-checkpoint"
+
+// StartsFromReplaceable reports whether the job is to start from a checkpoint that a failover found, and the lost cluster may discard.
+func (j Job) StartsFromReplaceable() bool {
+	m, replaceable := foundBy(j.searches(), j.RestartFrom)
+	return replaceable && m.Ready
+}
+
+// searches are the job's moves, after the failover of which a restored hub knows only the result.
+func (j Job) searches() []Move {
+	if j.Replaceable == "" {
+		return j.AllMoves()
+	}
+	below := flink.AddressOf(j.Replaceable).JobDirectory(j.UID).String()
+	lost := Move{Kind: Rescue, From: j.Holder.ClusterUID, Term: termOf(j.Replaceable), By: "hub", Below: below, Snapshot: j.Replaceable, Ready: true}
+	return append([]Move{lost}, j.AllMoves()...)
 }
 
 // foundBy is the last failover that found a checkpoint, and whether the lost cluster may have replaced that since.

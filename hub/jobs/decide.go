@@ -24,7 +24,7 @@ type reader interface {
 func movable(r clusterReader, j store.Job) move.Job {
 	a, _ := r.Assignment(j.UID)
 	return move.Job{
-		Job: j.Job, Holder: a, Move: j.Move, Earlier: j.Moves, Check: j.Trial, LastTerm: j.LastTerm, Wish: j.Wish,
+		Job: j.Job, Holder: a, Move: j.Move, Earlier: j.Moves, Check: j.Trial, LastTerm: j.LastTerm, Wish: j.Wish, Replaceable: j.Replaceable,
 		FailoverWaits: j.FailoverWaits, OldState: j.OldState, SourceFallback: j.SourceFallback,
 	}
 }
@@ -129,7 +129,7 @@ func (s *Service) changeMove(ctx context.Context, who, verb, tenant, name string
 func (s *Service) decideIfDue(ctx context.Context, uid, who, verb string, e move.Event) (after store.Job, due bool, err error) {
 	view := s.store.View()
 	j, _ := view.Job(uid)
-	if j.Unclear != "" || j.Move == nil && j.Trial == nil {
+	if neverMoved := j.Move == nil && j.Trial == nil && j.Replaceable == ""; neverMoved || j.Unclear != "" {
 		return j, false, nil
 	}
 	if _, due = move.Decide(s.world(&view, j, time.Now()), e); !due {

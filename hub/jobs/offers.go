@@ -137,6 +137,9 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 		j.Moves, j.Move = movable(t, j).AllMoves(), nil
 	}
 	j.Unclear, j.OldState, j.LastTerm, j.UpdatedAt = "", order.OldState(), max(j.LastTerm, a.Term), t.Now()
+	if order.Annotations[move.ReplaceableAnnotation] != "" {
+		j.Replaceable = order.RestartFrom
+	}
 	if stopped {
 		j.Unclear = recovery.StoppedForMove
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -144,6 +145,9 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 			return fmt.Errorf("encode the last snapshot of Flink %s: %w", old.Version, err)
 		}
 		added[flink.OldStateAnnotation] = string(text)
+	}
+	if o.RestartFrom != "" && movable(t, j).StartsFromReplaceable() {
+		added[move.ReplaceableAnnotation] = "true"
 	}
 	if len(added) > 0 {
 		maps.Copy(added, o.Annotations)

@@ -168,6 +168,9 @@ type Job struct {
 	MayHaveRun int32           `json:",omitzero"`  // a term in which it may have run, though the restored hub has no report of that
 	Namesakes  []Namesake      `json:",omitempty"` // get its name when it is gone
 
+	// Replaceable is a checkpoint that a failover found which the hub has lost: see move.ReplaceableAnnotation.
+	Replaceable string `json:",omitempty"`
+
 	Rollback *Rollback `json:",omitempty"` // the last one by a person
 }
 
