@@ -220,6 +220,21 @@ func TestASuspendedJobThatALostFailoverTookMovesWithItsNewestState(t *testing.T)
 	})
 }
 
+func TestASuspendedJobFailsOverWithItsState(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("j", "north", manual)
+		f.run("suspend j")
+		f.rest()
+		f.powerOff("north")
+		sleep(time.Minute)
+		f.shows("failover north --to south --confirm-it-is-down", "job/j is suspended in south")
+		f.shows("why j", "savepoint", "!never ran")
+		f.run("resume j")
+		f.rest()
+		f.runsIn("j", "south")
+	})
+}
+
 func TestTwoRestoresOfOneBackupUseNoTermTwice(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("j", "north", manual)

@@ -80,6 +80,9 @@ func (f *failover) chooseState(facts Facts) {
 		if f.Chosen == "" {
 			f.Snapshot, f.SnapshotAt, f.Final = state.path, state.at, sign.Marked && sign.State != "" && f.Storage != flink.StorageCopy
 		}
+		if state.at.After(f.StopsAt) && state.at.Before(facts.Now) && !f.StopsAt.IsZero() {
+			f.StopsAt = state.at // it has worked for longer than its agent could report
+		}
 		f.Ready, f.Wish = true, Wish{}
 		f.enter(Starting, facts.Now, "")
 	}

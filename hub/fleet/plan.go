@@ -10,7 +10,6 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -59,7 +58,7 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 // expected is how long a job will not work, by how long its last change or move took.
 func expected(j store.Job, st flink.Status) time.Duration {
 	var moved time.Duration
-	if j.Move != nil && j.Move.Kind == move.Ordinary {
+	if j.Move != nil && !j.Move.IsFailover() {
 		moved = j.Move.Outage()
 	}
 	return cmp.Or(st.Outage, moved)

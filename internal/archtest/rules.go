@@ -19,6 +19,7 @@ func Rules() []Rule {
 		{"purity", "decisions are functions of values: no clock, no I/O, no goroutine, no channel", purity},
 		{"circles", "precedence is the order of a list, not who calls whom", circles},
 		{"ledger", "what is remembered changes in one place", books},
+		{"moves", "one pure function decides a move, and the hub saves its answer", moves},
 		{"package doc", "each package says once, in doc.go, what it is for and what it promises", packageDoc},
 		{"generated", "generated code stands in proto/gen alone", generatedCode},
 		{"main", "main wires and nothing else", mains},

@@ -71,6 +71,11 @@ var examples = map[string][]example{
 		{"agent/x_test.go", imports("e2e/framework/apiserver"), "begins with //go:build apiserver"},
 		{"agent/x_test.go", "//go:build apiserver\n\n" + imports("e2e/framework/apiserver"), ""},
 	},
+	"moves": {
+		{"hub/x.go", "package x\nimport \"" + module + "/flink/move\"\nvar x = m.Kind == move.Rescue", "move.Rescue is for stored moves"},
+		{"hub/x.go", "package x\nfunc f() { j.Move.Canceled = true }", "only move.Decide changes a move"},
+		{"hub/x.go", "package x\nfunc f() { j.Move = w.Move }", ""},
+	},
 	"purity": {
 		{"flink/x.go", "package x\nimport _ \"os/exec\"", "may not import os/exec"},
 		{"flink/x.go", "package x\nimport _ \"sync/atomic\"", "may not import sync/atomic"},
