@@ -27,7 +27,7 @@ func TestWhatIsDueForTheJobOfASilentCluster(t *testing.T) {
 		"it had not run there yet":   {func(j *failover.SilentJob) { j.Status = flink.Status{} }, failover.Wait, "before the job ran there"},
 		"its storage was changing":   {func(j *failover.SilentJob) { j.ChangesStorage = true }, failover.Wait, "spec.stateStorage"},
 	} {
-		j := failover.SilentJob{Away: time.Hour, Status: flink.Status{State: flink.Running, Fence: flink.Fence{On: true, Judged: true}}}
+		j := failover.SilentJob{Away: time.Hour, Status: flink.Status{State: flink.Running, Fence: flink.Fence{On: true, SinksChecked: true}}}
 		j.Spec.Failover.Mode = flink.FailoverAuto
 		c.edit(&j)
 		if got := failover.Next(j); got.Action != c.want || !strings.Contains(got.Why, c.why) {
