@@ -127,6 +127,23 @@ func TestAFailoverAsksWhetherAChoiceStillStands(t *testing.T) {
 	})
 }
 
+func TestAFailoverAsksIfTheStorageWasChanging(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("j", "north", manual)
+		f.applies(sized(f.fleet, "default/j", "north", auto, manual, func(s *flink.Spec) { s.StateStorage.Root = "file:///elsewhere" }), cli.ExitOK)
+		sleep(10 * time.Millisecond)
+		f.link("north").Cut()
+		sleep(time.Minute)
+		f.powerOff("north")
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.rest()
+		f.shows("why j", "not certain", "spec.stateStorage was under way")
+		f.run("restart j --from " + f.storage.Files("file:/elsewhere")[0].Path)
+		f.rest()
+		f.runsIn("j", "south")
+	})
+}
+
 func TestAMoveKeepsAPersonsChoiceOfState(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.mayRunTwice()
@@ -145,10 +162,20 @@ func TestAMoveKeepsAPersonsChoiceOfState(t *testing.T) {
 	})
 }
 
+func withNorth(t *testing.T, test func(*fences)) {
+	t.Helper()
+	withTenants(t, func(f *fleet) {
+		w := fenced(f)
+		w.join("north")
+		test(w)
+	})
+}
+
 // losesFailover leaves a hub that knows the job only in north, although it has worked in south since.
 func (f *fences) losesFailover(loseSouth func()) {
 	f.join("west")
 	f.backup()
+	f.join("south") // the restored hub does not even wait for it
 	f.link("north").Cut()
 	sleep(time.Minute)
 	f.run("failover north --to south --confirm-it-is-down")
@@ -181,7 +208,7 @@ func TestAJobThatALostFailoverTookContinuesFromItsNewestState(t *testing.T) {
 	} {
 		for loss, dead := range map[string]bool{"dead": true, "cut off": false} {
 			t.Run(c.name+", the other cluster is "+loss, func(t *testing.T) {
-				withFences(t, func(f *fences) {
+				withNorth(t, func(f *fences) {
 					f.start("j", "north", manual)
 					f.losesFailover(func() {
 						if f.link("south").Cut(); dead {
@@ -207,7 +234,7 @@ func TestAJobThatALostFailoverTookContinuesFromItsNewestState(t *testing.T) {
 }
 
 func TestASuspendedJobThatALostFailoverTookMovesWithItsNewestState(t *testing.T) {
-	withFences(t, func(f *fences) {
+	withNorth(t, func(f *fences) {
 		f.start("j", "north", manual)
 		f.run("suspend j")
 		f.rest()

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
 )
 
 // SilentJob is what the hub knows of a job whose cluster is silent.
@@ -16,7 +17,7 @@ type SilentJob struct {
 	Witness *Witness // nil: none stands by
 
 	Unclear        bool // a person has to settle it after a restore
-	ChangesStorage bool // an edit of spec.stateStorage was under way
+	ChangesStorage bool // see ChangesStorage
 	ManySilent     bool // see TooMany
 }
 
@@ -86,6 +87,15 @@ func Next(j SilentJob) Step {
 		return Step{Action: StartWitness}
 	}
 	return j.judgeSign()
+}
+
+// ChangesStorage reports whether a job's cluster may have started it with another spec.stateStorage than it last reported.
+func ChangesStorage(j flink.Job, st flink.Status, history fallback.History) bool {
+	if st.ObservedGeneration >= j.Generation || j.Fallback.IsRefused() {
+		return false
+	}
+	ran, known := history(st.ObservedGeneration)
+	return known && ran.StateStorage != j.Spec.StateStorage
 }
 
 // WithoutTarget is what is due for a job that needs a witness, if no cluster can take it for a reason.

@@ -17,9 +17,8 @@ type World struct {
 	Sign     flink.LifeSign // that the job's witness has seen lately
 	Now      time.Time
 	Rules    func(Move, Facts) (Move, bool) // nil: Next
-
-	LostOrders  bool // since the job came to its holder, the hub was restored or has lost commits
-	Unconfirmed bool // and not all clusters have told it since what they have
+	// LostAt is when the hub was restored or lost commits, if that was after the job came to its holder; otherwise zero.
+	LostAt time.Time
 }
 
 // Job is a job with all that its moves change.
@@ -102,18 +101,14 @@ type draft struct {
 	now      time.Time
 	rules    func(Move, Facts) (Move, bool)
 	writes   Writes
-
-	lostOrders, unconfirmed bool
+	lostAt   time.Time
 }
 
 func draftOf(w World) *draft {
 	if w.Rules == nil {
 		w.Rules = Next
 	}
-	return &draft{
-		job: w.Job, clusters: maps.Clone(w.Clusters), history: w.History, sign: w.Sign, now: w.Now, rules: w.Rules,
-		lostOrders: w.LostOrders, unconfirmed: w.Unconfirmed,
-	}
+	return &draft{job: w.Job, clusters: maps.Clone(w.Clusters), history: w.History, sign: w.Sign, now: w.Now, rules: w.Rules, lostAt: w.LostAt}
 }
 
 // said is what a cluster last said of the job in a term; nothing if that was in another one.

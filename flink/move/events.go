@@ -1,6 +1,9 @@
 package move
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	auto "github.com/waterwheel-io/waterwheel/flink/failover"
+)
 
 // Advance has the job's move or failover take the next step that follows from the reports. With Check, its check or witness.
 type Advance struct{ Check bool }
@@ -40,7 +43,9 @@ func (d *draft) facts(m Move) Facts {
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
-		Named: []string{j.Spec.StartFrom.Snapshot, j.RestartFrom},
+		Named:               []string{j.Spec.StartFrom.Snapshot, j.RestartFrom},
+		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
+		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}
 }
 

@@ -38,7 +38,7 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	if w := j.witness(); w != nil && w.canTakeOver(*j, e.To) {
 		term = w.Arrival
 	}
-	wish, lostTerms := d.openWish(), d.unconfirmed || d.wasTakenOver()
+	wish, lostTerms := d.openWish(), d.mayHaveLostTerms()
 	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
 	f.Chosen, f.Wish, f.LostTerms = e.From, wish, lostTerms
 	heard := d.clusters[f.From].Report.LastWords

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
@@ -27,13 +28,13 @@ func (e Depart) decide(d *draft) {
 	d.carryOutMove(&plannedMove{d.beginHandover(e.To, e.By, e.Spec, 0)})
 }
 
-// mayHaveRunElsewhere reports whether a failover that the hub has lost may have taken the job, and the target can find out. A job
-// that runs proves the contrary by its stop. One that is suspended never looks for a marker.
+// mayHaveRunElsewhere reports whether only the target can find out that the job has a newer state. A job that works looks for a
+// marker itself, at the latest when it stops.
 func (d *draft) mayHaveRunElsewhere(target string) bool {
 	st := d.holderSaid().Status
-	suspended := d.job.Spec.State == flink.StateSuspended && st.State == flink.Suspended
+	idle := slices.Contains([]flink.JobState{flink.Suspended, flink.Failed, flink.Failing, flink.Pending, flink.Starting}, st.State)
 	canLook := d.watchableDirectory(&journey{route: route{From: d.job.Holder.ClusterUID, To: target}, Snapshot: st.Snapshot.Path}) != ""
-	return d.unconfirmed && suspended && canLook
+	return d.mayHaveLostTerms() && idle && canLook
 }
 
 func (m *plannedMove) advance(f Facts) {
@@ -66,6 +67,8 @@ func (m *plannedMove) awaitStop(f Facts) {
 		m.enter(Undoing, f.Now, canceled)
 	case stopped && lostState:
 		m.enter(Undoing, f.Now, "the job stopped without a snapshot")
+	case stopped && f.MayHaveRunElsewhere:
+		m.enter(Undoing, f.Now, "the job has saved nothing since the hub was restored, and may have a newer state elsewhere; move it again")
 	case stopped:
 		m.Snapshot = cmp.Or(s.Snapshot.Path, m.Snapshot) // a job that never started here keeps the snapshot that it came with
 		if !f.Stateful {

@@ -43,6 +43,7 @@ func TestWhatEndsAPhase(t *testing.T) {
 		})}, want: move.Releasing},
 		"that is of an earlier time":     {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) { s.RecordedRestart = 4 })}, want: move.Releasing},
 		"without its state":              {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) { s.Snapshot.Path = "" })}, want: move.Undoing, why: "without a snapshot"},
+		"it may have run elsewhere":      {phase: move.Releasing, facts: move.Facts{Source: saved, MayHaveRunElsewhere: true}, want: move.Undoing, why: "move it again"},
 		"the source does not stop":       {phase: move.Releasing, after: time.Hour, want: move.Undoing, why: "did not stop"},
 		"the job runs at the target":     {phase: move.Starting, facts: move.Facts{Target: runs}, want: move.Tidying},
 		"where it came from is not sure": {phase: move.Starting, facts: move.Facts{Target: with(runs, func(s *flink.Status) { s.Restored.Proven = false })}, want: move.Starting},

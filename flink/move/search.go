@@ -139,6 +139,9 @@ func (f *failover) newestState(facts Facts) found {
 	}
 	state := onlyOne(byTerm[watched])
 	switch savedNothing := state.place.run < sign.Run; {
+	case facts.ChangesStorage:
+		state.doubt = "a change of spec.stateStorage was under way, so the new storage may have a newer one"
+		return state
 	case f.Wish.From != "" && !sameSnapshot(sign.Origin, f.Wish.From):
 		state.doubt = "it is not known whether the restart " + fromWords(f.Wish.From) + " was carried out"
 		return state

@@ -249,6 +249,8 @@ type Facts struct {
 	Suspended              bool // the job is to stay suspended
 	Now                    time.Time
 	Named                  []string // what the job's spec and its last restart say to start from
+	ChangesStorage         bool     // the source may write to another state storage than it last reported
+	MayHaveRunElsewhere    bool     // in a term that the hub has lost
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.

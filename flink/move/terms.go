@@ -21,11 +21,18 @@ func (j Job) NextTerm() int32 {
 }
 
 func (d *draft) nextTerm() int32 {
-	if d.lostOrders || d.wasTakenOver() {
+	if !d.lostAt.IsZero() || d.wasTakenOver() {
 		d.job.LastTerm = max(d.job.LastTerm, LastTermAfterLoss(d.job.Holder, d.now))
 	}
 	d.job.LastTerm = d.job.NextTerm()
 	return d.job.LastTerm
+}
+
+// mayHaveLostTerms reports whether a failover that the hub has forgotten may have taken the job. A commit since the loss proves the
+// contrary, since it has passed the fence.
+func (d *draft) mayHaveLostTerms() bool {
+	committedSince := d.holderSaid().Status.Snapshot.CompletedAt.After(d.lostAt)
+	return !d.lostAt.IsZero() && !committedSince || d.wasTakenOver()
 }
 
 // LastTermAfterLoss is above all terms that the hub may have given to a job since an assignment, and forgotten: their snapshots

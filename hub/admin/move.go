@@ -85,7 +85,7 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	p.SetMove(now)
 	cause := "Cluster " + now.GetFrom() + " is lost"
 	if job.Move.LostTerms && s.cfg.Session(job.Move.From).Up {
-		cause = "The hub has lost track of where the job last ran"
+		cause = "The job may have run elsewhere before the hub was restored"
 	}
 	switch m := job.Move; {
 	case job.AwaitsTarget() && cmp.Or(m.Why, m.UnusableWhy) != "":

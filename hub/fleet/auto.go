@@ -105,10 +105,7 @@ func (f *Fleet) silentJob(view *store.View, j store.Job, clusterUID string) fail
 	if row, _ := f.Store.StatusOf(clusterUID, j.UID); row.Term == a.Term {
 		s.Status = row.Status
 	}
-	if s.Status.ObservedGeneration < j.Generation && !j.Fallback.IsRefused() {
-		ran, known := f.Store.History(j)(s.Status.ObservedGeneration)
-		s.ChangesStorage = known && ran.StateStorage != j.Spec.StateStorage
-	}
+	s.ChangesStorage = failover.ChangesStorage(j.Job, s.Status, f.Store.History(j))
 	if j.Move != nil {
 		s.Move = j.Move.PartOf(clusterUID, time.Now().Add(-s.Away))
 	}

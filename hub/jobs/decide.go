@@ -35,10 +35,7 @@ func (s *Service) world(r reader, j store.Job, now time.Time, clusterUIDs ...str
 		Job: movable(r, j), Clusters: map[string]move.Cluster{}, Sign: s.store.Sign(j, now), Now: now, Rules: s.Next,
 		History: func(of flink.Job) fallback.History { return s.store.History(store.Job{Job: of}) },
 	}
-	holder, _ := r.Cluster(w.Job.Holder.ClusterUID)
-	confirmedSince := holder.Recovery.Epoch > w.Job.Holder.Since.Unix() // an epoch's number is the time of its beginning
-	w.LostOrders = holder.Recovery.Unconfirmed || confirmedSince || w.Job.Holder.Why == foundAfterRestore
-	w.Unconfirmed = w.LostOrders && slices.ContainsFunc(r.Clusters(), func(c store.Cluster) bool { return c.Recovery.Unconfirmed })
+	w.LostAt = lostAt(r, w.Job.Holder, now)
 	for _, m := range w.Job.AllMoves() {
 		if m.IsFailover() && !j.Moving() { // it may have to be repeated
 			clusterUIDs = append(clusterUIDs, m.From)
@@ -48,6 +45,18 @@ func (s *Service) world(r reader, j store.Job, now time.Time, clusterUIDs ...str
 		w.Clusters[uid] = s.clusterFacts(r, j, uid)
 	}
 	return w
+}
+
+// lostAt is the time of the hub's last loss, if that came after an assignment; otherwise zero.
+func lostAt(r reader, a flink.Assignment, now time.Time) time.Time {
+	holder, _ := r.Cluster(a.ClusterUID)
+	switch confirmed := time.Unix(holder.Recovery.Epoch, 0); { // an epoch's number is the time of its beginning
+	case holder.Recovery.Unconfirmed:
+		return now
+	case holder.Recovery.Epoch > 0 && (confirmed.After(a.Since) || a.Why == foundAfterRestore):
+		return confirmed
+	}
+	return time.Time{}
 }
 
 func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
