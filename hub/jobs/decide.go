@@ -9,6 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
@@ -19,6 +20,7 @@ import (
 type reader interface {
 	clusterReader
 	Order(clusterUID, uid string) (store.FeedRow, bool)
+	Loss() recovery.Loss
 }
 
 func movable(r clusterReader, j store.Job) move.Job {
@@ -50,11 +52,11 @@ func (s *Service) world(r reader, j store.Job, now time.Time, clusterUIDs ...str
 // lostAt is the time of the hub's last loss, if that came after an assignment; otherwise zero.
 func lostAt(r reader, a flink.Assignment, now time.Time) time.Time {
 	holder, _ := r.Cluster(a.ClusterUID)
-	switch confirmed := time.Unix(holder.Recovery.Epoch, 0); { // an epoch's number is the time of its beginning
+	switch loss := r.Loss().FoundAt; {
 	case holder.Recovery.Unconfirmed:
 		return now
-	case holder.Recovery.Epoch > 0 && (confirmed.After(a.Since) || a.Why == foundAfterRestore):
-		return confirmed
+	case !loss.Before(a.Since), a.Why == foundAfterRestore:
+		return loss
 	}
 	return time.Time{}
 }
