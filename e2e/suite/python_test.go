@@ -4,6 +4,7 @@ package suite
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
@@ -27,6 +28,10 @@ func TestPython(t *testing.T) {
 	}
 
 	run(program.Manifest(), "first")
+	framework.Eventually(t, "its file sink to count as exact", func(ctx context.Context) error {
+		report, _ := env.Client.Run(ctx, "", "dr")
+		return framework.Unless(strings.Contains(report, "Nothing is written twice"), nil, "dr says: %s", report)
+	})
 	wrong, answer := program.Wrong()
 	env.RunFails(t, answer, wrong, "apply", "-f", "-", "--wait", timeout)
 	run(program.Changed(), "second")
