@@ -115,8 +115,8 @@ class JobManagerRestartTest {
         await("the cleanup of the job", () -> Files.exists(clean));
         assertFalse(
                 get("/jobs/overview").matches(".*(INITIALIZING|CREATED|RUNNING)\".*"), "the job must not run again");
-        assertTrue(
-                get("/jars/job.jar/plan?entry-class=" + Version.class.getName()).contains("\"plan\""));
+        String tool = "/jars/job.jar/plan?entry-class=" + Version.class.getName();
+        await("the answer of a tool", () -> get(tool).contains("\"plan\""));
     }
 
     private void startJobManager() throws Exception {
