@@ -19,6 +19,24 @@ var combinations = []struct {
 		s.wait(5 * time.Second)
 		s.powerOff("north")
 	}},
+	{"a failover of a job that was to return is canceled", func(s *scenario) {
+		s.run("move clicks --to south")
+		for s.member("south").Place.Working(s.uid()) == 0 {
+			s.wait(20 * time.Millisecond)
+		}
+		s.cutOff("south")
+		s.cutOff("west")
+		s.run("move clicks --cancel")
+		s.wait(time.Minute)
+		s.cutOff("north")
+		s.run("failover south --to north --confirm-it-is-down")
+		s.says("is lost")
+		s.run("move clicks --cancel")
+		s.oracle.with(func() { clear(s.oracle.lostAt) }) // no cluster has heard of the failover
+		s.wait(time.Second)
+		s.repair("north")
+		s.repair("south")
+	}},
 	{"a rollback follows a move", func(s *scenario) {
 		s.deploy(sim.Works)
 		s.wait(2 * settle)

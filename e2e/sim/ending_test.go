@@ -88,7 +88,8 @@ func (s *scenario) comesToRun() (runs bool) {
 // stuck reports whether the status says that waiting does not help.
 func (s *scenario) stuck() bool {
 	st := s.job.GetStatus()
-	return s.current() && st.GetState() == string(flink.Failed) || strings.Contains(st.GetMessage(), "cannot run the job yet")
+	triesAgain := strings.Contains(st.GetMessage(), "The agent tries again at") && !s.needsPerson()
+	return s.current() && st.GetState() == string(flink.Failed) && !triesAgain || strings.Contains(st.GetMessage(), "cannot run the job yet")
 }
 
 func (s *scenario) isLost() bool { return strings.Contains(s.job.GetStatus().GetMessage(), " is lost") }

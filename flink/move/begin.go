@@ -75,7 +75,7 @@ func (d *draft) arrivedWith() string {
 	switch {
 	case j.Move == nil || hasOwnState || !needsState:
 		return ""
-	case j.RestartFrom == "" && j.Restart == j.Move.SourceRestart: // the order to release the job names none
+	case j.RestartFrom == "" && (j.Restart <= j.Move.SourceRestart || j.Move.Phase == Returning): // an order to stop names none
 		return j.Move.Snapshot
 	}
 	return j.RestartFrom

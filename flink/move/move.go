@@ -127,13 +127,12 @@ func (m *plannedMove) carryOut(d *draft) {
 	case Releasing:
 		m.Wish = d.openWish()
 		j.Fallback = interrupted(j.Job)
-		j.Restart, j.RestartFrom, j.Unsaved = m.SourceRestart, "", false
-		d.order(m.leaving(d), m.From, m.Term)
+		j.Unsaved = false
+		d.order(m.withSavepointFormat(d, d.pause(m.From, m.SourceRestart)), m.From, m.Term)
 	case Starting:
 		m.arrive(d)
 	case Returning:
-		j.Restart = m.TargetRestart
-		d.order(paused(j.Job, d.clusters[m.To].Agent), m.To, m.Arrival)
+		d.order(d.pause(m.To, m.TargetRestart), m.To, m.Arrival)
 	case Tidying:
 		d.order(tombstone(j.Job), m.From, m.Term)
 	case Undoing:
@@ -163,29 +162,40 @@ func (m *plannedMove) keepWish(d *draft) {
 	}
 }
 
-// leaving is the job as it stops for its move.
-func (m *plannedMove) leaving(d *draft) flink.Job {
+// withSavepointFormat asks the source for a native savepoint, if the target can read one.
+func (m *plannedMove) withSavepointFormat(d *draft, job flink.Job) flink.Job {
 	agent, running := d.clusters[m.From].Agent, d.job.RunningSpec()
-	job := paused(d.job.Job, agent)
 	takesAnnotations := agent.Known && agent.Fallbacks
 	if takesAnnotations && flink.TakesNativeSavepoint(running, *cmp.Or(m.Spec, &running)) {
-		job.Annotations = withAnnotation(job.Annotations, flink.NativeSavepointAnnotation)
+		job.Annotations = withAnnotation(job.Annotations, flink.NativeSavepointAnnotation, "true")
 	}
 	return job
 }
 
-// paused is a job that is to stop with its state kept.
-func paused(j flink.Job, agent Agent) flink.Job {
-	if agent.Known && agent.Offers && j.Spec.State != flink.StateSuspended {
-		j.Annotations = withAnnotation(j.Annotations, recovery.StoppedAnnotation)
+// ArrivedAnnotation names, on an order that stops a job, the snapshot that the job came with and has not reported starting from.
+const ArrivedAnnotation = "waterwheel.dev/arrived-with"
+
+// pause counts a restart, and returns the job as it is to stop with its state kept. The order names no snapshot: with the new count,
+// a job that has worked since would go back to it. A restored hub finds it in ArrivedAnnotation.
+func (d *draft) pause(cluster string, restart int32) flink.Job {
+	arrivedWith := d.arrivedWith()
+	d.job.Restart, d.job.RestartFrom = restart, ""
+	j := d.job.Job
+	if agent := d.clusters[cluster].Agent; agent.Known && agent.Offers {
+		if j.Spec.State != flink.StateSuspended {
+			j.Annotations = withAnnotation(j.Annotations, recovery.StoppedAnnotation, "true")
+		}
+		if arrivedWith != "" {
+			j.Annotations = withAnnotation(j.Annotations, ArrivedAnnotation, arrivedWith)
+		}
 	}
 	j.Spec.State, j.Requests = flink.StateSuspended, nil
 	return j
 }
 
-// withAnnotation is a copy of annotations with one more, which is "true".
-func withAnnotation(have map[string]string, key string) map[string]string {
-	all := map[string]string{key: "true"}
+// withAnnotation is a copy of annotations with one more.
+func withAnnotation(have map[string]string, key, value string) map[string]string {
+	all := map[string]string{key: value}
 	maps.Copy(all, have)
 	return all
 }

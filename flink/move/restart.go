@@ -14,14 +14,13 @@ type Wish struct {
 // openWish is the person's choice that the job's cluster is not known to have carried out; zero: there is none.
 func (d *draft) openWish() Wish {
 	j, st := d.job, d.holderSaid().Status
-	byPerson := j.Wish.Restart == j.Restart && j.Wish.From != ""
-	unseen := st.RecordedRestart < j.Restart && (byPerson || d.arrivedWith() == "")
+	named := j.Wish.From != "" && j.Wish.Restart == j.Restart
 	refused := st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing
-	notBegun := byPerson && st.Run <= j.Wish.AfterRun && !refused
-	if j.RestartFrom == "" || !unseen && !notBegun {
+	begun := st.RecordedRestart >= j.Restart && (st.Run > j.Wish.AfterRun || refused)
+	if !named || begun {
 		return Wish{}
 	}
-	return Wish{From: j.RestartFrom, Restart: j.Restart, AfterRun: st.Run}
+	return Wish{From: j.Wish.From, Restart: j.Restart, AfterRun: st.Run}
 }
 
 // IsFenced reports whether a status says that a marker has ended the job's term. That is for good: the job needs a new term.

@@ -140,6 +140,9 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 	if order.Annotations[move.ReplaceableAnnotation] != "" {
 		j.Replaceable = order.RestartFrom
 	}
+	if from := order.Annotations[move.ArrivedAnnotation]; from != "" {
+		j.RestartFrom = from // for its next order; AcceptUnclear knows whether it has run since
+	}
 	if stopped {
 		j.Unclear = recovery.StoppedForMove
 	}

@@ -1,0 +1,56 @@
+package move_test
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/move"
+)
+
+// starting is a world in which cluster b was told to start a job from a savepoint, and a person has canceled the move.
+func starting(savepoint string, said flink.Status) move.World {
+	m := move.Move{ID: "1", From: "a", To: "b", Term: 1, Arrival: 2, Phase: move.Starting, Since: now, Snapshot: savepoint, Canceled: true}
+	m.SourceRestart, m.TargetRestart = 1, 2
+	job := flink.Job{UID: "j", Generation: 2, Restart: 2, RestartFrom: savepoint, Spec: flink.Spec{UpgradeMode: flink.UpgradeSavepoint}}
+	return move.World{
+		Job: move.Job{Job: job, Holder: flink.Assignment{JobUID: "j", ClusterUID: "b", Term: 2}, Move: &m}, Now: now,
+		Clusters: map[string]move.Cluster{
+			"a": {HasOrder: true},
+			"b": {HasOrder: true, Agent: move.Agent{Known: true, Offers: true}, Report: move.Report{Term: 2, Status: said, LastWords: said}},
+		},
+		History: func(j flink.Job) fallback.History { return func(int32) (flink.Spec, bool) { return j.Spec, true } },
+	}
+}
+
+func TestAnOrderToStopDoesNotNameTheSnapshotThatTheJobCameWith(t *testing.T) {
+	const savepoint = below + "/savepoints/t1-r1-0/sp"
+	for kept, said := range map[string]flink.Status{savepoint: {}, "": {Run: 1, Snapshot: flink.Snapshot{Path: checkpointOf("t2/r1", "8").Path}}} {
+		writes, changed := move.Decide(starting(savepoint, said), move.Advance{})
+		if !changed || writes.Job.Move.Phase != move.Returning || len(writes.Orders) != 1 {
+			t.Fatalf("%+v", writes)
+		}
+		if o := writes.Orders[0].Job; o.RestartFrom != "" || o.Annotations[move.ArrivedAnnotation] != kept {
+			t.Errorf("after a report of run %d it names %q, and keeps %v for a restore; want %q", said.Run, o.RestartFrom, o.Annotations, kept)
+		}
+	}
+}
+
+func TestDecideChangesNoArgument(t *testing.T) {
+	events := []move.Event{move.Advance{}, move.Cancel{}, move.FailOver{To: "a"}, move.StartCheck{To: "a"}, move.Delete{}, move.Restarted{Named: true}}
+	for _, e := range events {
+		w := starting("s3://b/sp", flink.Status{})
+		text := func() string {
+			all, err := json.Marshal([]any{w.Job, w.Clusters})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return string(all)
+		}
+		before := text()
+		if _, changed := move.Decide(w, e); !changed || text() != before {
+			t.Errorf("%T: changed=%t, and the world went from\n%s to\n%s", e, changed, before, text())
+		}
+	}
+}
