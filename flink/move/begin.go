@@ -69,8 +69,8 @@ func (d *draft) directory(j *journey) string {
 func (w World) ArrivedWith() string { return draftOf(w).arrivedWith() }
 
 func (d *draft) arrivedWith() string {
-	j, said := d.job, d.holderSaid().LastWords
-	hasOwnState := !said.Snapshot.IsZero() || said.State == flink.Finished
+	j, said := d.job, d.holderSaid()
+	hasOwnState := !said.LastWords.Snapshot.IsZero() || said.LastWords.State == flink.Finished || said.Status.Restored.Proven
 	needsState := j.RunningSpec().Stateful() && !flink.IsNothing(j.RestartFrom)
 	switch {
 	case j.Move == nil || hasOwnState || !needsState:
