@@ -61,7 +61,8 @@ func (j *Job) SetRolling(r Rolling) {
 	if i := slices.Index(args, "--rolling"); i >= 0 {
 		args = slices.Delete(args, i, i+2)
 	}
-	j.Spec.Args, j.rolling = append(args, "--rolling", string(r)), r
+	args = append(args, "--rolling", string(r))
+	j.Spec.Args, j.rolling = args, r
 }
 
 // WithFlinkDefaults gives a ledger job Flink's default rolling, unless it writes to object storage, which shows no open file.

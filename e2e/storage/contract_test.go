@@ -78,7 +78,7 @@ func runOnServer(t *testing.T, dist flinkdist.Dist, jar string, s server) {
 	check(t, err)
 	hosts := writeFile(t, filepath.Join(dir, "hosts"), "127.0.0.1 localhost "+azureHost+" "+host+"\n")
 
-	env := append(s.env, plugins.EnvDir+"="+enablePlugin(t, dist, jar))
+	env := append(slices.Clip(s.env), plugins.EnvDir+"="+enablePlugin(t, dist, jar))
 	runContract(t, dist, env, "-Dstorage.root="+s.root, "-Dstorage.config="+dir, "-DexcludedGroups=file", "-Dtest.jvm=-Djdk.net.hosts.file="+hosts)
 }
 
