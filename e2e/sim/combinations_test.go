@@ -37,6 +37,18 @@ var combinations = []struct {
 		s.repair("north")
 		s.repair("south")
 	}},
+	{"a prune meets the list of a failover", func(s *scenario) {
+		s.run("snapshot create clicks")
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		for s.holder() != "south" {
+			s.wait(50 * time.Millisecond)
+		}
+		s.wait(100 * time.Millisecond)
+		s.run("snapshot prune clicks --keep 0 --wait=false")
+		s.wait(time.Minute)
+	}},
 	{"a rollback follows a move", func(s *scenario) {
 		s.deploy(sim.Works)
 		s.wait(2 * settle)
@@ -138,6 +150,21 @@ func TestCombinations(t *testing.T) {
 			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, c.steps).check(t)
 		})
 	}
+}
+
+func TestTheWayBackToFlink1OutlastsARefusedRollbackAndAFailover(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) {
+		spec.FlinkVersion, spec.Snapshots = "1.20", flink.Snapshots{Every: "1m", Keep: 1}
+	}, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true })
+		s.wait(2 * time.Minute)
+		s.run("rollback clicks")
+		s.wait(5 * time.Second)
+		s.says("cannot read the state of Flink 2.3")
+		s.loseTo("south")
+		s.wait(3 * time.Minute)
+	}).check(t)
 }
 
 func (s *scenario) says(want string) {

@@ -41,7 +41,7 @@ func Next(f Facts) Step {
 	s := Step{Stored: slices.Clone(f.Stored)}
 	for i := range s.Stored {
 		part := &s.Stored[i]
-		part.InUse, part.Asked = f.inUse(*part), strings.Contains(part.Name, asked)
+		part.InUse, part.Asked = f.inUse(*part), IsAsked(part.Name)
 		if run, ok := part.RunOf(f.Order.UID); ok && run == f.Run {
 			part.Path = "" // Flink replaces it with each checkpoint
 		}
@@ -121,6 +121,9 @@ func (f Facts) has(mark string) bool {
 func (f Facts) savepoints() []flink.Stored {
 	return slices.DeleteFunc(slices.Clone(f.Stored), func(s flink.Stored) bool { return s.Path == "" || s.Kind != flink.KindSavepoint })
 }
+
+// IsAsked reports whether a person had the part of this name taken.
+func IsAsked(name string) bool { return strings.Contains(name, asked) }
 
 // FreshID is one that none of a job's requests has. It is made of the time, so that a hub restored from a copy gives none again.
 func FreshID(requests []flink.Request, now time.Time) string {

@@ -139,7 +139,10 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 		slices.Sort(parts)
 		added[flink.PinnedAnnotation] = strings.Join(slices.Compact(parts), " ")
 	}
-	if old := j.OldState; old != nil && flink.Newer(o.Spec.FlinkVersion, old.Version) {
+	upgraded := func(from string) bool { // a refused spec may name the old version, while the new one runs
+		return flink.Newer(o.Spec.FlinkVersion, from) || flink.Newer(j.RunningSpec().FlinkVersion, from)
+	}
+	if old := j.OldState; old != nil && upgraded(old.Version) {
 		text, err := json.Marshal(old)
 		if err != nil {
 			return fmt.Errorf("encode the last snapshot of Flink %s: %w", old.Version, err)

@@ -1,6 +1,7 @@
 package choose
 
 import (
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -9,7 +10,7 @@ import (
 func OldSnapshots(have *flinkv1.Inventory, keep int) (names []string, bytes int64) {
 	for _, s := range have.GetItems() {
 		switch {
-		case s.GetInUse() || s.GetAsked():
+		case s.GetInUse() || s.GetAsked() || retain.IsAsked(s.GetName()): // the list of a failover does not say so
 		case s.GetPath() != "" && keep > 0:
 			keep--
 		default:
