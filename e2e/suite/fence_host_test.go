@@ -182,10 +182,13 @@ func TestFenceAfterACanceledFailover(t *testing.T) {
 	checkpoints := stored(t, env, "t1/*/checkpoints/*")
 	framework.Must(t, os.WriteFile(filepath.Join(checkpoints[0], "_stopping-1000"), nil, 0o600)) // holds the failover behind its marker
 	job.WaitWhy(t, "had begun to stop the job")
+	startTarget := env.StopAgent(t, env.Clusters[1]) // or it sees that the job has ended, and goes on
 	thaw()
 	waitStoppedByFence(t, env, job, env.Clusters[0])
 
-	env.Run(t, "move", job.Name, "--cancel")
+	env.Run(t, "move", job.Name, "--cancel", "--wait=false")
+	job.Wait(t, "without a failover", func(o framework.Object) bool { return o.Status.Move.Phase == "Undoing" })
+	startTarget()
 	heal()
 	job.WaitNewRun(t)
 	if s := job.Status; s.Cluster != env.Clusters[0] || !strings.Contains(s.Restored.Actual, "/t1/") {
