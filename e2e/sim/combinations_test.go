@@ -167,6 +167,24 @@ func TestTheWayBackToFlink1OutlastsARefusedRollbackAndAFailover(t *testing.T) {
 	}).check(t)
 }
 
+func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true })
+		s.wait(15 * time.Second)
+		s.needMemory(1025)
+		s.wait(2 * time.Minute)
+		s.needMemory(0)
+		s.run("rollback clicks")
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.loseTo("south")
+		s.setState(flink.StateRunning)
+		s.wait(10 * time.Second)
+		s.says("--from PATH")
+	}).check(t)
+}
+
 func (s *scenario) says(want string) {
 	if why, _ := s.run("why clicks"); !strings.Contains(why, want) {
 		s.t.Errorf("why says %q, want %q in it", why, want)

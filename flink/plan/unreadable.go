@@ -26,7 +26,13 @@ func (p *ledger) takeNewest(s flink.Snapshot) {
 // otherSnapshot says, of a run that could not read the snapshot it was to start from, how to start from another one. It
 // is empty if something else was wrong.
 func (p *facts) otherSnapshot(c *RunRecord) string {
-	if c.Intended == "" || !failure.ClassifyCause(c.End.Cause, failure.AtRestore).OfSnapshot() {
+	v := failure.ClassifyCause(c.End.Cause, failure.AtRestore)
+	// Which program and which Flink wrote the snapshot of a move is not known here, so no change of the spec is sure to help.
+	cameWithIt := p.arrived() && c.Reads == "" && flink.SamePath(c.Intended, p.order.RestartFrom)
+	if v.ID == "state-type" && cameWithIt && c.Intended != "" {
+		return ". " + restartFromAnother + p.anyOther()
+	}
+	if c.Intended == "" || !v.OfSnapshot() {
 		return ""
 	}
 	if e := p.m.Earlier; !e.IsZero() && !flink.SamePath(e.Path, c.Intended) {
