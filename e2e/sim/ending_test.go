@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -120,9 +121,26 @@ func (s *scenario) needsPerson() bool {
 	if s.isLost() && s.storage.Stopping(s.uid()) {
 		return true
 	}
+	if s.choiceIsOpen() {
+		return true
+	}
 	var state sim.File
 	s.oracle.with(func() { state = s.oracle.newest(s.job.GetStatus().GetTerm()) })
 	return sim.RestoreError(s.good[0], state) != nil
+}
+
+// choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
+// before it could report the start.
+func (s *scenario) choiceIsOpen() bool {
+	var named map[string]int
+	s.oracle.with(func() { named = maps.Clone(s.oracle.named) })
+	for path, open := range named {
+		deleted := open > 0 && len(s.storage.Files(path)) == 0
+		if deleted || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+path+" was carried out") {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *scenario) takesEdit() bool {

@@ -139,8 +139,9 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 		slices.Sort(parts)
 		added[flink.PinnedAnnotation] = strings.Join(slices.Compact(parts), " ")
 	}
-	upgraded := func(from string) bool { // a refused spec may name the old version, while the new one runs
-		return flink.Newer(o.Spec.FlinkVersion, from) || flink.Newer(j.RunningSpec().FlinkVersion, from)
+	upgraded := func(from string) bool { // a spec may name the old version again, while the job falls back to the new one
+		fallsBackToNewer := j.Fallback.Good != nil && flink.Newer(j.Fallback.Good.Spec.FlinkVersion, from)
+		return fallsBackToNewer || flink.Newer(o.Spec.FlinkVersion, from) || flink.Newer(j.RunningSpec().FlinkVersion, from)
 	}
 	if old := j.OldState; old != nil && upgraded(old.Version) {
 		text, err := json.Marshal(old)
