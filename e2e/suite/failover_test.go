@@ -19,6 +19,7 @@ func TestFailover(t *testing.T) {
 	env := setup(t)
 	lost := env.Clusters[0]
 	job := env.NewJob("failover").Start(t)
+	waitFenced(t, job) // the agent reports that a moment after the start
 	before := job.WaitCheckpoint(t)
 
 	heal := env.Partition(t, lost)
