@@ -3133,6 +3133,7 @@ type JobStatus struct {
 	xxx_hidden_Fence                *Fence                 `protobuf:"bytes,33,opt,name=fence"`
 	xxx_hidden_Failover             *FailoverStatus        `protobuf:"bytes,34,opt,name=failover"`
 	xxx_hidden_RefusedChange        *RefusedChange         `protobuf:"bytes,35,opt,name=refused_change,json=refusedChange"`
+	xxx_hidden_Explanation          *Explanation           `protobuf:"bytes,36,opt,name=explanation"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3419,6 +3420,13 @@ func (x *JobStatus) GetRefusedChange() *RefusedChange {
 	return nil
 }
 
+func (x *JobStatus) GetExplanation() *Explanation {
+	if x != nil {
+		return x.xxx_hidden_Explanation
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3559,6 +3567,10 @@ func (x *JobStatus) SetRefusedChange(v *RefusedChange) {
 	x.xxx_hidden_RefusedChange = v
 }
 
+func (x *JobStatus) SetExplanation(v *Explanation) {
+	x.xxx_hidden_Explanation = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3678,6 +3690,13 @@ func (x *JobStatus) HasRefusedChange() bool {
 	return x.xxx_hidden_RefusedChange != nil
 }
 
+func (x *JobStatus) HasExplanation() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Explanation != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3746,6 +3765,10 @@ func (x *JobStatus) ClearRefusedChange() {
 	x.xxx_hidden_RefusedChange = nil
 }
 
+func (x *JobStatus) ClearExplanation() {
+	x.xxx_hidden_Explanation = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3809,6 +3832,8 @@ type JobStatus_builder struct {
 	Failover *FailoverStatus
 	// The change that is refused because of the job's state. Absent: none is, or its agent is older.
 	RefusedChange *RefusedChange
+	// Only between agent and hub: what message says, as data. Absent: the hub reads it from message.
+	Explanation *Explanation
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -3850,6 +3875,352 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Fence = b.Fence
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_RefusedChange = b.RefusedChange
+	x.xxx_hidden_Explanation = b.Explanation
+	return m0
+}
+
+// Explanation is why a job is in its situation, and what its agent advises.
+type Explanation struct {
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Why           string                 `protobuf:"bytes,1,opt,name=why"`
+	xxx_hidden_Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause"`
+	xxx_hidden_Remedies      *[]*Remedy             `protobuf:"bytes,3,rep,name=remedies"`
+	xxx_hidden_Detail        string                 `protobuf:"bytes,4,opt,name=detail"`
+	xxx_hidden_Failures      int32                  `protobuf:"varint,5,opt,name=failures"`
+	xxx_hidden_FailingSince  *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=failing_since,json=failingSince"`
+	xxx_hidden_AfterEdit     bool                   `protobuf:"varint,7,opt,name=after_edit,json=afterEdit"`
+	xxx_hidden_RetryAt       *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=retry_at,json=retryAt"`
+	xxx_hidden_OlderSnapshot string                 `protobuf:"bytes,9,opt,name=older_snapshot,json=olderSnapshot"`
+	xxx_hidden_OlderFlink    string                 `protobuf:"bytes,10,opt,name=older_flink,json=olderFlink"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *Explanation) Reset() {
+	*x = Explanation{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Explanation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Explanation) ProtoMessage() {}
+
+func (x *Explanation) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Explanation) GetWhy() string {
+	if x != nil {
+		return x.xxx_hidden_Why
+	}
+	return ""
+}
+
+func (x *Explanation) GetCause() *Cause {
+	if x != nil {
+		return x.xxx_hidden_Cause
+	}
+	return nil
+}
+
+func (x *Explanation) GetRemedies() []*Remedy {
+	if x != nil {
+		if x.xxx_hidden_Remedies != nil {
+			return *x.xxx_hidden_Remedies
+		}
+	}
+	return nil
+}
+
+func (x *Explanation) GetDetail() string {
+	if x != nil {
+		return x.xxx_hidden_Detail
+	}
+	return ""
+}
+
+func (x *Explanation) GetFailures() int32 {
+	if x != nil {
+		return x.xxx_hidden_Failures
+	}
+	return 0
+}
+
+func (x *Explanation) GetFailingSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_FailingSince
+	}
+	return nil
+}
+
+func (x *Explanation) GetAfterEdit() bool {
+	if x != nil {
+		return x.xxx_hidden_AfterEdit
+	}
+	return false
+}
+
+func (x *Explanation) GetRetryAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_RetryAt
+	}
+	return nil
+}
+
+func (x *Explanation) GetOlderSnapshot() string {
+	if x != nil {
+		return x.xxx_hidden_OlderSnapshot
+	}
+	return ""
+}
+
+func (x *Explanation) GetOlderFlink() string {
+	if x != nil {
+		return x.xxx_hidden_OlderFlink
+	}
+	return ""
+}
+
+func (x *Explanation) SetWhy(v string) {
+	x.xxx_hidden_Why = v
+}
+
+func (x *Explanation) SetCause(v *Cause) {
+	x.xxx_hidden_Cause = v
+}
+
+func (x *Explanation) SetRemedies(v []*Remedy) {
+	x.xxx_hidden_Remedies = &v
+}
+
+func (x *Explanation) SetDetail(v string) {
+	x.xxx_hidden_Detail = v
+}
+
+func (x *Explanation) SetFailures(v int32) {
+	x.xxx_hidden_Failures = v
+}
+
+func (x *Explanation) SetFailingSince(v *timestamppb.Timestamp) {
+	x.xxx_hidden_FailingSince = v
+}
+
+func (x *Explanation) SetAfterEdit(v bool) {
+	x.xxx_hidden_AfterEdit = v
+}
+
+func (x *Explanation) SetRetryAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_RetryAt = v
+}
+
+func (x *Explanation) SetOlderSnapshot(v string) {
+	x.xxx_hidden_OlderSnapshot = v
+}
+
+func (x *Explanation) SetOlderFlink(v string) {
+	x.xxx_hidden_OlderFlink = v
+}
+
+func (x *Explanation) HasCause() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Cause != nil
+}
+
+func (x *Explanation) HasFailingSince() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_FailingSince != nil
+}
+
+func (x *Explanation) HasRetryAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_RetryAt != nil
+}
+
+func (x *Explanation) ClearCause() {
+	x.xxx_hidden_Cause = nil
+}
+
+func (x *Explanation) ClearFailingSince() {
+	x.xxx_hidden_FailingSince = nil
+}
+
+func (x *Explanation) ClearRetryAt() {
+	x.xxx_hidden_RetryAt = nil
+}
+
+type Explanation_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// In the agent's own words, for the job's owner. It quotes nothing. Empty: the situation says all.
+	Why   string
+	Cause *Cause
+	// Only action, input, from, empty and no_savepoint are set.
+	Remedies []*Remedy
+	// The message without its advice.
+	Detail string
+	// The job's failures in a row, and the time of the first. 0: it does not fail.
+	Failures     int32
+	FailingSince *timestamppb.Timestamp
+	// The version that fails is an edit that has not settled.
+	AfterEdit bool
+	// When the agent tries again by itself. Absent: it does not, or at once.
+	RetryAt *timestamppb.Timestamp
+	// The last snapshot of an earlier major version of Flink, and that version.
+	OlderSnapshot string
+	OlderFlink    string
+}
+
+func (b0 Explanation_builder) Build() *Explanation {
+	m0 := &Explanation{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Why = b.Why
+	x.xxx_hidden_Cause = b.Cause
+	x.xxx_hidden_Remedies = &b.Remedies
+	x.xxx_hidden_Detail = b.Detail
+	x.xxx_hidden_Failures = b.Failures
+	x.xxx_hidden_FailingSince = b.FailingSince
+	x.xxx_hidden_AfterEdit = b.AfterEdit
+	x.xxx_hidden_RetryAt = b.RetryAt
+	x.xxx_hidden_OlderSnapshot = b.OlderSnapshot
+	x.xxx_hidden_OlderFlink = b.OlderFlink
+	return m0
+}
+
+// Cause is what a program, Flink or Kubernetes said of a failure. Show it as text, apart from the product's own sentences.
+type Cause struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id        string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Exception string                 `protobuf:"bytes,2,opt,name=exception"`
+	xxx_hidden_Text      string                 `protobuf:"bytes,3,opt,name=text"`
+	xxx_hidden_Task      string                 `protobuf:"bytes,4,opt,name=task"`
+	xxx_hidden_Withheld  bool                   `protobuf:"varint,5,opt,name=withheld"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *Cause) Reset() {
+	*x = Cause{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Cause) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Cause) ProtoMessage() {}
+
+func (x *Cause) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Cause) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *Cause) GetException() string {
+	if x != nil {
+		return x.xxx_hidden_Exception
+	}
+	return ""
+}
+
+func (x *Cause) GetText() string {
+	if x != nil {
+		return x.xxx_hidden_Text
+	}
+	return ""
+}
+
+func (x *Cause) GetTask() string {
+	if x != nil {
+		return x.xxx_hidden_Task
+	}
+	return ""
+}
+
+func (x *Cause) GetWithheld() bool {
+	if x != nil {
+		return x.xxx_hidden_Withheld
+	}
+	return false
+}
+
+func (x *Cause) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *Cause) SetException(v string) {
+	x.xxx_hidden_Exception = v
+}
+
+func (x *Cause) SetText(v string) {
+	x.xxx_hidden_Text = v
+}
+
+func (x *Cause) SetTask(v string) {
+	x.xxx_hidden_Task = v
+}
+
+func (x *Cause) SetWithheld(v bool) {
+	x.xxx_hidden_Withheld = v
+}
+
+type Cause_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The kind of failure, such as kafka-unreachable. Empty: not known.
+	Id string
+	// The innermost exception's class. Empty: it is no exception.
+	Exception string
+	// Its message, or the whole quoted text.
+	Text string
+	// The task that failed. Empty: not known.
+	Task string
+	// The cluster's owner keeps text and task in the cluster.
+	Withheld bool
+}
+
+func (b0 Cause_builder) Build() *Cause {
+	m0 := &Cause{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Exception = b.Exception
+	x.xxx_hidden_Text = b.Text
+	x.xxx_hidden_Task = b.Task
+	x.xxx_hidden_Withheld = b.Withheld
 	return m0
 }
 
@@ -3867,7 +4238,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3879,7 +4250,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3986,7 +4357,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3998,7 +4369,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4104,7 +4475,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4116,7 +4487,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4176,7 +4547,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4188,7 +4559,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4270,13 +4641,16 @@ type Summary struct {
 	xxx_hidden_Remedies    *[]*Remedy             `protobuf:"bytes,11,rep,name=remedies"`
 	xxx_hidden_LagHistory  []float32              `protobuf:"fixed32,12,rep,packed,name=lag_history,json=lagHistory"`
 	xxx_hidden_LagUnit     string                 `protobuf:"bytes,13,opt,name=lag_unit,json=lagUnit"`
+	xxx_hidden_Headline    string                 `protobuf:"bytes,14,opt,name=headline"`
+	xxx_hidden_Cause       *Cause                 `protobuf:"bytes,15,opt,name=cause"`
+	xxx_hidden_Referral    string                 `protobuf:"bytes,16,opt,name=referral"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4288,7 +4662,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4392,6 +4766,27 @@ func (x *Summary) GetLagUnit() string {
 	return ""
 }
 
+func (x *Summary) GetHeadline() string {
+	if x != nil {
+		return x.xxx_hidden_Headline
+	}
+	return ""
+}
+
+func (x *Summary) GetCause() *Cause {
+	if x != nil {
+		return x.xxx_hidden_Cause
+	}
+	return nil
+}
+
+func (x *Summary) GetReferral() string {
+	if x != nil {
+		return x.xxx_hidden_Referral
+	}
+	return ""
+}
+
 func (x *Summary) SetReady(v bool) {
 	x.xxx_hidden_Ready = v
 }
@@ -4444,6 +4839,18 @@ func (x *Summary) SetLagUnit(v string) {
 	x.xxx_hidden_LagUnit = v
 }
 
+func (x *Summary) SetHeadline(v string) {
+	x.xxx_hidden_Headline = v
+}
+
+func (x *Summary) SetCause(v *Cause) {
+	x.xxx_hidden_Cause = v
+}
+
+func (x *Summary) SetReferral(v string) {
+	x.xxx_hidden_Referral = v
+}
+
 func (x *Summary) HasSince() bool {
 	if x == nil {
 		return false
@@ -4451,8 +4858,19 @@ func (x *Summary) HasSince() bool {
 	return x.xxx_hidden_Since != nil
 }
 
+func (x *Summary) HasCause() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Cause != nil
+}
+
 func (x *Summary) ClearSince() {
 	x.xxx_hidden_Since = nil
+}
+
+func (x *Summary) ClearCause() {
+	x.xxx_hidden_Cause = nil
 }
 
 type Summary_builder struct {
@@ -4468,22 +4886,28 @@ type Summary_builder struct {
 	Stuck bool
 	// The spec asks for the job to be suspended.
 	Suspended bool
-	// One sentence: what the job does or waits for. Commands stand between backticks.
+	// Headline, advice and cause in one line, for clients that show one text. Commands stand between backticks.
 	Message     string
 	NeedsPerson bool
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
 	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
-	// Disconnected (a change waits for the cluster), Lagging, FailoverWaits or AutoFailoverRefused.
+	// Disconnected (a change waits for the cluster), ClusterLost, Lagging, FailoverWaits or AutoFailoverRefused.
 	Reason string
 	// With needs_person: since when. Absent: not known.
 	Since *timestamppb.Timestamp
-	// What a person can do, the usual choice first.
+	// What the caller may do about it now, the usual choice first.
 	Remedies []*Remedy
 	// Lag in the last hour, oldest first: at most 20 means of three minutes each; -1: not known. Only in the light view of lists.
 	LagHistory []float32
 	// The unit of lag_history: seconds or records.
 	LagUnit string
+	// What the status means for the stream, then why. It has no command, and no text of the job.
+	Headline string
+	// Absent: nothing is quoted.
+	Cause *Cause
+	// Who can do what the caller may not, such as "An operator of the hub can fail the cluster over". Empty: remedies has all.
+	Referral string
 }
 
 func (b0 Summary_builder) Build() *Summary {
@@ -4503,6 +4927,9 @@ func (b0 Summary_builder) Build() *Summary {
 	x.xxx_hidden_Remedies = &b.Remedies
 	x.xxx_hidden_LagHistory = b.LagHistory
 	x.xxx_hidden_LagUnit = b.LagUnit
+	x.xxx_hidden_Headline = b.Headline
+	x.xxx_hidden_Cause = b.Cause
+	x.xxx_hidden_Referral = b.Referral
 	return m0
 }
 
@@ -4528,7 +4955,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4540,7 +4967,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4777,7 +5204,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4789,7 +5216,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5038,7 +5465,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5050,7 +5477,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5127,7 +5554,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5139,7 +5566,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5238,7 +5665,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5250,7 +5677,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5481,7 +5908,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5493,7 +5920,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5632,13 +6059,14 @@ type Move struct {
 	xxx_hidden_Snapshot   string                 `protobuf:"bytes,9,opt,name=snapshot"`
 	xxx_hidden_SnapshotAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=snapshot_at,json=snapshotAt"`
 	xxx_hidden_By         string                 `protobuf:"bytes,11,opt,name=by"`
+	xxx_hidden_Failover   bool                   `protobuf:"varint,12,opt,name=failover"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5650,7 +6078,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5740,6 +6168,13 @@ func (x *Move) GetBy() string {
 	return ""
 }
 
+func (x *Move) GetFailover() bool {
+	if x != nil {
+		return x.xxx_hidden_Failover
+	}
+	return false
+}
+
 func (x *Move) SetFrom(v string) {
 	x.xxx_hidden_From = v
 }
@@ -5782,6 +6217,10 @@ func (x *Move) SetSnapshotAt(v *timestamppb.Timestamp) {
 
 func (x *Move) SetBy(v string) {
 	x.xxx_hidden_By = v
+}
+
+func (x *Move) SetFailover(v bool) {
+	x.xxx_hidden_Failover = v
 }
 
 func (x *Move) HasBeganAt() bool {
@@ -5850,6 +6289,8 @@ type Move_builder struct {
 	SnapshotAt *timestamppb.Timestamp
 	// SPIFFE ID of who asked for it; of a drain: who began that.
 	By string
+	// It is a failover: the hub did not wait for the first cluster.
+	Failover bool
 }
 
 func (b0 Move_builder) Build() *Move {
@@ -5867,6 +6308,7 @@ func (b0 Move_builder) Build() *Move {
 	x.xxx_hidden_Snapshot = b.Snapshot
 	x.xxx_hidden_SnapshotAt = b.SnapshotAt
 	x.xxx_hidden_By = b.By
+	x.xxx_hidden_Failover = b.Failover
 	return m0
 }
 
@@ -5880,7 +6322,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5892,7 +6334,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5966,7 +6408,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5978,7 +6420,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6109,7 +6551,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6121,7 +6563,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6290,7 +6732,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6302,7 +6744,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6577,7 +7019,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6589,7 +7031,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6714,7 +7156,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6726,7 +7168,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6838,7 +7280,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6850,7 +7292,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7038,7 +7480,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7050,7 +7492,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7203,7 +7645,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7215,7 +7657,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7340,7 +7782,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7352,7 +7794,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7427,7 +7869,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7439,7 +7881,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7541,19 +7983,21 @@ func (b0 Condition_builder) Build() *Condition {
 }
 
 type Transition struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_At        *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=at"`
-	xxx_hidden_Situation string                 `protobuf:"bytes,2,opt,name=situation"`
-	xxx_hidden_State     string                 `protobuf:"bytes,3,opt,name=state"`
-	xxx_hidden_Message   string                 `protobuf:"bytes,4,opt,name=message"`
-	xxx_hidden_Run       int32                  `protobuf:"varint,5,opt,name=run"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_At         *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=at"`
+	xxx_hidden_Situation  string                 `protobuf:"bytes,2,opt,name=situation"`
+	xxx_hidden_State      string                 `protobuf:"bytes,3,opt,name=state"`
+	xxx_hidden_Message    string                 `protobuf:"bytes,4,opt,name=message"`
+	xxx_hidden_Run        int32                  `protobuf:"varint,5,opt,name=run"`
+	xxx_hidden_Headline   string                 `protobuf:"bytes,6,opt,name=headline"`
+	xxx_hidden_Generation int32                  `protobuf:"varint,7,opt,name=generation"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7565,7 +8009,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7611,6 +8055,20 @@ func (x *Transition) GetRun() int32 {
 	return 0
 }
 
+func (x *Transition) GetHeadline() string {
+	if x != nil {
+		return x.xxx_hidden_Headline
+	}
+	return ""
+}
+
+func (x *Transition) GetGeneration() int32 {
+	if x != nil {
+		return x.xxx_hidden_Generation
+	}
+	return 0
+}
+
 func (x *Transition) SetAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_At = v
 }
@@ -7631,6 +8089,14 @@ func (x *Transition) SetRun(v int32) {
 	x.xxx_hidden_Run = v
 }
 
+func (x *Transition) SetHeadline(v string) {
+	x.xxx_hidden_Headline = v
+}
+
+func (x *Transition) SetGeneration(v int32) {
+	x.xxx_hidden_Generation = v
+}
+
 func (x *Transition) HasAt() bool {
 	if x == nil {
 		return false
@@ -7648,8 +8114,13 @@ type Transition_builder struct {
 	At        *timestamppb.Timestamp
 	Situation string
 	State     string
-	Message   string
-	Run       int32
+	// With run names, and with what others said. It has no advice.
+	Message string
+	Run     int32
+	// As Summary.headline at that time.
+	Headline string
+	// Of the job's spec at that time. 0: not known.
+	Generation int32
 }
 
 func (b0 Transition_builder) Build() *Transition {
@@ -7661,6 +8132,8 @@ func (b0 Transition_builder) Build() *Transition {
 	x.xxx_hidden_State = b.State
 	x.xxx_hidden_Message = b.Message
 	x.xxx_hidden_Run = b.Run
+	x.xxx_hidden_Headline = b.Headline
+	x.xxx_hidden_Generation = b.Generation
 	return m0
 }
 
@@ -7676,7 +8149,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7688,7 +8161,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7775,7 +8248,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7787,7 +8260,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8053,7 +8526,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06memory\x18\x02 \x01(\tR\x06memory\x12\x14\n" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xc7\r\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x8b\x0e\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -8093,7 +8566,28 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\x120\n" +
 	"\x05fence\x18! \x01(\v2\x1a.waterwheel.flink.v1.FenceR\x05fence\x12?\n" +
 	"\bfailover\x18\" \x01(\v2#.waterwheel.flink.v1.FailoverStatusR\bfailover\x12I\n" +
-	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\"\x87\x01\n" +
+	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12B\n" +
+	"\vexplanation\x18$ \x01(\v2 .waterwheel.flink.v1.ExplanationR\vexplanation\"\x9d\x03\n" +
+	"\vExplanation\x12\x10\n" +
+	"\x03why\x18\x01 \x01(\tR\x03why\x120\n" +
+	"\x05cause\x18\x02 \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x127\n" +
+	"\bremedies\x18\x03 \x03(\v2\x1b.waterwheel.flink.v1.RemedyR\bremedies\x12\x16\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\x12\x1a\n" +
+	"\bfailures\x18\x05 \x01(\x05R\bfailures\x12?\n" +
+	"\rfailing_since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\ffailingSince\x12\x1d\n" +
+	"\n" +
+	"after_edit\x18\a \x01(\bR\tafterEdit\x125\n" +
+	"\bretry_at\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\aretryAt\x12%\n" +
+	"\x0eolder_snapshot\x18\t \x01(\tR\rolderSnapshot\x12\x1f\n" +
+	"\volder_flink\x18\n" +
+	" \x01(\tR\n" +
+	"olderFlink\"y\n" +
+	"\x05Cause\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
+	"\texception\x18\x02 \x01(\tR\texception\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\x12\x12\n" +
+	"\x04task\x18\x04 \x01(\tR\x04task\x12\x1a\n" +
+	"\bwithheld\x18\x05 \x01(\bR\bwithheld\"\x87\x01\n" +
 	"\rRefusedChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1e\n" +
 	"\n" +
@@ -8114,7 +8608,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0eFailoverStatus\x12\x1c\n" +
 	"\tautomatic\x18\x01 \x01(\bR\tautomatic\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12\x12\n" +
-	"\x04sign\x18\x03 \x01(\tR\x04sign\"\xa3\x03\n" +
+	"\x04sign\x18\x03 \x01(\tR\x04sign\"\x8d\x04\n" +
 	"\aSummary\x12\x14\n" +
 	"\x05ready\x18\x01 \x01(\bR\x05ready\x12\x18\n" +
 	"\acurrent\x18\x02 \x01(\bR\acurrent\x12\x1c\n" +
@@ -8131,7 +8625,10 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bremedies\x18\v \x03(\v2\x1b.waterwheel.flink.v1.RemedyR\bremedies\x12\x1f\n" +
 	"\vlag_history\x18\f \x03(\x02R\n" +
 	"lagHistory\x12\x19\n" +
-	"\blag_unit\x18\r \x01(\tR\alagUnit\"\x80\x03\n" +
+	"\blag_unit\x18\r \x01(\tR\alagUnit\x12\x1a\n" +
+	"\bheadline\x18\x0e \x01(\tR\bheadline\x120\n" +
+	"\x05cause\x18\x0f \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x12\x1a\n" +
+	"\breferral\x18\x10 \x01(\tR\breferral\"\x80\x03\n" +
 	"\x06Remedy\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
@@ -8196,7 +8693,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05ready\x18\x03 \x01(\bR\x05ready\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12-\n" +
 	"\x04took\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04took\x12&\n" +
-	"\x0fstorage_is_copy\x18\x06 \x01(\bR\rstorageIsCopy\"\x94\x03\n" +
+	"\x0fstorage_is_copy\x18\x06 \x01(\bR\rstorageIsCopy\"\xb0\x03\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x14\n" +
@@ -8210,7 +8707,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vsnapshot_at\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"snapshotAt\x12\x0e\n" +
-	"\x02by\x18\v \x01(\tR\x02by\"L\n" +
+	"\x02by\x18\v \x01(\tR\x02by\x12\x1a\n" +
+	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xc4\x01\n" +
@@ -8296,14 +8794,18 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06status\x18\x02 \x01(\tR\x06status\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12L\n" +
-	"\x14last_transition_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12lastTransitionTime\"\x98\x01\n" +
+	"\x14last_transition_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12lastTransitionTime\"\xd4\x01\n" +
 	"\n" +
 	"Transition\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1c\n" +
 	"\tsituation\x18\x02 \x01(\tR\tsituation\x12\x14\n" +
 	"\x05state\x18\x03 \x01(\tR\x05state\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x10\n" +
-	"\x03run\x18\x05 \x01(\x05R\x03run\"\x86\x01\n" +
+	"\x03run\x18\x05 \x01(\x05R\x03run\x12\x1a\n" +
+	"\bheadline\x18\x06 \x01(\tR\bheadline\x12\x1e\n" +
+	"\n" +
+	"generation\x18\a \x01(\x05R\n" +
+	"generation\"\x86\x01\n" +
 	"\x05Links\x12\x19\n" +
 	"\bflink_ui\x18\x01 \x01(\tR\aflinkUi\x12\x12\n" +
 	"\x04logs\x18\x02 \x03(\tR\x04logs\x12'\n" +
@@ -8316,7 +8818,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 61)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -8344,146 +8846,154 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*RefusedChange)(nil),         // 26: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 27: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 28: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 29: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 30: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 31: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 32: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 33: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 34: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 35: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 36: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 37: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 38: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 39: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 40: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 41: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 42: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 43: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 44: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 45: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 46: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 47: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 48: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 49: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 50: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 51: waterwheel.flink.v1.Nack
-	nil,                           // 52: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 53: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 54: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 55: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 56: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 57: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 58: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 59: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 60: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 61: google.protobuf.Duration
+	(*Explanation)(nil),           // 26: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 27: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 28: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 29: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 30: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 31: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 32: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 33: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 34: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 35: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 36: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 37: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 38: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 39: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 40: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 41: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 42: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 43: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 44: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 45: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 46: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 47: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 48: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 49: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 50: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 51: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 52: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 53: waterwheel.flink.v1.Nack
+	nil,                           // 54: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 55: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 56: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 57: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 58: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 59: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 60: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 61: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 62: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 63: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
-	1,  // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
-	2,  // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
-	25, // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	52, // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	59, // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	59, // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	53, // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
-	18, // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
-	20, // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
-	21, // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
-	22, // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
-	23, // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	54, // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	24, // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
-	17, // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
-	16, // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
-	8,  // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
-	11, // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
-	5,  // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	55, // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	60, // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
-	6,  // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
-	4,  // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
-	3,  // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	7,  // 24: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
-	7,  // 25: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	7,  // 26: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
-	7,  // 27: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
-	9,  // 28: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
-	10, // 29: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
-	12, // 30: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
-	13, // 31: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
-	14, // 32: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	14, // 33: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	56, // 34: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	12, // 35: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	57, // 36: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	58, // 37: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
-	19, // 38: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	45, // 39: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	46, // 40: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	47, // 41: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	59, // 42: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	48, // 43: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	49, // 44: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	50, // 45: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	51, // 46: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	40, // 47: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	39, // 48: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	61, // 49: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	37, // 50: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	37, // 51: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	36, // 52: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	37, // 53: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	35, // 54: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	32, // 55: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	34, // 56: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	59, // 57: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	30, // 58: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	27, // 59: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	29, // 60: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	26, // 61: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	28, // 62: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	59, // 63: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	31, // 64: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	3,  // 65: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	59, // 66: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	33, // 67: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	59, // 68: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	59, // 69: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	59, // 70: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	59, // 71: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	61, // 72: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	59, // 73: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	59, // 74: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	61, // 75: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	38, // 76: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	59, // 77: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	59, // 78: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	26, // 79: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	59, // 80: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	44, // 81: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	43, // 82: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	41, // 83: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	61, // 84: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	61, // 85: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	61, // 86: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	42, // 87: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	61, // 88: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	61, // 89: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	61, // 90: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	59, // 91: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	59, // 92: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	59, // 93: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	59, // 94: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	59, // 95: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	59, // 96: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	97, // [97:97] is the sub-list for method output_type
-	97, // [97:97] is the sub-list for method input_type
-	97, // [97:97] is the sub-list for extension type_name
-	97, // [97:97] is the sub-list for extension extendee
-	0,  // [0:97] is the sub-list for field type_name
+	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
+	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
+	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
+	54,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	61,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	61,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	55,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
+	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
+	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
+	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
+	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
+	56,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
+	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
+	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
+	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
+	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
+	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
+	57,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	62,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
+	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
+	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
+	7,   // 24: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
+	7,   // 25: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	7,   // 26: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
+	7,   // 27: waterwheel.flink.v1.File.config_map:type_name -> waterwheel.flink.v1.KeyOf
+	9,   // 28: waterwheel.flink.v1.Autoscale.parallelism:type_name -> waterwheel.flink.v1.ParallelismRange
+	10,  // 29: waterwheel.flink.v1.Autoscale.memory:type_name -> waterwheel.flink.v1.MemoryLimit
+	12,  // 30: waterwheel.flink.v1.Healing.rules:type_name -> waterwheel.flink.v1.HealingRule
+	13,  // 31: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
+	14,  // 32: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	14,  // 33: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
+	58,  // 34: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	12,  // 35: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
+	59,  // 36: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	60,  // 37: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	19,  // 38: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
+	47,  // 39: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	48,  // 40: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	49,  // 41: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	61,  // 42: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	50,  // 43: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	51,  // 44: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	52,  // 45: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	53,  // 46: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	42,  // 47: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	41,  // 48: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	63,  // 49: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	39,  // 50: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	39,  // 51: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	38,  // 52: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	39,  // 53: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	37,  // 54: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	34,  // 55: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	36,  // 56: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	61,  // 57: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	32,  // 58: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	29,  // 59: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	31,  // 60: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	28,  // 61: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	26,  // 62: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	27,  // 63: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	33,  // 64: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	61,  // 65: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	61,  // 66: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	30,  // 67: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	61,  // 68: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	33,  // 69: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	27,  // 70: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 71: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	61,  // 72: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	35,  // 73: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	61,  // 74: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	61,  // 75: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	61,  // 76: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	61,  // 77: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	63,  // 78: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	61,  // 79: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	61,  // 80: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	63,  // 81: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	40,  // 82: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	61,  // 83: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	61,  // 84: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	28,  // 85: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	61,  // 86: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	46,  // 87: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	45,  // 88: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	43,  // 89: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	63,  // 90: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	63,  // 91: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	63,  // 92: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	44,  // 93: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	63,  // 94: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	63,  // 95: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	63,  // 96: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	61,  // 97: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	61,  // 98: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	61,  // 99: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	61,  // 100: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	61,  // 101: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	61,  // 102: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	103, // [103:103] is the sub-list for method output_type
+	103, // [103:103] is the sub-list for method input_type
+	103, // [103:103] is the sub-list for extension type_name
+	103, // [103:103] is the sub-list for extension extendee
+	0,   // [0:103] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -8497,7 +9007,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   59,
+			NumMessages:   61,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
