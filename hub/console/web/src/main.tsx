@@ -13,6 +13,7 @@ import { Overview } from "./pages/overview";
 import { Button, Copyable, Empty, Head, Loading, Notice, Problem, Sentence } from "./parts/basics";
 import { dialog, Overlays, tell } from "./parts/dialog";
 import { Jump } from "./parts/jump";
+import { drawOnlyPrintableText } from "./printable";
 import { useAddress } from "./route";
 import { useStore } from "./store";
 import { theme, toggleTheme } from "./theme";
@@ -162,5 +163,6 @@ addEventListener("storage", (event) => {
   void signIn();
 });
 
+drawOnlyPrintableText();
 void signIn();
 render(<App />, document.body.appendChild(document.createElement("div")));
