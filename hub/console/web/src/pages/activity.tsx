@@ -1,13 +1,13 @@
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import { api, may } from "../api";
-import { caller, count, lag, lagSeconds, secondsOf, span, unknown } from "../format";
+import { caller, secondsOf } from "../format";
 import type { JobVersion } from "../gen/waterwheel/admin/v1/admin_pb";
-import type { Decision, Figures, Job } from "../gen/waterwheel/flink/v1/job_pb";
+import type { Decision, Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
-import { Ago, Badge, Button, Card, Empty, Sentence, Show, type Tone } from "../parts/basics";
+import { Ago, Badge, Button, Card, Sentence, type Tone } from "../parts/basics";
 import { act } from "../parts/dialog";
+import { Charts, JobFacts } from "../parts/metrics";
 import { Changes, toneOfState } from "../parts/status";
 import { idOf } from "../route";
 
@@ -82,78 +82,12 @@ function happenings(job: Job, versions: JobVersion[]): Happening[] {
   return all.reverse().sort((a, b) => secondsOf(b.at) - secondsOf(a.at));
 }
 
-const percent = (share: number) => `${Math.round(share * 100)}%`;
-
-function Charts({ job, marks }: { job: Job; marks: { at: number; label: string }[] }) {
-  const [range, setRange] = useState<"hour" | "day">("hour");
-  const figures = useLoad([], (call) => api.jobs.getJobFigures(idOf(job), call), { every: 20 });
-  const code = useLoad([], () => import("../parts/chart"));
-  const now = job.status?.figures;
-  const past = figures.data?.[range] ?? [];
-  const points = now && secondsOf(now.at) > secondsOf(past.at(-1)?.at) ? [...past, now] : past;
-  const inSeconds = points.some((f) => f.lagSeconds > 0);
-  const charts: [string, (f: Figures) => number, (n: number) => string][] = [
-    ["Records per second", (f) => f.records, count],
-    inSeconds ? ["Lag", lagSeconds, span] : ["Lag in records", (f) => f.lag, count],
-    ["Busiest task", (f) => f.busy, percent],
-    ["Fullest heap", (f) => f.heap, percent],
-  ];
-  const ranges = (["hour", "day"] as const).map((r) => (
-    <button type="button" class="small" key={r} aria-pressed={range === r} onClick={() => setRange(r)}>
-      Last {r}
-    </button>
-  ));
-  return (
-    <Card title="Load" tools={ranges}>
-      <Show of={figures.data ? code : { error: figures.error }}>
-        {({ Chart }) =>
-          points.length === 0 ? (
-            <Empty title="No figures yet">
-              <p>The agent measures a job while it runs.</p>
-            </Empty>
-          ) : (
-            <div class="charts">
-              {charts.map(([title, value, format]) => (
-                <Chart
-                  key={title}
-                  title={title}
-                  format={format}
-                  marks={marks}
-                  step={range === "hour" ? 60 : 600}
-                  points={points.map((f) => [secondsOf(f.at), value(f)])}
-                />
-              ))}
-            </div>
-          )
-        }
-      </Show>
-    </Card>
-  );
-}
-
 export function Activity({ job }: { job: Job }) {
   const versions = useLoad(job.metadata?.generation, (call) => api.jobs.listJobVersions(idOf(job), call));
   const all = happenings(job, versions.data?.items ?? []);
-  const s = job.status;
-  const facts: [string, ComponentChildren][] = [
-    ["Cluster", s?.cluster],
-    ["Flink", s?.flink?.version || job.spec?.flinkVersion],
-    ["Parallelism", s?.flink?.parallelism || job.spec?.parallelism],
-    ["Tasks running", s?.flink?.tasksTotal && `${s.flink.tasksRunning} of ${s.flink.tasksTotal}`],
-    ["Lag", lag(s?.figures)],
-    ["Newest snapshot", <Ago key="at" at={s?.snapshot?.completedAt} />],
-    ["Run", s?.run && `t${s.term}/r${s.run}`],
-  ];
   return (
     <>
-      <dl class="card facts">
-        {facts.map(([name, value]) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>{value || unknown}</dd>
-          </div>
-        ))}
-      </dl>
+      <JobFacts job={job} />
       <Charts job={job} marks={all.flatMap((h) => (h.mark ? { at: secondsOf(h.at), label: h.mark } : []))} />
       <Card title="What happened">
         <ol class="timeline">
