@@ -168,7 +168,7 @@ func idleCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "idle", Short: "Do nothing until SIGTERM, so that `kubectl exec` can restore the hub in its pod", Args: cobra.NoArgs,
 		Run: func(c *cobra.Command, _ []string) {
-			fmt.Fprintln(c.OutOrStdout(), "The hub is not running. Restore it with `kubectl exec`, then set restoreMode=false (docs/operations/hub.md).")
+			fmt.Fprintln(c.OutOrStdout(), "The hub is not running. Restore it with `kubectl exec`, then set restoreMode=false (docs/operations/backup.md).")
 			<-c.Context().Done()
 		},
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
 )
 
-// inHubPod runs waterwheel-hub on the hub's directory, as docs/operations/hub.md does.
+// inHubPod runs waterwheel-hub on the hub's directory, as docs/operations/backup.md does.
 func inHubPod(t *testing.T, stdin []byte, args ...string) string {
 	t.Helper()
 	line := append([]string{"-n", fleet.HubNamespace, "exec", "-i", "waterwheel-hub-0", "-c", "hub", "--", "waterwheel-hub"}, args...)

@@ -14,7 +14,7 @@ import (
 
 // apartMessage is for people, where that was not enough.
 const apartMessage = "The cluster runs jobs that this hub does not know, for example after a restore. They keep running. " +
-	"Apply again all changes made since the backup, and see `waterwheel recover`. Only an operator of that cluster can stop the others (docs/operations/hub.md)"
+	"Apply again all changes made since the backup, and see `waterwheel recover`. Only an operator of that cluster can stop the others (docs/operations/backup.md)"
 
 // compare takes the root of the agent's live rows, at a revision where nothing newer waits for it: at the Hello, and in each
 // Tick. The receiver's goroutine alone calls it, and run before there is one.
