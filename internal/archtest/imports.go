@@ -9,6 +9,9 @@ import (
 // shared are the parts that other parts of the same parent may see.
 var shared = []string{"hub/store", "agent/launcher", "agent/records", "agent/render"}
 
+// adminAPI is above the other parts of the hub: it imports what it calls, and none of them imports it.
+const adminAPI = "hub/admin"
+
 // harnesses bring what tests of a part need and no fake can stand for: a real API server, a real database.
 var harnesses = []string{"e2e/framework/apiserver", "e2e/framework/postgres"}
 
@@ -105,7 +108,7 @@ func forbidsPart(parent, from, to string) string {
 		return ""
 	case to == parent:
 		return "a part does not know its wiring"
-	case part(from) != part(to):
+	case part(from) != part(to) && !under(from, adminAPI):
 		return "parts of one parent meet in its wiring"
 	}
 

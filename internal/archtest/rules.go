@@ -20,6 +20,7 @@ func Rules() []Rule {
 		{"circles", "precedence is the order of a list, not who calls whom", circles},
 		{"ledger", "what is remembered changes in one place", books},
 		{"moves", "one pure function decides a move, and the hub saves its answer", moves},
+		{"admin config", "the admin API imports what it calls; a function field hides who is called", adminFunctionFields},
 		{"package doc", "each package says once, in doc.go, what it is for and what it promises", packageDoc},
 		{"generated", "generated code stands in proto/gen alone", generatedCode},
 		{"main", "main wires and nothing else", mains},

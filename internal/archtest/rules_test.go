@@ -36,6 +36,9 @@ var examples = map[string][]example{
 		{"agent/session/x_test.go", imports("hub/session"), "never each other"},
 		{"hub/session/x.go", imports("hub/jobs"), "parts of one parent meet in its wiring"},
 		{"hub/session/x.go", imports("hub/store"), ""},
+		{"hub/admin/x.go", imports("hub/jobs"), ""},
+		{"hub/admin/x.go", imports("hub"), "a part does not know its wiring"},
+		{"hub/jobs/x.go", imports("hub/admin"), "parts of one parent meet in its wiring"},
 		{"hub/session/x.go", imports("hub/session/frame"), ""},
 		{"hub/session/x.go", imports("hub/sessions"), "parts of one parent"},
 		{"agent/act/x.go", imports("agent/reconcile"), "parts of one parent meet in its wiring"},
@@ -70,6 +73,12 @@ var examples = map[string][]example{
 	"build tags": {
 		{"agent/x_test.go", imports("e2e/framework/apiserver"), "begins with //go:build apiserver"},
 		{"agent/x_test.go", "//go:build apiserver\n\n" + imports("e2e/framework/apiserver"), ""},
+	},
+	"admin config": {
+		{"hub/admin/x.go", "package admin\ntype Config struct{ Pause func() error }", "Config.Pause is a function"},
+		{"hub/admin/x.go", "package admin\ntype pauser func()\ntype Config struct{ Pause pauser }", "Config.Pause is a function"},
+		{"hub/admin/x.go", "package admin\ntype Config struct{ Apply func(); Jobs *jobs.Service }", ""},
+		{"hub/fleet/x.go", "package fleet\ntype Config struct{ Pause func() }", ""},
 	},
 	"moves": {
 		{"hub/x.go", "package x\nimport \"" + module + "/flink/move\"\nvar x = m.Kind == move.Rescue", "move.Rescue is for stored moves"},
