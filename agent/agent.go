@@ -308,7 +308,7 @@ func (a *Agent) facts() session.Facts {
 	}
 	return session.Facts{
 		MemoryTotal: total, MemoryUsed: used, FlinkVersions: slices.Sorted(maps.Keys(versions)),
-		Largest: largest, StateRoot: a.cfg.StateStorage.Root, Tenants: a.cfg.served(),
+		Largest: largest, StateRoot: a.cfg.StateStorage.Root, Tenants: a.cfg.served(), Policy: new(a.cfg.ownerPolicy()),
 	}
 }
 

@@ -1,15 +1,16 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/waterwheel-io/waterwheel/agent/policy"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 )
 
 // PolicyConfig is what the owner of the cluster says about all jobs.
@@ -28,18 +29,32 @@ func (c PolicyConfig) validate() error {
 	return errors.Join(c.Validate(), err)
 }
 
+// ownerPolicy is all that the owner has decided about jobs.
+func (c Config) ownerPolicy() policy.Owner {
+	logsMayLeave := c.Jobs.FailureTexts != TextsClass
+	o := policy.Owner{
+		Lists: c.Jobs.Lists, Root: c.StateStorage.Root, FailureTexts: cmp.Or(c.Jobs.FailureTexts, TextsMasked),
+		Logs: c.Inspect.Logs && logsMayLeave, FlinkUI: c.Inspect.FlinkUI && logsMayLeave,
+	}
+	if k := c.Runtime.Kubernetes; c.Runtime.Kind == kindKubernetes {
+		o.Kubernetes, o.Allow, o.OwnImages, o.TenantRoots = true, k.Jobs.Allow, slices.Sorted(maps.Values(k.Images)), map[string]string{}
+		for _, t := range k.Tenants {
+			if root := t.StateStorage.Root; root != "" && root != o.Root {
+				o.TenantRoots[t.Name] = root
+			}
+		}
+	}
+	return o
+}
+
 // governed adds the owner's policy to what is seen of a job.
 func (a *Agent) governed(look observer, p place) observer {
-	all := policy.Policy{Lists: a.cfg.Jobs.Lists, Source: "configuration"}
-	if a.cfg.Runtime.Kind == kindKubernetes {
-		all.Source, all.OwnImages = "chart", slices.Collect(maps.Values(a.cfg.Runtime.Kubernetes.Images))
-	}
+	all := a.cfg.ownerPolicy()
 	fingerprint := all.Fingerprint()
 	return func(ctx context.Context, o flink.Order, m plan.Memory) (flink.Observed, error) {
 		seen, err := look(ctx, o, m)
-		own := all
-		own.Tenant, own.OwnRoot = o.Tenant, p.stateRoot(o.Tenant)
-		if p.allows != nil {
+		own := all.For(o.Tenant)
+		if p.allows != nil { // it knows the owner's pod templates too
 			own.Also = func(s flink.Spec) error { return p.allows(o.Tenant, s) }
 		}
 		seen.Policy = own

@@ -256,7 +256,7 @@ func (h *Hub) session(clusterUID string) admin.Session {
 	return admin.Session{
 		Up: l.Up, LastSeen: l.LastSeen, AgentVersion: l.AgentVersion, Pending: l.Pending, Resumes: int(l.Resumes),
 		Message: l.Message, MemoryTotal: l.MemoryTotal, MemoryUsed: l.MemoryUsed, FlinkVersions: l.FlinkVersions,
-		Largest: l.Largest, StateRoot: l.StateRoot, Tenants: l.Tenants.Names,
+		Largest: l.Largest, StateRoot: l.StateRoot, Tenants: l.Tenants.Names, Policy: l.Policy,
 	}
 }
 

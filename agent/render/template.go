@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 )
 
 // FlinkContainer is the name of Flink's own container in the pod template of a job, which is for both components.
@@ -101,12 +103,12 @@ func (p Place) checkSources(field string, v corev1.Volume) error {
 // checkObjects refuses a Secret or ConfigMap by its name; empty: none is used.
 func (p Place) checkObjects(field, secret, configMap string) error {
 	switch {
-	case ownSecret.MatchString(secret):
+	case policy.IsOwnSecret(secret):
 		return fmt.Errorf("%s: Secret %q belongs to Waterwheel: name one of your own", field, secret)
 	case secret != "" && !p.allows(AllowSecrets):
-		return forbidden(field, AllowSecrets)
+		return policy.Forbidden(field, AllowSecrets)
 	case configMap != "" && !p.allows(AllowConfigMaps):
-		return forbidden(field, AllowConfigMaps)
+		return policy.Forbidden(field, AllowConfigMaps)
 	}
 	return nil
 }

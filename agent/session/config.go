@@ -12,6 +12,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -48,9 +49,10 @@ type Facts struct {
 	MemoryTotal   int64 // bytes of declared memory; 0: unlimited
 	MemoryUsed    int64
 	FlinkVersions []string
-	Largest       int64        // bytes of the largest process that fits; 0: not known
-	StateRoot     string       // of the state storage
-	Tenants       flink.Served // the same for as long as the agent runs
+	Largest       int64         // bytes of the largest process that fits; 0: not known
+	StateRoot     string        // of the state storage
+	Tenants       flink.Served  // the same for as long as the agent runs
+	Policy        *policy.Owner // likewise; nil: it is not reported
 }
 
 func (f Facts) equal(o Facts) bool {

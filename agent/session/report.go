@@ -13,6 +13,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
@@ -247,8 +248,22 @@ func (s *stream) reportFacts() (sent bool, err error) {
 		MemoryTotal: facts.MemoryTotal, MemoryUsed: facts.MemoryUsed, FlinkVersions: facts.FlinkVersions,
 		LargestProcess: facts.Largest, StateRoot: facts.StateRoot, Tenants: facts.Tenants.Names, OnlyTenants: facts.Tenants.Only,
 	}.Build()
+	if facts.Policy != nil {
+		addPolicy(place, *facts.Policy)
+	}
 
 	return true, s.sendReport(agentv1.Report_builder{Cluster: place}.Build())
+}
+
+// addPolicy adds the owner's policy to a report, unless that gets too large.
+func addPolicy(report *agentv1.ClusterReport, o policy.Owner) {
+	o.Lists = o.WithoutLogins()
+	report.SetPolicy(wire.PolicyToProto(o))
+	report.SetTenantStateRoots(o.TenantRoots)
+	if proto.Size(report) > feed.MaxClusterReport {
+		report.ClearPolicy()
+		report.SetTenantStateRoots(nil)
+	}
 }
 
 func (s *stream) sendReport(frame *agentv1.Report) error {

@@ -138,3 +138,16 @@ func TestSnapshotsStayInTheAllowedStorages(t *testing.T) {
 		s.run("delete job clone --policy cancel")
 	})
 }
+
+func TestDescribeClusterShowsThePolicyWithoutLogins(t *testing.T) {
+	t.Parallel()
+	play(t, func(*flink.Spec) {}, func(s *scenario) {
+		s.own("south", agent.PolicyConfig{
+			Lists:        policy.Lists{Jars: []string{"https://k3y@repo.example.org/flink", "connectors"}, StateRoots: []string{}},
+			FailureTexts: agent.TextsClass,
+		})
+		out, _ := s.run("describe cluster south")
+		s.mentions(strings.Join(strings.Fields(out), " "),
+			"Images: any Jars: https://repo.example.org/flink, connectors State roots: only the cluster's own Failure texts: class Logs: not allowed")
+	})
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 )
 
@@ -143,9 +144,10 @@ type Session struct {
 	MemoryTotal   int64
 	MemoryUsed    int64
 	FlinkVersions []string
-	Largest       int64    // bytes of the largest process that fits; 0: not known
-	StateRoot     string   // of its state storage
-	Tenants       []string // that its agent serves; none: all
+	Largest       int64         // bytes of the largest process that fits; 0: not known
+	StateRoot     string        // of its state storage
+	Tenants       []string      // that its agent serves; none: all
+	Policy        *policy.Owner // nil: not known
 }
 
 // Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.

@@ -57,6 +57,7 @@ func (s *service) showClusterTo(p access.Principal, view *store.View, c store.Cl
 		CertificateExpiresAt: all.GetCertificateExpiresAt(), Message: all.GetMessage(), FlinkVersions: all.GetFlinkVersions(),
 		Labels: c.Labels, Cordoned: c.Cordoned, StateRoot: all.GetStateRoot(), Resumes: all.GetResumes(),
 		Tenants: tenantsSeen(p, c), AgentTenants: seen(p, all.GetAgentTenants()), Rows: clamp(jobs), RowsPending: -1,
+		Policy: showPolicy(s.cfg.Session(c.UID).Policy, tenantsHiddenFrom(p, view)),
 	}
 	if seesAll(p, c) {
 		b.RowsPending, b.MemoryTotal, b.MemoryUsed, b.LargestProcess = all.GetRowsPending(), all.GetMemoryTotal(), all.GetMemoryUsed(), all.GetLargestProcess()

@@ -11,6 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
@@ -41,6 +42,7 @@ type Live struct {
 	Largest       int64  // bytes of the largest process that fits; 0: not known
 	StateRoot     string // of its state storage
 	Tenants       flink.Served
+	Policy        *policy.Owner // never changed; nil: not known
 }
 
 // NotKnown stands for a number that nobody can tell.

@@ -117,7 +117,7 @@ func (sn *session) report(r *agentv1.Report, now time.Time) error {
 			l.MemoryTotal, l.MemoryUsed = max(0, c.GetMemoryTotal()), max(0, c.GetMemoryUsed())
 			l.FlinkVersions = versions(c.GetFlinkVersions())
 			l.Largest, l.StateRoot = max(0, c.GetLargestProcess()), bounded(c.GetStateRoot(), rootText)
-			l.Tenants = served(c)
+			l.Tenants, l.Policy = served(c), ownerPolicy(c)
 		})
 	}
 	sn.figures(r.GetFigures(), now)

@@ -28,6 +28,8 @@ const (
 	MaxUnacked  = 1 << 20   // bytes of Deltas that may wait for their ack
 	MaxSpec     = 256 << 10 // bytes of one spec
 
+	MaxClusterReport = 128 << 10 // bytes of a ClusterReport that has the owner's policy
+
 	HeartbeatEvery = time.Second
 
 	TickEvery = 30 * time.Second

@@ -3128,16 +3128,18 @@ func (b0 Decision_builder) Build() *Decision {
 }
 
 type ClusterReport struct {
-	state                     protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_MemoryTotal    int64                  `protobuf:"varint,1,opt,name=memory_total,json=memoryTotal"`
-	xxx_hidden_MemoryUsed     int64                  `protobuf:"varint,2,opt,name=memory_used,json=memoryUsed"`
-	xxx_hidden_FlinkVersions  []string               `protobuf:"bytes,3,rep,name=flink_versions,json=flinkVersions"`
-	xxx_hidden_LargestProcess int64                  `protobuf:"varint,4,opt,name=largest_process,json=largestProcess"`
-	xxx_hidden_StateRoot      string                 `protobuf:"bytes,5,opt,name=state_root,json=stateRoot"`
-	xxx_hidden_Tenants        []string               `protobuf:"bytes,6,rep,name=tenants"`
-	xxx_hidden_OnlyTenants    bool                   `protobuf:"varint,7,opt,name=only_tenants,json=onlyTenants"`
-	unknownFields             protoimpl.UnknownFields
-	sizeCache                 protoimpl.SizeCache
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_MemoryTotal      int64                  `protobuf:"varint,1,opt,name=memory_total,json=memoryTotal"`
+	xxx_hidden_MemoryUsed       int64                  `protobuf:"varint,2,opt,name=memory_used,json=memoryUsed"`
+	xxx_hidden_FlinkVersions    []string               `protobuf:"bytes,3,rep,name=flink_versions,json=flinkVersions"`
+	xxx_hidden_LargestProcess   int64                  `protobuf:"varint,4,opt,name=largest_process,json=largestProcess"`
+	xxx_hidden_StateRoot        string                 `protobuf:"bytes,5,opt,name=state_root,json=stateRoot"`
+	xxx_hidden_Tenants          []string               `protobuf:"bytes,6,rep,name=tenants"`
+	xxx_hidden_OnlyTenants      bool                   `protobuf:"varint,7,opt,name=only_tenants,json=onlyTenants"`
+	xxx_hidden_Policy           *v1.OwnerPolicy        `protobuf:"bytes,8,opt,name=policy"`
+	xxx_hidden_TenantStateRoots map[string]string      `protobuf:"bytes,9,rep,name=tenant_state_roots,json=tenantStateRoots" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *ClusterReport) Reset() {
@@ -3214,6 +3216,20 @@ func (x *ClusterReport) GetOnlyTenants() bool {
 	return false
 }
 
+func (x *ClusterReport) GetPolicy() *v1.OwnerPolicy {
+	if x != nil {
+		return x.xxx_hidden_Policy
+	}
+	return nil
+}
+
+func (x *ClusterReport) GetTenantStateRoots() map[string]string {
+	if x != nil {
+		return x.xxx_hidden_TenantStateRoots
+	}
+	return nil
+}
+
 func (x *ClusterReport) SetMemoryTotal(v int64) {
 	x.xxx_hidden_MemoryTotal = v
 }
@@ -3242,6 +3258,25 @@ func (x *ClusterReport) SetOnlyTenants(v bool) {
 	x.xxx_hidden_OnlyTenants = v
 }
 
+func (x *ClusterReport) SetPolicy(v *v1.OwnerPolicy) {
+	x.xxx_hidden_Policy = v
+}
+
+func (x *ClusterReport) SetTenantStateRoots(v map[string]string) {
+	x.xxx_hidden_TenantStateRoots = v
+}
+
+func (x *ClusterReport) HasPolicy() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Policy != nil
+}
+
+func (x *ClusterReport) ClearPolicy() {
+	x.xxx_hidden_Policy = nil
+}
+
 type ClusterReport_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3255,6 +3290,10 @@ type ClusterReport_builder struct {
 	// The agent takes jobs of these tenants only, if only_tenants is set.
 	Tenants     []string
 	OnlyTenants bool
+	// Absent: the agent is older, or its lists are too long.
+	Policy *v1.OwnerPolicy
+	// With policy: the roots that tenants have instead of state_root.
+	TenantStateRoots map[string]string
 }
 
 func (b0 ClusterReport_builder) Build() *ClusterReport {
@@ -3268,6 +3307,8 @@ func (b0 ClusterReport_builder) Build() *ClusterReport {
 	x.xxx_hidden_StateRoot = b.StateRoot
 	x.xxx_hidden_Tenants = b.Tenants
 	x.xxx_hidden_OnlyTenants = b.OnlyTenants
+	x.xxx_hidden_Policy = b.Policy
+	x.xxx_hidden_TenantStateRoots = b.TenantStateRoots
 	return m0
 }
 
@@ -4579,7 +4620,7 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xff\x02\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xff\x02\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
@@ -4717,7 +4758,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\bDecision\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
-	"\x04text\x18\x03 \x01(\tR\x04text\"\xff\x01\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"\xe6\x03\n" +
 	"\rClusterReport\x12!\n" +
 	"\fmemory_total\x18\x01 \x01(\x03R\vmemoryTotal\x12\x1f\n" +
 	"\vmemory_used\x18\x02 \x01(\x03R\n" +
@@ -4727,7 +4768,12 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
 	"state_root\x18\x05 \x01(\tR\tstateRoot\x12\x18\n" +
 	"\atenants\x18\x06 \x03(\tR\atenants\x12!\n" +
-	"\fonly_tenants\x18\a \x01(\bR\vonlyTenants\"0\n" +
+	"\fonly_tenants\x18\a \x01(\bR\vonlyTenants\x128\n" +
+	"\x06policy\x18\b \x01(\v2 .waterwheel.flink.v1.OwnerPolicyR\x06policy\x12f\n" +
+	"\x12tenant_state_roots\x18\t \x03(\v28.waterwheel.agent.v1.ClusterReport.TenantStateRootsEntryR\x10tenantStateRoots\x1aC\n" +
+	"\x15TenantStateRootsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"0\n" +
 	"\bLeaseAsk\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\"\x9b\x01\n" +
@@ -4821,7 +4867,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\tSyncProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_sync_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
+var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
 var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(RowKind)(0),                  // 0: waterwheel.agent.v1.RowKind
 	(Mode)(0),                     // 1: waterwheel.agent.v1.Mode
@@ -4862,13 +4908,15 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*Refusal)(nil),               // 36: waterwheel.agent.v1.Refusal
 	nil,                           // 37: waterwheel.agent.v1.Order.LabelsEntry
 	nil,                           // 38: waterwheel.agent.v1.Order.AnnotationsEntry
-	(*Call)(nil),                  // 39: waterwheel.agent.v1.Call
-	(*v1.JobSpec)(nil),            // 40: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 41: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 42: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 43: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 44: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 45: waterwheel.flink.v1.JobStatus
+	nil,                           // 39: waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	(*Call)(nil),                  // 40: waterwheel.agent.v1.Call
+	(*v1.JobSpec)(nil),            // 41: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 42: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 43: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 44: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 45: waterwheel.flink.v1.Figures
+	(*v1.JobStatus)(nil),          // 46: waterwheel.flink.v1.JobStatus
+	(*v1.OwnerPolicy)(nil),        // 47: waterwheel.flink.v1.OwnerPolicy
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	14, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
@@ -4883,22 +4931,22 @@ var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	32, // 9: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
 	33, // 10: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
 	35, // 11: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
-	39, // 12: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
+	40, // 12: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
 	8,  // 13: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
 	0,  // 14: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
 	37, // 15: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	40, // 16: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	41, // 16: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
 	13, // 17: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	41, // 18: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	42, // 19: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	42, // 18: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	43, // 19: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
 	38, // 20: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
 	11, // 21: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
 	12, // 22: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
 	12, // 23: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
-	40, // 24: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	41, // 25: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
-	43, // 26: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	40, // 27: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	41, // 24: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	42, // 25: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	44, // 26: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	41, // 27: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
 	7,  // 28: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
 	9,  // 29: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
 	7,  // 30: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
@@ -4908,30 +4956,32 @@ var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	21, // 34: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
 	22, // 35: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
 	19, // 36: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	44, // 37: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	45, // 38: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	43, // 39: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	7,  // 40: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	23, // 41: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 42: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	26, // 43: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 44: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 45: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	28, // 46: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 47: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 48: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	31, // 49: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 50: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 51: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	34, // 52: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 53: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 54: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 55: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	55, // [55:56] is the sub-list for method output_type
-	54, // [54:55] is the sub-list for method input_type
-	54, // [54:54] is the sub-list for extension type_name
-	54, // [54:54] is the sub-list for extension extendee
-	0,  // [0:54] is the sub-list for field type_name
+	45, // 37: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	46, // 38: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	44, // 39: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	47, // 40: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	39, // 41: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	7,  // 42: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	23, // 43: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 44: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	26, // 45: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 46: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 47: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	28, // 48: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 49: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 50: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	31, // 51: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 52: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 53: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	34, // 54: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 55: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 56: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 57: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	57, // [57:58] is the sub-list for method output_type
+	56, // [56:57] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -4963,7 +5013,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_sync_proto_rawDesc), len(file_waterwheel_agent_v1_sync_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   35,
+			NumMessages:   36,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

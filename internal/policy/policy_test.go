@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/waterwheel-io/waterwheel/agent/policy"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 )
 
 func of(lists policy.Lists) policy.Policy {

@@ -7,8 +7,6 @@ import (
 	"regexp"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
@@ -17,7 +15,7 @@ import (
 type job struct {
 	flink.Spec
 
-	pod     corev1.PodSpec
+	pod     podSpec
 	steps   []sql.Step
 	options []setting         // of spec.flinkConfiguration and of SET
 	values  map[string]string // of the variables that the spec itself sets
@@ -31,7 +29,7 @@ var variable = regexp.MustCompile(`\$\([^()]*\)`)
 func read(s flink.Spec) (job, error) {
 	j := job{Spec: s, values: map[string]string{flink.EnvFiles: flinkHome + "/files"}}
 	if s.PodTemplate != "" {
-		var t corev1.PodTemplateSpec
+		var t podTemplate
 		if err := json.Unmarshal([]byte(s.PodTemplate), &t); err != nil {
 			return j, fmt.Errorf("spec.podTemplate: is no pod template of Kubernetes: %w", err)
 		}
@@ -44,7 +42,7 @@ func read(s flink.Spec) (job, error) {
 	}
 	for _, c := range j.pod.Containers {
 		for _, e := range c.Env {
-			if e.ValueFrom == nil || e.ValueFrom.SecretKeyRef == nil {
+			if e.ValueFrom.SecretKeyRef == nil {
 				// Its value can come from other variables or from annotations. The slash keeps it from passing as a login.
 				j.values[e.Name] = "$(" + e.Name + ")/"
 			}

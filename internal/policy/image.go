@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
-	corev1 "k8s.io/api/core/v1"
 )
 
 func (p Policy) checkImages(j job) error {
@@ -17,7 +16,7 @@ func (p Policy) checkImages(j job) error {
 	}
 	for _, list := range []struct {
 		name       string
-		containers []corev1.Container
+		containers []container
 	}{{"initContainers", j.pod.InitContainers}, {"containers", j.pod.Containers}} {
 		for _, c := range list.containers {
 			if !p.allowsImage(c.Image) {

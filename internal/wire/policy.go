@@ -1,0 +1,43 @@
+package wire
+
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/internal/policy"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+// PolicyToProto writes the policy of a cluster's owner, without the state roots that the cluster gives to tenants.
+func PolicyToProto(o policy.Owner) *flinkv1.OwnerPolicy {
+	return flinkv1.OwnerPolicy_builder{
+		Kubernetes: o.Kubernetes, OwnImages: slices.Clone(o.OwnImages), Allow: allowListToProto(o.Allow),
+		Images: allowListToProto(o.Images), Jars: allowListToProto(o.Jars), StateRoots: allowListToProto(o.StateRoots),
+		FailureTexts: o.FailureTexts, Logs: o.Logs, FlinkUi: o.FlinkUI,
+	}.Build()
+}
+
+// PolicyFromProto reads what PolicyToProto wrote.
+func PolicyFromProto(p *flinkv1.OwnerPolicy) policy.Owner {
+	return policy.Owner{
+		Kubernetes: p.GetKubernetes(), OwnImages: slices.Clone(p.GetOwnImages()), Allow: allowListFromProto(p.GetAllow()),
+		Lists: policy.Lists{
+			Images: allowListFromProto(p.GetImages()), Jars: allowListFromProto(p.GetJars()), StateRoots: allowListFromProto(p.GetStateRoots()),
+		},
+		FailureTexts: p.GetFailureTexts(), Logs: p.GetLogs(), FlinkUI: p.GetFlinkUi(),
+	}
+}
+
+// A nil list allows everything and an empty one nothing, so both directions keep them apart.
+func allowListToProto(list []string) *flinkv1.AllowList {
+	if list == nil {
+		return nil
+	}
+	return flinkv1.AllowList_builder{Entries: slices.Clone(list)}.Build()
+}
+
+func allowListFromProto(p *flinkv1.AllowList) []string {
+	if p == nil {
+		return nil
+	}
+	return append([]string{}, p.GetEntries()...)
+}
