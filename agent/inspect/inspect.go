@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/secret"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
@@ -155,7 +156,7 @@ func (in *Inspector) Answer(ctx context.Context, call *agentv1.Call, to func(*ag
 		return
 	}
 	r, _ := errors.AsType[refusal](err)
-	text := joblog.Printable(secret.Mask(in.cfg.Secrets.Mask(call.GetJobUid(), err.Error())))
+	text := printable.Line(secret.Mask(in.cfg.Secrets.Mask(call.GetJobUid(), err.Error())))
 	_ = send(agentv1.AnswerRequest_builder{Failure: agentv1.Failure_builder{Kind: r.kind, Text: text}.Build()}) // the reader is gone
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/secret"
-	"github.com/waterwheel-io/waterwheel/internal/joblog"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 )
 
 // maxLine is where a line is cut, in bytes.
@@ -61,7 +61,7 @@ func (w *lines) add(line string) {
 		w.key = strings.Contains(line, "-----BEGIN") && keyBegins.MatchString(line) && !strings.Contains(line, "-----END")
 		line = w.mask(line)
 	}
-	w.out = append(append(append(w.out, w.prefix...), joblog.Printable(line)...), '\n')
+	w.out = append(append(append(w.out, w.prefix...), printable.Line(line)...), '\n')
 }
 
 func (w *lines) flush() error {

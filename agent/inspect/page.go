@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/secret"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
@@ -32,7 +33,7 @@ func (in *Inspector) page(ctx context.Context, j job, asked string, send sender)
 	if err != nil {
 		return err
 	}
-	head := agentv1.PageHead_builder{Status: int32(min(p.status, 999)), ContentType: joblog.Printable(p.contentType)}
+	head := agentv1.PageHead_builder{Status: int32(min(p.status, 999)), ContentType: printable.Line(p.contentType)}
 	if err := send(agentv1.AnswerRequest_builder{Page: head.Build()}); err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
@@ -129,7 +130,7 @@ func agentFailure(t target, f *agentv1.Failure) error {
 }
 
 // sentenceOf bounds a text of an agent, and makes it safe to print.
-func sentenceOf(text string) string { return joblog.Printable(text[:min(len(text), agentText)]) }
+func sentenceOf(text string) string { return printable.Line(text[:min(len(text), agentText)]) }
 
 func logQuery(req *adminv1.StreamLogsRequest) (*agentv1.LogQuery, error) {
 	var faults []flink.Fault
@@ -211,7 +212,7 @@ func passLines(next func() (*agentv1.AnswerRequest, error), send func(adminv1.St
 		}
 		var m adminv1.StreamLogsResponse_builder
 		for line := range strings.Lines(string(part.GetData())) {
-			m.Lines = append(m.Lines, joblog.Printable(strings.TrimSuffix(line, "\n")))
+			m.Lines = append(m.Lines, printable.Line(strings.TrimSuffix(line, "\n")))
 		}
 		if err := send(m); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 )
 
 // The formats of a webhook.
@@ -99,6 +100,8 @@ func title(tenant string, e store.Event) string {
 
 var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
+func slackText(text string) string { return slackEscaper.Replace(printable.Lines(text)) }
+
 // slackMessage puts all texts into plain_text, in which Slack makes no mention, link or formatting.
 func slackMessage(tenant string, e store.Event) map[string]any {
 	head, by, more := title(tenant, e), "", ""
@@ -119,10 +122,10 @@ func slackMessage(tenant string, e store.Event) map[string]any {
 	var blocks []any
 	for _, text := range []string{head, cmp.Or(e.Message, e.Reason), by, more} {
 		if text != "" {
-			plain := map[string]any{"type": "plain_text", "emoji": false, "text": cut(slackEscaper.Replace(text), maxSlackText)}
+			plain := map[string]any{"type": "plain_text", "emoji": false, "text": cut(slackText(text), maxSlackText)}
 			blocks = append(blocks, map[string]any{"type": "section", "text": plain})
 		}
 	}
 
-	return map[string]any{"text": slackEscaper.Replace(head), "blocks": blocks, "mrkdwn": false, "unfurl_links": false, "unfurl_media": false}
+	return map[string]any{"text": slackText(head), "blocks": blocks, "mrkdwn": false, "unfurl_links": false, "unfurl_media": false}
 }

@@ -120,6 +120,16 @@ func TestAPrivateRootCountsOnlyIfItIsConfigured(t *testing.T) {
 	}
 }
 
+func TestSlackGetsControlAndDirectionCharactersWrittenOut(t *testing.T) {
+	e := store.Event{Type: jobStopped, Job: "clicks", Cluster: "north", By: "user/\u2066ann", Message: "\x1b[2J \u202eevil שלום"}
+	body, _, err := encode(store.Webhook{Tenant: "acme", Format: slack}, e, "td")
+	for _, want := range []string{`By user/\\u2066ann`, `\\x1b[2J \\u202eevil שלום`} {
+		if err != nil || !strings.Contains(string(body), want) {
+			t.Errorf("%q lacks %s: %v", body, want, err)
+		}
+	}
+}
+
 func TestTextsStayTextInSlack(t *testing.T) {
 	e := store.Event{Type: jobStopped, Job: "clicks", Cluster: "north", By: "user/<@U1>", Message: "<!channel> <https://example.net|click> " + strings.Repeat("&", maxMessage)}
 	body, _, err := encode(store.Webhook{Tenant: "acme", Format: slack}, e, "td")

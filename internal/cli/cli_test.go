@@ -438,8 +438,8 @@ func TestWatchOutlastsAHubThatIsAwayForAMoment(t *testing.T) {
 
 func TestWhatAnAgentWroteDoesNotCommandTheTerminal(t *testing.T) {
 	for in, want := range map[string]string{
-		"a\x1b[2J\r\nb\x07\x00c\u009bd": "a [2J b c d",
-		"from\u202eevil\u2066":          "from evil",
+		"a\x1b[2J\r\nb\x07\x00c\u009bd": `a\x1b[2J b\x07\x00c\x9bd`,
+		"from\u202eevil\u2066":          `from\u202eevil\u2066`,
 		"  Läuft seit 12:03, schön  ":   "Läuft seit 12:03, schön",
 	} {
 		if got := oneLine(in); got != want {

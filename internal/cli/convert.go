@@ -64,7 +64,7 @@ func sayConverted(cmd *cobra.Command, r convert.Result) {
 		fmt.Fprintf(cmd.OutOrStdout(), "%s", j.YAML())
 		for _, n := range j.Notes {
 			if n.To {
-				cmd.PrintErrf("job/%s: %s\n", oneLine(j.Name), n)
+				cmd.PrintErrf("job/%s: %s\n", oneLine(j.Name), asText(n.String()))
 			}
 		}
 	}

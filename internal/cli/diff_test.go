@@ -25,7 +25,7 @@ func TestDiffShowsWhatApplyWouldDo(t *testing.T) {
 		t.Errorf("exit %d\n%s%s", got.code, got.out, got.err)
 	}
 	got := f.do(t.Context(), strings.Replace(goodManifest, "parallelism: 2", "parallelism: 3", 1), "diff", "-f", "-")
-	if want := "job/fresh would change\n  spec.image: (none) -> new [31m\n  The job restarts.\n"; got.code != ExitError || got.out != want {
+	if want := "job/fresh would change\n  spec.image: (none) -> new\\x1b[31m\n  The job restarts.\n"; got.code != ExitError || got.out != want {
 		t.Errorf("exit %d\n%q%s", got.code, got.out, got.err)
 	}
 }

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode"
 
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connectproto"
 
 	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/manifest"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
@@ -78,23 +78,14 @@ func isExit(err error) bool {
 	return ok
 }
 
-// oneLine is a text for people on one line. Much of it was written by agents and jobs in somebody else's cluster: what
-// would command the terminal, or turn the line around, is left out.
+// oneLine is a text for people on one line, with its control and direction characters written out.
 func oneLine(s string) string {
-	return strings.Join(strings.FieldsFunc(s, func(r rune) bool {
-		return unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r)
-	}), " ")
+	breaksAsSpaces := strings.ReplaceAll(strings.ReplaceAll(s, "\r\n", " "), "\n", " ")
+	return strings.Join(strings.Fields(printable.Line(breaksAsSpaces)), " ")
 }
 
-// asText keeps the lines of a text, and has a space in place of all else that would command the terminal.
-func asText(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r != '\n' && r != '\t' && unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
-			return ' '
-		}
-		return r
-	}, s)
-}
+// asText is oneLine for a text that keeps its lines and its indents.
+func asText(s string) string { return printable.Lines(s) }
 
 // explain turns an error of a call into one that says what to do.
 func (h *hub) explain(ctx context.Context, err error) error {

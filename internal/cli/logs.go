@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
@@ -95,7 +96,7 @@ func printLogs(cmd *cobra.Command, h *hub, req *adminv1.StreamLogsRequest) error
 			cmd.PrintErrln(oneLine(fmt.Sprintf("%s of run %s in cluster %s. %s", s.GetProcess(), s.GetRun(), s.GetCluster(), s.GetNote())))
 		}
 		for _, line := range m.GetLines() {
-			fmt.Fprintln(out, joblog.Printable(line))
+			fmt.Fprintln(out, printable.Line(line))
 		}
 		if err := out.Flush(); err != nil {
 			return err

@@ -1,2 +1,2 @@
-// Package joblog describes the output of a job's processes, and makes its lines safe to print.
+// Package joblog describes the output of a job's processes.
 package joblog

@@ -4,10 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -54,28 +51,4 @@ func (l Log) Process() string {
 		return "JobManager"
 	}
 	return fmt.Sprintf("TaskManager %d", l.TaskManager)
-}
-
-// Printable writes out all that could command a terminal or reorder a line, such as \x1b. Tabs stay. Its result is valid
-// UTF-8, and does not change in a second call.
-func Printable(line string) string {
-	if utf8.ValidString(line) && !strings.ContainsFunc(line, commands) {
-		return line
-	}
-	var b strings.Builder
-	for _, r := range strings.ToValidUTF8(line, "\uFFFD") {
-		switch {
-		case !commands(r):
-			b.WriteRune(r)
-		case r <= unicode.MaxLatin1:
-			fmt.Fprintf(&b, `\x%02x`, r)
-		default:
-			fmt.Fprintf(&b, `\u%04x`, r)
-		}
-	}
-	return b.String()
-}
-
-func commands(r rune) bool {
-	return r != '\t' && unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -286,6 +288,25 @@ func TestWrittenFormsAreReadBackTheSame(t *testing.T) {
 		docs, err := jobs().Read("f", theirs)
 		if err != nil || len(docs) != 1 || !proto.Equal(want, docs[0].Value) {
 			t.Fatalf("protobuf's form: %v\n%s", err, theirs)
+		}
+	})
+}
+
+func TestControlAndDirectionCharactersAreWrittenAsEscapesOfTheFormat(t *testing.T) {
+	piece := rapid.SampledFrom([]string{"SELECT 1", "\n", "\r", " ", `\`, "\x1b[2J", "\u009b", "\u202e", "\u2066", "\u200f", "\u2028", "שלום", "👩\u200d💻"})
+	rapid.Check(t, func(t *rapid.T) {
+		text := strings.Join(rapid.SliceOfN(piece, 1, 8).Draw(t, "text"), "")
+		want := flinkv1.Job_builder{
+			ApiVersion: "waterwheel.dev/v1", Kind: "Job",
+			Spec: flinkv1.JobSpec_builder{Sql: text, Jar: flinkv1.Jar_builder{Args: []string{text}}.Build(), FlinkConfiguration: map[string]string{text: text}}.Build(),
+		}.Build()
+		for _, out := range [][]byte{JSON(want), YAML(want)} {
+			if bytes.ContainsFunc(bytes.ReplaceAll(out, []byte("\n"), nil), printable.MustEscape) {
+				t.Fatalf("%q is written as %q", text, out)
+			}
+			if docs, err := jobs().Read("f", out); err != nil || len(docs) != 1 || !proto.Equal(want, docs[0].Value) {
+				t.Fatalf("%q is not read back from %q: %v", text, out, err)
+			}
 		}
 	})
 }

@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 )
 
 // JSON writes a message, indented, with a newline at its end.
@@ -231,6 +233,9 @@ func plainOrQuoted(s string) string {
 	return quote(s)
 }
 
+// A reader of YAML can drop these, or take them for white space.
+const noBreakSpace, byteOrderMark = 0xa0, 0xfeff
+
 // quote writes a text in double quotes, alike in JSON and YAML.
 func quote(s string) string {
 	var b strings.Builder
@@ -244,7 +249,7 @@ func quote(s string) string {
 			b.WriteString(`\n`)
 		case r == '\t':
 			b.WriteString(`\t`)
-		case r < ' ' || r >= 0x7f && r <= 0xa0 || r == 0x2028 || r == 0x2029 || r == 0xfeff:
+		case printable.MustEscape(r), r == noBreakSpace, r == byteOrderMark:
 			fmt.Fprintf(&b, `\u%04x`, r)
 		default:
 			b.WriteRune(r)

@@ -17,6 +17,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/records"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 )
 
 // Sizes that keep an object below what the API server's store takes (1.5 MiB), whatever a job's order is.
@@ -159,7 +160,7 @@ func show(st flink.Status) shown {
 		Term: st.Term, Run: st.Run, TermRun: fmt.Sprintf("%d/%d", st.Term, st.Run), FlinkJobID: st.Flink.JobID,
 	}
 	if !st.Snapshot.IsZero() {
-		s.Snapshot = &shownSnapshot{Path: st.Snapshot.Path, Kind: st.Snapshot.Kind}
+		s.Snapshot = &shownSnapshot{Path: printable.Line(st.Snapshot.Path), Kind: st.Snapshot.Kind}
 		if !st.Snapshot.CompletedAt.IsZero() {
 			s.Snapshot.CompletedAt = new(metav1.NewTime(st.Snapshot.CompletedAt.UTC().Truncate(time.Second)))
 		}
@@ -174,7 +175,9 @@ func show(st flink.Status) shown {
 	return s
 }
 
+// clip is a message for people who read the object.
 func clip(s string) string {
+	s = printable.Lines(s)
 	if len(s) <= messages {
 		return s
 	}
