@@ -40,7 +40,7 @@ func (f Fence) Equal(o Fence) bool {
 // Sentences say why a failover could write output twice or lose it. None: it cannot.
 func (f Fence) Sentences() (all []string) {
 	if !f.Known() {
-		return []string{"No run of the job has reported a fence. Its agent may be older."}
+		return []string{"Not known whether the job has a fence: no run in its cluster has reported that."}
 	}
 	for _, l := range f.Limits {
 		all = append(all, f.sentenceWithSinks(l))

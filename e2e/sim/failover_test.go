@@ -31,7 +31,10 @@ func TestADeadClusterIsFailedOverByItself(t *testing.T) {
 		if took := next.At.Sub(lastSign); took < silence || took > silence+15*time.Second || died.Sub(lastSign) > 11*time.Second {
 			f.t.Errorf("the job starts after %s, from %s", took, next.File.Path)
 		}
-		f.shows("audit j", "job.rescue", "to south, automatically: silent for 2m")
+		f.shows("audit j", "job.failover", "job.witness", "to south, automatically: silent for 2m", "!rescue", "!job.move ", "!trial")
+		f.shows("audit j -o json", "job.rescue")
+		f.shows("describe move j", "Failover from north to south", "at most ")
+		f.shows("get moves", "Failover", "≤")
 		r.got("all", "cluster.lost cluster/north", "failover.started job/j hub", "failover.completed job/j hub")
 
 		f.powerOn("north")
@@ -318,11 +321,11 @@ func TestAJobWithLimitsNeedsAPerson(t *testing.T) {
 		name, class, why, fence string
 		older, upgraded         bool
 	}{
-		{"older agent", sim.Works, "Its agent may be older", "Not fenced.", true, false},
-		{"older run", sim.Works, "An older agent started the job's Flink", "Not fenced.", true, true},
-		{"sink", sim.Prints, "Sinks without transactions write rows again after a failover: print.", " Fenced.", false, false},
-		{"open file", sim.KeepsFileOpen, "can damage it after a failover: files. Roll at each checkpoint", " Fenced.", false, false},
-		{"unknown sink", sim.WritesToLake, "Not known whether a sink is exact in a failover", " Fenced.", false, false},
+		{"older agent", sim.Works, "Not known whether the job has a fence", "!It has a fence.", true, false},
+		{"older run", sim.Works, "An older agent started the job's Flink", "!It has a fence.", true, true},
+		{"sink", sim.Prints, "Sinks without transactions write rows again after a failover: print.", "It has a fence.", false, false},
+		{"open file", sim.KeepsFileOpen, "can damage it after a failover: files. Roll at each checkpoint", "It has a fence.", false, false},
+		{"unknown sink", sim.WritesToLake, "Not known whether a sink is exact in a failover", "It has a fence.", false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			withTenants(t, func(fl *fleet) {
@@ -380,7 +383,7 @@ func TestAClusterThatCannotFenceGetsNoJobByItself(t *testing.T) {
 				sleep(10 * time.Minute)
 				f.stays("j")
 				f.has("j", flink.ConditionFailoverWaits, c.why)
-				f.plans("north", "Not fenced.", "Cluster south cannot fence the job", "runs twice")
+				f.plans("north", "!It has a fence.", "Cluster south cannot fence the job", "runs twice")
 				f.run("failover north --confirm-it-is-down")
 				f.runsIn("j", "south")
 			})
@@ -405,6 +408,25 @@ func TestAutomaticFailoverMeetsAMove(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestATargetThatDiesAtTheStartIsNotTakenForAnOlderAgent(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.join("west")
+		f.start("j", "north")
+		f.powerOff("north")
+		sleep(10 * time.Second)
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.until("south is told to start the job", func() bool { return f.job("j").GetStatus().GetMove().GetPhase() == "Starting" })
+		f.link("south").Cut()
+		f.powerOff("south")
+		f.rest()
+		f.shows("why j", "!older")
+		f.shows("dr j", "unknown", "Not known whether the job has a fence", "!older")
+		f.plans("south --to west", "Not known whether the job has a fence", "can run twice", "!older", "!has a fence. ")
+		f.shows("failover south --to west --confirm-it-is-down", "job/j runs in west")
+		f.runsIn("j", "west")
+	})
 }
 
 func TestAutomaticFailoverKeepsARollback(t *testing.T) {

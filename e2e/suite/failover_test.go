@@ -50,7 +50,7 @@ func waitWitness(t *testing.T, env *framework.Env, job *framework.Job, want stri
 		plan, _ := env.Client.Run(ctx, "", "failover", env.Clusters[0], "--to", env.Clusters[1]) // fails, since it is not confirmed
 		job.Refresh(t)
 		witnessed := strings.HasPrefix(job.Status.Failover.Sign, want) && strings.Contains(plan, job.Name+": "+want)
-		return framework.Unless(witnessed && strings.Contains(plan, ". Fenced. "), nil, "the plan is: %s", plan)
+		return framework.Unless(witnessed && strings.Contains(plan, ". It has a fence. "), nil, "the plan is: %s", plan)
 	})
 }
 

@@ -185,7 +185,7 @@ func TestLimitsComeFromTheRunBeforeTheSpec(t *testing.T) {
 		{fit, flink.Fence{On: true, SinksChecked: true}, ""},
 		{fit, flink.Fence{On: true}, "an older agent did not check"},
 		{fit, flink.Fence{On: true, SinksChecked: true, Limits: []flink.Limit{flink.LimitCommitsAtEnd}}, "written twice. Use a source"},
-		{fit, flink.Fence{}, "No run of the job has reported a fence"},
+		{fit, flink.Fence{}, "Not known whether the job has a fence"},
 		{fit, flink.Fence{On: true, SinksChecked: true, Repeating: []string{"a", "b"}}, "again after a failover: a, b."},
 		{fit, flink.Fence{Limits: []flink.Limit{"OfALaterAgent"}}, "this hub does not know"},
 		{stateless, flink.Fence{}, "upgradeMode stateless"},

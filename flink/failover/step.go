@@ -121,11 +121,11 @@ func (w *Witness) needless(wanted bool) string {
 	switch {
 	case w == nil:
 	case w.Outdated:
-		return "the job or the watching cluster has changed"
+		return "the job or the witness's cluster has changed"
 	case w.ByHub && !wanted:
 		return "the job needs no automatic failover"
 	case w.ByHub && w.ReadsCopy:
-		return "the watching cluster reads a copy of the state storage"
+		return "the witness's cluster reads a copy of the state storage"
 	}
 	return ""
 }

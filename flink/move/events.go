@@ -24,7 +24,6 @@ func (e Advance) decide(d *draft) {
 		d.writes.Note += ": " + next.Why
 	}
 	if e.Check {
-		d.writes.Note = "trial: " + d.writes.Note
 		d.carryOutCheck(next.read())
 		return
 	}

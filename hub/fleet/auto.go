@@ -132,7 +132,7 @@ func (f *Fleet) takeStep(ctx context.Context, j store.Job, step failover.Step) {
 	case failover.TakeOver:
 		err := f.Watches.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, step.Why)
 		if _, refused := errors.AsType[*flink.Invalid](err); !f.did(j, err) && refused { // such as by a cordon since the watch began
-			f.standDown(ctx, j, "the watching cluster may no longer take the job")
+			f.standDown(ctx, j, "the witness's cluster may no longer take the job")
 		}
 	case failover.Nothing, failover.StartWitness:
 	}

@@ -95,8 +95,12 @@ func (f *Fleet) rescued(j store.Job, p place.Planned, fence flink.Fence, to stri
 	if p.Fenced {
 		return append(out, fmt.Sprintf("If %s still runs the job, the fence stops it there.", p.From))
 	}
-	return append(out, fmt.Sprintf("If %s still runs and only cannot reach the hub, the job runs twice until the connection is back. "+
-		"Then sinks with transactions write twice too.", p.From))
+	runs := "runs"
+	if !fence.Known() {
+		runs = "can run"
+	}
+	return append(out, fmt.Sprintf("If %s still runs and only cannot reach the hub, the job %s twice until the connection is back. "+
+		"Then sinks with transactions write twice too.", p.From, runs))
 }
 
 // Preview says what the move of a job would mean.

@@ -77,7 +77,7 @@ func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 			continue
 		}
 		isCheck := i == 1
-		next, due, err := s.decideIfDue(ctx, uid, cmp.Or(m.By, "hub"), "job.move", move.Advance{Check: isCheck})
+		next, due, err := s.decideIfDue(ctx, uid, cmp.Or(m.By, "hub"), verbOfStep(*m, isCheck), move.Advance{Check: isCheck})
 		if err != nil {
 			return false, err
 		}
@@ -89,6 +89,19 @@ func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 		}
 	}
 	return false, nil
+}
+
+// verbOfStep is the audit log's verb for a later step: that of the request which began it.
+func verbOfStep(m move.Move, isCheck bool) string {
+	switch {
+	case m.IsFailover():
+		return "job.rescue"
+	case isCheck && !m.Until.IsZero():
+		return "job.watch"
+	case isCheck:
+		return "job.try"
+	}
+	return "job.move"
 }
 
 // look has a job's moves looked at from now on.

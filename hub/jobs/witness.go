@@ -23,7 +23,7 @@ func (s *Service) Watch(ctx context.Context, who, tenant, name, to string, until
 		if err := s.decide(t, j, move.StartWitness{To: target.UID, By: who, Until: until}, target.UID); err != nil || j.Watched() {
 			return err
 		}
-		return &Conflict{Field: "job " + name, Want: "fenced", Have: "without a heartbeat", Remedy: "upgrade the agents of both clusters, and restart the job"}
+		return &Conflict{Field: "job " + name, Want: "running with a fence", Have: "without a heartbeat", Remedy: "upgrade the agents of both clusters, and restart the job"}
 	})
 }
 

@@ -56,7 +56,7 @@ func (a *app) applyCmd() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file, directory, or - for stdin; can be repeated")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, as waterwheel diff does")
 	wait.flags(cmd, "each job")
 	prune.flags(cmd)
 	checkFlags(cmd, &check, nil)

@@ -148,10 +148,15 @@ func writeAuditLines(w io.Writer, records []*adminv1.AuditRecord) error {
 	return err
 }
 
+// actionNames are the manual's words for verbs that the log stores, and -o json prints, under their released names.
+var actionNames = map[string]string{
+	"job.rescue": "job.failover", "cluster.fail-over": "cluster.failover", "job.watch": "job.witness", "job.try": "job.check-move",
+}
+
 func writeAuditRows(w io.Writer, t *table, records []*adminv1.AuditRecord, header bool) error {
 	t.rows = nil
 	for _, r := range records {
-		t.add(plain(r.GetAt().AsTime().Format(time.RFC3339)), plain(caller(r.GetWho())), plain(r.GetVerb()), plain(r.GetObject()), plain(r.GetDetail()))
+		t.add(plain(r.GetAt().AsTime().Format(time.RFC3339)), plain(caller(r.GetWho())), plain(orElse(actionNames[r.GetVerb()], r.GetVerb())), plain(r.GetObject()), plain(r.GetDetail()))
 	}
 	if header && len(records) > 0 {
 		return t.write(w, false)

@@ -57,7 +57,7 @@ func (a *app) describeCmd() *cobra.Command {
 						}
 					}
 				}
-				_, err := fmt.Fprint(cmd.OutOrStdout(), a.scoped(p.String()))
+				_, err := fmt.Fprint(cmd.OutOrStdout(), asText(a.scoped(p.String())))
 				return err
 			})(cmd, args)
 		},
@@ -102,7 +102,7 @@ func (p *sheet) job(j *flinkv1.Job) {
 	p.section("Status")
 	p.status(s)
 	if s.HasFailover() {
-		p.field("Failover", "%s. %s", failoverMode(j), failoverLimits(s))
+		p.field("Failover", "%s. %s%s", failoverMode(j), hasFence(s.GetFence().GetOn()), failoverLimits(s))
 	}
 	p.decisions(j)
 	p.section("Links")

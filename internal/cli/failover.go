@@ -103,11 +103,15 @@ func consequences(p *adminv1.PlannedMove) string {
 	if p.GetSign() == "" {
 		return effects
 	}
-	fenced := "Not fenced."
-	if p.GetFenced() {
-		fenced = "Fenced."
+	return strings.TrimSpace(fmt.Sprintf("%s. %s%s", strings.TrimRight(p.GetSign(), "."), hasFence(p.GetFenced()), effects))
+}
+
+// hasFence begins what is said of a job's failover. Without a fence it is empty: the hub's sentences tell none from not known.
+func hasFence(on bool) string {
+	if on {
+		return "It has a fence. "
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s. %s %s", strings.TrimRight(p.GetSign(), "."), fenced, effects))
+	return ""
 }
 
 // failoverMode says who fails a job over.
@@ -130,13 +134,39 @@ func failoverLimits(s *flinkv1.JobStatus) string {
 
 // fenceTable shows what a failover would mean for the output of each job.
 func fenceTable(jobs []*flinkv1.Job) *table {
-	t := newTable("JOB", "FAILOVER", "FENCED", "OUTPUT")
+	t := newTable("JOB", "FAILOVER", "FENCE", "OUTPUT")
 	for _, j := range jobs {
-		fenced := cell{text: "no", colour: yellow}
-		if j.GetStatus().GetFence().GetOn() {
-			fenced = cell{text: "yes", colour: green}
-		}
-		t.add(plain(j.GetMetadata().GetName()), plain(failoverMode(j)), fenced, plain(failoverLimits(j.GetStatus())))
+		t.add(plain(j.GetMetadata().GetName()), plain(failoverMode(j)), fenceCell(j.GetStatus()), plain(failoverLimits(j.GetStatus())))
 	}
 	return t
+}
+
+func fenceCell(s *flinkv1.JobStatus) cell {
+	switch {
+	case s.GetFence().GetOn():
+		return cell{text: "yes", colour: green}
+	case s.HasFence():
+		return cell{text: "no", colour: yellow}
+	}
+	return cell{text: "unknown", colour: yellow}
+}
+
+// isFailover reports whether a move did not wait for its source. A released hub shows that only by the time of the snapshot.
+func isFailover(m *flinkv1.Move) bool { return m.GetFailover() || m.HasSnapshotAt() }
+
+func kindOfMove(m *flinkv1.Move) string {
+	if isFailover(m) {
+		return "Failover"
+	}
+	return "Move"
+}
+
+// downtime is how long a job did not work; empty: not known. That of a failover follows atMost, since the lost
+// cluster may have run the job for longer than anybody saw.
+func downtime(m *flinkv1.Move, atMost string) string {
+	d := took(m.GetOutage())
+	if d != "" && isFailover(m) {
+		return atMost + d
+	}
+	return d
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -140,7 +139,7 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			case notFound(err):
 			case err != nil && passing(err), err == nil && (m.GetBeganAt().AsTime().Before(began) || !arrived(j)):
 				still = append(still, p)
-				if why := sentence(j.GetStatus()); strings.Contains(why, "cannot run the job yet") && waits[p] != why {
+				if why := sentence(j.GetStatus()); summaryOf(j).GetReason() == "MoveBlocked" && waits[p] != why {
 					waits[p] = why
 					cmd.PrintErrf("job/%s: %s\n", p.GetName(), withFlag(oneLine(why), "--tenant", p.GetTenant()))
 				}
@@ -166,7 +165,7 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 	}
 	switch {
 	case err != nil && ctx.Err() != nil && cmd.Context().Err() == nil:
-		return exitf(ExitTimeout, "timed out after %s: %d of %d jobs have not moved yet; see waterwheel get moves", timeout, len(left), len(goes))
+		return exitf(ExitTimeout, "timed out after %s: %d of %d jobs have not arrived yet; see waterwheel get moves", timeout, len(left), len(goes))
 	case err != nil:
 		return err
 	case stay > 0:
@@ -188,13 +187,13 @@ func arrived(j *flinkv1.Job) bool {
 // downFor says for how long a job did not work, and what it does again.
 func downFor(m *flinkv1.Move) string {
 	text := ""
-	if d := took(m.GetOutage()); d != "" {
+	if d := downtime(m, "at most "); d != "" {
 		text = "; it was down for " + d
 	}
 	if m.HasSnapshotAt() && m.HasOutage() {
 		down := m.GetSince().AsTime().Add(-m.GetOutage().AsDuration())
 		if again := down.Sub(m.GetSnapshotAt().AsTime()); again > 0 {
-			text += fmt.Sprintf(" and does %s of work again", again.Round(100*time.Millisecond))
+			text += fmt.Sprintf(" and repeats at least %s of work", again.Round(100*time.Millisecond))
 		}
 	}
 	return text

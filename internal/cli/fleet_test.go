@@ -82,7 +82,7 @@ func TestWhatPeopleDoWithClusters(t *testing.T) {
 		{args: "explain placement clicks", says: []string{"runs the job now; 2 jobs", "it is cordoned (0 jobs)"}},
 		{args: "get moves", job: "Moved", says: []string{"clicks", "eu-1", "Moved", "3.1s"}, call: "ListJobs "},
 		{args: "get moves", says: []string{"No job of tenant default was ever moved"}, call: "ListJobs "},
-		{args: "describe move clicks", job: "Failed", says: []string{"eu-1 to eu-2", "no image", "Preparing"}, call: "GetJob"},
+		{args: "describe move clicks", job: "Failed", says: []string{"Move from eu-1 to eu-2", "no image", "Preparing"}, call: "GetJob"},
 		{args: "dr", says: []string{"unknown", "waterwheel dr clicks --check --to CLUSTER"}, call: "ListJobs "},
 	} {
 		f := &fakeHub{jobs: []*flinkv1.Job{runningJob()}}

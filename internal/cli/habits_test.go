@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"connectrpc.com/connect/v2"
 
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -89,5 +92,16 @@ func TestEscapeSequencesStayText(t *testing.T) {
 		if all := got.out + got.err; strings.ContainsAny(all, "\x1b\a\u009b\r") || !strings.Contains(all, "title") {
 			t.Errorf("%s: %q", line, all)
 		}
+	}
+}
+
+// The flag library takes a word in backticks for the name of the flag's value.
+func TestNoSwitchLooksAsIfItTookAValue(t *testing.T) {
+	for commands := []*cobra.Command{New("test")}; len(commands) > 0; commands = append(commands[1:], commands[0].Commands()...) {
+		commands[0].Flags().VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() == "bool" && strings.Contains(f.Usage, "`") {
+				t.Errorf("the help of %s --%s has backticks: %s", commands[0].CommandPath(), f.Name, f.Usage)
+			}
+		})
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -96,11 +95,11 @@ func (h *hub) followMove(cmd *cobra.Command, name string, canceled bool, timeout
 	}
 	switch {
 	case last.GetPhase() == string(move.Moved):
-		outage := ""
-		if last.HasOutage() {
-			outage = fmt.Sprintf("; it was down for %s", last.GetOutage().AsDuration().Round(100*time.Millisecond))
+		moved := "moved"
+		if isFailover(last) {
+			moved = "failed over"
 		}
-		say(cmd, "job/%s moved to %s%s", name, last.GetTo(), outage)
+		say(cmd, "job/%s %s to %s%s", name, moved, last.GetTo(), downFor(last))
 		return nil
 	case canceled:
 		say(cmd, "job/%s stays in %s", name, stays)

@@ -31,7 +31,7 @@ func (h *hub) movedJobs(ctx context.Context, name string, s selection) ([]*flink
 }
 
 func (a *app) moveTable(jobs []*flinkv1.Job) *table {
-	t := newTable("JOB", "FROM", "TO", "PHASE", "BEGAN", "DOWN", "MESSAGE")
+	t := newTable("JOB", "FROM", "TO", "PHASE", "BEGAN", "DOWN", "KIND", "MESSAGE")
 	for _, j := range jobs {
 		m := j.GetStatus().GetMove()
 		phase := cell{text: m.GetPhase()}
@@ -44,7 +44,7 @@ func (a *app) moveTable(jobs []*flinkv1.Job) *table {
 			phase.colour = yellow
 		}
 		t.add(plain(j.GetMetadata().GetName()), plain(m.GetFrom()), plain(m.GetTo()), phase, aging(age(a.now(), m.GetBeganAt())),
-			plain(took(m.GetOutage())), plain(m.GetMessage()))
+			plain(downtime(m, "≤")), plain(kindOfMove(m)), plain(m.GetMessage()))
 	}
 	return t
 }
@@ -72,7 +72,7 @@ func (p *sheet) moves(j *flinkv1.Job) {
 	}
 	all := append([]*flinkv1.Move{s.GetMove()}, reversed(s.GetEarlierMoves())...)
 	for _, m := range all {
-		p.section(fmt.Sprintf("%s to %s", m.GetFrom(), m.GetTo()))
+		p.section(fmt.Sprintf("%s from %s to %s", kindOfMove(m), m.GetFrom(), m.GetTo()))
 		p.field("Phase", "%s %s", m.GetPhase(), p.at(m.GetSince()))
 		p.field("Message", "%s", m.GetMessage())
 		p.field("Asked by", "%s", m.GetBy())
@@ -80,7 +80,7 @@ func (p *sheet) moves(j *flinkv1.Job) {
 		if m.HasSnapshotAt() {
 			p.field("Completed", "%s; what the job did after it is done again", p.at(m.GetSnapshotAt()))
 		}
-		p.field("Down for", "%s", took(m.GetOutage()))
+		p.field("Down for", "%s", downtime(m, "at most "))
 		for i, step := range m.GetSteps() {
 			line := fmt.Sprintf("  %s  %-10s", step.GetAt().AsTime().Local().Format("15:04:05.0"), step.GetPhase())
 			if i+1 < len(m.GetSteps()) {

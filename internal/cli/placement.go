@@ -83,11 +83,11 @@ func (a *app) drCmd() *cobra.Command {
 		Use: "dr [JOB]", Short: "Show where jobs could continue if their cluster were lost", Args: args(0, 1),
 		Long: `Show for each job which other clusters could run it now.
 
-The hub has this checked every day for jobs with spec.placement: another cluster starts Flink, tries the program and reads the
-job's state, while the job keeps running. With --check, the check runs now.
+The hub has this checked every day for jobs with spec.placement or failover.mode auto: another cluster starts Flink, tries
+the program and reads the job's state, while the job keeps running. With --check, the check runs now.
 
 LOSS is the age of the newest snapshot: what a job did since then would be done again. READY-IN is how long the cluster took.
-A second table says who fails each job over, whether that stops it in its cluster, and what can be written twice.
+A second table says who fails each job over, whether it has a fence, and what can be written twice.
 
 ` + checkHelp,
 		Example: "  waterwheel dr\n  waterwheel dr clicks --check\n  waterwheel dr clicks --check --to eu-2",

@@ -52,7 +52,7 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 		}),
 	}
 	cmd.Flags().Int32Var(&to, "to", 0, "generation to go back to")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, as waterwheel diff does")
 	wait.flags(cmd, "the job")
 	return cmd
 }

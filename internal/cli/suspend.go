@@ -46,7 +46,7 @@ func (a *app) stateCmd(c stateChange) *cobra.Command {
 		},
 	}
 	s.labelFlag(cmd, "all jobs")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, like `diff`")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what would change, as waterwheel diff does")
 	wait.flags(cmd, "each job")
 	return cmd
 }
