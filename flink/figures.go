@@ -16,6 +16,7 @@ type Figures struct {
 	Restarts        float64 // since its JobManager has it
 	LagSeconds      float64 // age of the oldest record that waits
 	LagAtLeast      bool    // Lag and LagSeconds are lower bounds
+	NewRestarts     int32   // only in the history that the hub keeps: restarts during this span, with new runs
 }
 
 // Unmeasured are figures of which nothing is known.

@@ -14,7 +14,8 @@ type Planned struct {
 	Effects      []string      // sentences: what can be written twice, or get lost
 
 	// Of a failover:
-	Sign        string // what is known of the job's life, in words
-	SignPending bool   // another cluster is about to read it
-	Fenced      bool
+	Sign         string // what is known of the job's life, in words
+	SignPending  bool   // another cluster is about to read it
+	StillRunning bool   // the job is known to work in the cluster that it leaves
+	Fenced       bool
 }

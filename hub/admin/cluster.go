@@ -101,7 +101,12 @@ func (s *service) GetCluster(ctx context.Context, req *adminv1.GetClusterRequest
 		return nil, noClusterFor(callerIn(ctx), &view, req.GetName())
 	}
 
-	return adminv1.GetClusterResponse_builder{Cluster: s.showClusterTo(callerIn(ctx), &view, c)}.Build(), nil
+	resp := adminv1.GetClusterResponse_builder{Cluster: s.showClusterTo(callerIn(ctx), &view, c)}
+	if req.GetEvents() {
+		resp.Events = clusterEvents(callerIn(ctx), &view, c)
+	}
+
+	return resp.Build(), nil
 }
 
 // RemoveCluster implements ClusterService.

@@ -145,6 +145,7 @@ func showPlanned(p place.Planned) *adminv1.PlannedMove {
 	b := adminv1.PlannedMove_builder{
 		Tenant: p.Tenant, Name: p.Name, From: p.From, To: p.To, Priority: p.Priority, Message: p.Why,
 		SnapshotAt: stamp(p.SnapshotAt), StateBytes: p.StateBytes, Effects: p.Effects, Sign: p.Sign, SignPending: p.SignPending, Fenced: p.Fenced,
+		StillRunning: p.StillRunning,
 	}
 	if p.Outage > 0 {
 		b.Outage = durationpb.New(p.Outage.Round(time.Millisecond))

@@ -149,6 +149,7 @@ func figuresToProto(all []flink.Figures) []*flinkv1.Figures {
 	out := make([]*flinkv1.Figures, len(all))
 	for i, f := range all {
 		out[i] = wire.FiguresToProto(f)
+		out[i].SetNewRestarts(f.NewRestarts)
 	}
 
 	return out

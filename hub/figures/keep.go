@@ -33,6 +33,10 @@ func New(exists func(uid string) bool) *Keep {
 
 // Put takes figures of a job that a cluster holds, oldest first. Those of an earlier time than the last are dropped.
 func (k *Keep) Put(cluster, uid string, all []flink.Figures) {
+	var jobID string
+	if k.Status != nil {
+		jobID = k.Status(uid).Flink.JobID
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.tidy()
@@ -44,7 +48,7 @@ func (k *Keep) Put(cluster, uid string, all []flink.Figures) {
 	s.cluster = cluster
 	for _, f := range all {
 		if f.At.After(s.last.At) {
-			s.put(f)
+			s.put(f, jobID)
 		}
 	}
 }

@@ -21,16 +21,18 @@ const BytesPerJob = int(unsafe.Sizeof(series{}))
 
 // series are the figures of one job.
 type series struct {
-	cluster string
-	last    flink.Figures
-	hour    ring[[minutes]point]
-	day     ring[[tens]point]
+	cluster  string
+	last     flink.Figures
+	restarts restartCounter
+	hour     ring[[minutes]point]
+	day      ring[[tens]point]
 }
 
 // point is the mean of the figures of one span. Not known: no figure was.
 type point struct {
 	span       int32 // since 1970
 	mean       [values]float32
+	restarts   int32 // a sum
 	lagAtLeast bool
 }
 
@@ -42,11 +44,13 @@ type ring[P [minutes]point | [tens]point] struct {
 	sum    [values]float64
 	n      [values]int32
 
+	restarts   int32
 	lagAtLeast bool
 }
 
-func (s *series) put(f flink.Figures) {
+func (s *series) put(f flink.Figures, jobID string) {
 	s.last = f
+	f.NewRestarts = s.restarts.next(jobID, f.Restarts)
 	s.hour.put(f, 60)
 	s.day.put(f, 600)
 }
@@ -58,6 +62,7 @@ func (r *ring[P]) put(f flink.Figures, long int64) {
 		r.next = (r.next + 1) % int32(len(r.points))
 		r.span = span
 	}
+	r.restarts += f.NewRestarts
 	r.lagAtLeast = r.lagAtLeast || f.LagAtLeast
 	i := 0
 	f.Each(func(v *float64) {
@@ -72,13 +77,13 @@ func (r *ring[P]) put(f flink.Figures, long int64) {
 // end is the mean of the span that is going on, which begins anew.
 func (r *ring[P]) end() point {
 	p := r.now()
-	r.sum, r.n, r.lagAtLeast = [values]float64{}, [values]int32{}, false
+	r.sum, r.n, r.restarts, r.lagAtLeast = [values]float64{}, [values]int32{}, 0, false
 	return p
 }
 
 // now is the mean of the span that is going on.
 func (r *ring[P]) now() point {
-	p := point{span: r.span, lagAtLeast: r.lagAtLeast}
+	p := point{span: r.span, restarts: r.restarts, lagAtLeast: r.lagAtLeast}
 	for i := range p.mean {
 		p.mean[i] = -1
 		if r.n[i] > 0 {
@@ -93,7 +98,7 @@ func list(points []point, next int32, now point, long, since int64) []flink.Figu
 	var out []flink.Figures
 	add := func(p point) {
 		if at := int64(p.span) * long; p.span > 0 && at+long > since {
-			f := flink.Figures{At: time.Unix(at, 0).UTC(), LagAtLeast: p.lagAtLeast}
+			f := flink.Figures{At: time.Unix(at, 0).UTC(), LagAtLeast: p.lagAtLeast, NewRestarts: p.restarts}
 			i := 0
 			f.Each(func(v *float64) {
 				*v = float64(p.mean[i])

@@ -61,6 +61,7 @@ func (f *Fleet) Drain(ctx context.Context, who, name string, to []string, atOnce
 	}
 	_, err = f.change(ctx, store.Audit{Who: who, Verb: "cluster.drain", Object: name, Detail: "to " + list(to)}, name, func(t *store.Txn, c *store.Cluster) error {
 		c.Cordoned, c.Drain = true, &store.Drain{By: who, Since: t.Now(), AtOnce: max(atOnce, 1), To: to}
+		c.AddEvent(store.ClusterDrainBegan, t.Now(), who)
 		return nil
 	})
 	return plan, err
@@ -68,16 +69,17 @@ func (f *Fleet) Drain(ctx context.Context, who, name string, to []string, atOnce
 
 // Pause has a drain begin no further moves, or go on.
 func (f *Fleet) Pause(ctx context.Context, who, name string, paused bool) error {
-	verb := "cluster.drain-resume"
+	verb, event := "cluster.drain-resume", store.ClusterDrainWasResumed
 	if paused {
-		verb = "cluster.drain-pause"
+		verb, event = "cluster.drain-pause", store.ClusterDrainWasPaused
 	}
-	_, err := f.change(ctx, store.Audit{Who: who, Verb: verb, Object: name}, name, func(_ *store.Txn, c *store.Cluster) error {
+	_, err := f.change(ctx, store.Audit{Who: who, Verb: verb, Object: name}, name, func(t *store.Txn, c *store.Cluster) error {
 		if c.Drain == nil {
 			return &flink.Conflict{Field: "drain", Want: "under way", Have: "not", Remedy: fmt.Sprintf("begin one with `waterwheel drain %s`", name)}
 		}
 		c.Drain = new(*c.Drain)
 		c.Drain.Paused = paused
+		c.AddEvent(event, t.Now(), who)
 		return nil
 	})
 	return err
@@ -105,11 +107,22 @@ func (f *Fleet) Update(ctx context.Context, who, name string, set map[string]str
 		}
 		c.Labels = labels
 		if cordoned != nil {
-			c.Cordoned, c.Drain = *cordoned, nil
+			setCordoned(c, *cordoned, t.Now(), who)
 		}
 		t.Note(fmt.Sprintf("labels %v, cordoned %t", c.Labels, c.Cordoned))
 		return nil
 	})
+}
+
+// setCordoned also ends a drain.
+func setCordoned(c *store.Cluster, cordoned bool, now time.Time, who string) {
+	switch {
+	case cordoned && (!c.Cordoned || c.Drain != nil):
+		c.AddEvent(store.ClusterWasCordoned, now, who)
+	case !cordoned && c.Cordoned:
+		c.AddEvent(store.ClusterWasUncordoned, now, who)
+	}
+	c.Cordoned, c.Drain = cordoned, nil
 }
 
 // change writes a cluster's row.

@@ -62,7 +62,7 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 	if err != nil {
 		return nil, err
 	}
-	_, err = f.change(ctx, store.Audit{Who: who, Verb: "cluster.fail-over", Object: name, Detail: "to " + list(to)}, name, func(_ *store.Txn, c *store.Cluster) error {
+	_, err = f.change(ctx, store.Audit{Who: who, Verb: "cluster.fail-over", Object: name, Detail: "to " + list(to)}, name, func(t *store.Txn, c *store.Cluster) error {
 		if l := f.Live(c.UID); l.Up && time.Since(l.LastSeen) < silentAfter {
 			return &flink.Conflict{Field: "cluster " + name, Want: "down", Have: "connected", Remedy: fmt.Sprintf(
 				"its agent last reported %s ago. To move its jobs, use `waterwheel drain %s`. If it was lost just now, try again in %s",
@@ -75,6 +75,7 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 			return recovery.Refusal(recovery.Awaited(name))
 		}
 		c.Cordoned, c.Drain = true, nil
+		c.AddEvent(store.ClusterWasFailedOver, t.Now(), who)
 		return nil
 	})
 	if err != nil {

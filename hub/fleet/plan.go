@@ -36,6 +36,7 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 	}
 	if lost {
 		p.Sign, p.SignPending = f.signOfLife(j, from, st)
+		p.StillRunning = f.stillRuns(j, from, st)
 		p.Fenced = st.Fence.On && (s.To == "" || f.cannotFence(j, s.To) == "")
 	}
 	if s.To == "" {

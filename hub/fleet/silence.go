@@ -67,6 +67,11 @@ func (f *Fleet) writeSilences(ctx context.Context, verb string, starts map[strin
 		for uid, start := range starts {
 			c, _ := t.Cluster(uid)
 			c.SilentSince = start
+			if start.IsZero() {
+				c.AddEvent(store.ClusterReconnected, t.Now(), "")
+			} else {
+				c.AddEvent(store.ClusterWasLost, start, "")
+			}
 			t.PutCluster(c)
 			names = append(names, c.Name)
 		}

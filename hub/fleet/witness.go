@@ -76,6 +76,14 @@ func (f *Fleet) signOfLife(j store.Job, at store.Cluster, st flink.Status) (word
 	return fmt.Sprintf("%s, as its agent reported %s ago", cmp.Or(st.State, flink.Pending), time.Since(heard).Round(time.Second)), false
 }
 
+// stillRuns reports whether a job is known to work now: by its heartbeat, or else by an agent that is connected.
+func (f *Fleet) stillRuns(j store.Job, at store.Cluster, st flink.Status) bool {
+	if s := f.sign(j); s.Request != "" {
+		return failover.Lives(s)
+	}
+	return st.State == flink.Running && f.silence(at.UID) == 0 && !f.Live(at.UID).LastSeen.IsZero()
+}
+
 // cannotFence says why a cluster could not stop a job in another one; empty: it can.
 func (f *Fleet) cannotFence(j store.Job, clusterUID string) string {
 	switch {

@@ -86,6 +86,7 @@ type Cluster struct {
 	Tenants      []string          `json:",omitempty"` // that own it, sorted; none: it is open to all
 	TenantsAt    time.Time         `json:",omitzero"`  // when Tenants last changed
 	SilentSince  time.Time         `json:",omitzero"`  // when its agent was last heard of; zero unless that is long ago
+	Events       []ClusterEvent    `json:",omitempty"` // the newest, in the order of their writes
 }
 
 // Recovery is how far a cluster has repaired a hub that lost changes.

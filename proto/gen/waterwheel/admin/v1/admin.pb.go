@@ -2327,22 +2327,23 @@ func (b0 Drain_builder) Build() *Drain {
 
 // PlannedMove is one move of a plan.
 type PlannedMove struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Tenant      string                 `protobuf:"bytes,1,opt,name=tenant"`
-	xxx_hidden_Name        string                 `protobuf:"bytes,2,opt,name=name"`
-	xxx_hidden_From        string                 `protobuf:"bytes,3,opt,name=from"`
-	xxx_hidden_To          string                 `protobuf:"bytes,4,opt,name=to"`
-	xxx_hidden_Priority    int32                  `protobuf:"varint,5,opt,name=priority"`
-	xxx_hidden_Outage      *durationpb.Duration   `protobuf:"bytes,6,opt,name=outage"`
-	xxx_hidden_Message     string                 `protobuf:"bytes,7,opt,name=message"`
-	xxx_hidden_SnapshotAt  *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=snapshot_at,json=snapshotAt"`
-	xxx_hidden_StateBytes  int64                  `protobuf:"varint,9,opt,name=state_bytes,json=stateBytes"`
-	xxx_hidden_Effects     []string               `protobuf:"bytes,10,rep,name=effects"`
-	xxx_hidden_Sign        string                 `protobuf:"bytes,11,opt,name=sign"`
-	xxx_hidden_SignPending bool                   `protobuf:"varint,12,opt,name=sign_pending,json=signPending"`
-	xxx_hidden_Fenced      bool                   `protobuf:"varint,13,opt,name=fenced"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant       string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Name         string                 `protobuf:"bytes,2,opt,name=name"`
+	xxx_hidden_From         string                 `protobuf:"bytes,3,opt,name=from"`
+	xxx_hidden_To           string                 `protobuf:"bytes,4,opt,name=to"`
+	xxx_hidden_Priority     int32                  `protobuf:"varint,5,opt,name=priority"`
+	xxx_hidden_Outage       *durationpb.Duration   `protobuf:"bytes,6,opt,name=outage"`
+	xxx_hidden_Message      string                 `protobuf:"bytes,7,opt,name=message"`
+	xxx_hidden_SnapshotAt   *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=snapshot_at,json=snapshotAt"`
+	xxx_hidden_StateBytes   int64                  `protobuf:"varint,9,opt,name=state_bytes,json=stateBytes"`
+	xxx_hidden_Effects      []string               `protobuf:"bytes,10,rep,name=effects"`
+	xxx_hidden_Sign         string                 `protobuf:"bytes,11,opt,name=sign"`
+	xxx_hidden_SignPending  bool                   `protobuf:"varint,12,opt,name=sign_pending,json=signPending"`
+	xxx_hidden_Fenced       bool                   `protobuf:"varint,13,opt,name=fenced"`
+	xxx_hidden_StillRunning bool                   `protobuf:"varint,20,opt,name=still_running,json=stillRunning"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *PlannedMove) Reset() {
@@ -2461,6 +2462,13 @@ func (x *PlannedMove) GetFenced() bool {
 	return false
 }
 
+func (x *PlannedMove) GetStillRunning() bool {
+	if x != nil {
+		return x.xxx_hidden_StillRunning
+	}
+	return false
+}
+
 func (x *PlannedMove) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
@@ -2513,6 +2521,10 @@ func (x *PlannedMove) SetFenced(v bool) {
 	x.xxx_hidden_Fenced = v
 }
 
+func (x *PlannedMove) SetStillRunning(v bool) {
+	x.xxx_hidden_StillRunning = v
+}
+
 func (x *PlannedMove) HasOutage() bool {
 	if x == nil {
 		return false
@@ -2559,6 +2571,8 @@ type PlannedMove_builder struct {
 	SignPending bool
 	// The failover stops the job in the lost cluster, if that still runs it.
 	Fenced bool
+	// The job is known to work in the cluster that is taken for lost. False: it does not, or that is not known.
+	StillRunning bool
 }
 
 func (b0 PlannedMove_builder) Build() *PlannedMove {
@@ -2578,6 +2592,7 @@ func (b0 PlannedMove_builder) Build() *PlannedMove {
 	x.xxx_hidden_Sign = b.Sign
 	x.xxx_hidden_SignPending = b.SignPending
 	x.xxx_hidden_Fenced = b.Fenced
+	x.xxx_hidden_StillRunning = b.StillRunning
 	return m0
 }
 
@@ -3709,10 +3724,11 @@ func (b0 ListClustersResponse_builder) Build() *ListClustersResponse {
 }
 
 type GetClusterRequest struct {
-	state           protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name string                 `protobuf:"bytes,1,opt,name=name"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name   string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Events bool                   `protobuf:"varint,2,opt,name=events"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *GetClusterRequest) Reset() {
@@ -3747,14 +3763,27 @@ func (x *GetClusterRequest) GetName() string {
 	return ""
 }
 
+func (x *GetClusterRequest) GetEvents() bool {
+	if x != nil {
+		return x.xxx_hidden_Events
+	}
+	return false
+}
+
 func (x *GetClusterRequest) SetName(v string) {
 	x.xxx_hidden_Name = v
+}
+
+func (x *GetClusterRequest) SetEvents(v bool) {
+	x.xxx_hidden_Events = v
 }
 
 type GetClusterRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Name string
+	// Also return what happened to the cluster.
+	Events bool
 }
 
 func (b0 GetClusterRequest_builder) Build() *GetClusterRequest {
@@ -3762,12 +3791,14 @@ func (b0 GetClusterRequest_builder) Build() *GetClusterRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Events = b.Events
 	return m0
 }
 
 type GetClusterResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Cluster *Cluster               `protobuf:"bytes,1,opt,name=cluster"`
+	xxx_hidden_Events  *[]*ClusterEvent       `protobuf:"bytes,2,rep,name=events"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -3804,8 +3835,21 @@ func (x *GetClusterResponse) GetCluster() *Cluster {
 	return nil
 }
 
+func (x *GetClusterResponse) GetEvents() []*ClusterEvent {
+	if x != nil {
+		if x.xxx_hidden_Events != nil {
+			return *x.xxx_hidden_Events
+		}
+	}
+	return nil
+}
+
 func (x *GetClusterResponse) SetCluster(v *Cluster) {
 	x.xxx_hidden_Cluster = v
+}
+
+func (x *GetClusterResponse) SetEvents(v []*ClusterEvent) {
+	x.xxx_hidden_Events = &v
 }
 
 func (x *GetClusterResponse) HasCluster() bool {
@@ -3823,6 +3867,8 @@ type GetClusterResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Cluster *Cluster
+	// Newest first: invitation and joining, the last 30 other events, and the last 50 moves of jobs that the caller may see.
+	Events []*ClusterEvent
 }
 
 func (b0 GetClusterResponse_builder) Build() *GetClusterResponse {
@@ -3830,6 +3876,161 @@ func (b0 GetClusterResponse_builder) Build() *GetClusterResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Cluster = b.Cluster
+	x.xxx_hidden_Events = &b.Events
+	return m0
+}
+
+// ClusterEvent is one thing that happened to a cluster.
+type ClusterEvent struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_At     *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=at"`
+	xxx_hidden_Kind   string                 `protobuf:"bytes,2,opt,name=kind"`
+	xxx_hidden_By     string                 `protobuf:"bytes,3,opt,name=by"`
+	xxx_hidden_Tenant string                 `protobuf:"bytes,4,opt,name=tenant"`
+	xxx_hidden_Job    string                 `protobuf:"bytes,5,opt,name=job"`
+	xxx_hidden_Move   *v1.Move               `protobuf:"bytes,6,opt,name=move"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *ClusterEvent) Reset() {
+	*x = ClusterEvent{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClusterEvent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClusterEvent) ProtoMessage() {}
+
+func (x *ClusterEvent) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ClusterEvent) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_At
+	}
+	return nil
+}
+
+func (x *ClusterEvent) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *ClusterEvent) GetBy() string {
+	if x != nil {
+		return x.xxx_hidden_By
+	}
+	return ""
+}
+
+func (x *ClusterEvent) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *ClusterEvent) GetJob() string {
+	if x != nil {
+		return x.xxx_hidden_Job
+	}
+	return ""
+}
+
+func (x *ClusterEvent) GetMove() *v1.Move {
+	if x != nil {
+		return x.xxx_hidden_Move
+	}
+	return nil
+}
+
+func (x *ClusterEvent) SetAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_At = v
+}
+
+func (x *ClusterEvent) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *ClusterEvent) SetBy(v string) {
+	x.xxx_hidden_By = v
+}
+
+func (x *ClusterEvent) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *ClusterEvent) SetJob(v string) {
+	x.xxx_hidden_Job = v
+}
+
+func (x *ClusterEvent) SetMove(v *v1.Move) {
+	x.xxx_hidden_Move = v
+}
+
+func (x *ClusterEvent) HasAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_At != nil
+}
+
+func (x *ClusterEvent) HasMove() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Move != nil
+}
+
+func (x *ClusterEvent) ClearAt() {
+	x.xxx_hidden_At = nil
+}
+
+func (x *ClusterEvent) ClearMove() {
+	x.xxx_hidden_Move = nil
+}
+
+type ClusterEvent_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	At *timestamppb.Timestamp
+	// Invited Joined Lost Reconnected Cordoned Uncordoned DrainBegan DrainPaused DrainResumed FailedOver Move.
+	// Lost is saved once the agent has been silent for 90 seconds, and has the time of its last message.
+	Kind string
+	// Who asked for it. Empty: nobody, or not known.
+	By string
+	// With Move: the job, and its move or failover from or to the cluster.
+	Tenant string
+	Job    string
+	Move   *v1.Move
+}
+
+func (b0 ClusterEvent_builder) Build() *ClusterEvent {
+	m0 := &ClusterEvent{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_At = b.At
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_By = b.By
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Move = b.Move
 	return m0
 }
 
@@ -3843,7 +4044,7 @@ type RemoveClusterRequest struct {
 
 func (x *RemoveClusterRequest) Reset() {
 	*x = RemoveClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3855,7 +4056,7 @@ func (x *RemoveClusterRequest) String() string {
 func (*RemoveClusterRequest) ProtoMessage() {}
 
 func (x *RemoveClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3912,7 +4113,7 @@ type RemoveClusterResponse struct {
 
 func (x *RemoveClusterResponse) Reset() {
 	*x = RemoveClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3924,7 +4125,7 @@ func (x *RemoveClusterResponse) String() string {
 func (*RemoveClusterResponse) ProtoMessage() {}
 
 func (x *RemoveClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3956,7 +4157,7 @@ type ApplyJobRequest struct {
 
 func (x *ApplyJobRequest) Reset() {
 	*x = ApplyJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3968,7 +4169,7 @@ func (x *ApplyJobRequest) String() string {
 func (*ApplyJobRequest) ProtoMessage() {}
 
 func (x *ApplyJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4026,7 +4227,7 @@ type ApplyJobResponse struct {
 
 func (x *ApplyJobResponse) Reset() {
 	*x = ApplyJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4038,7 +4239,7 @@ func (x *ApplyJobResponse) String() string {
 func (*ApplyJobResponse) ProtoMessage() {}
 
 func (x *ApplyJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4122,7 +4323,7 @@ type ApplyJobsRequest struct {
 
 func (x *ApplyJobsRequest) Reset() {
 	*x = ApplyJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4134,7 +4335,7 @@ func (x *ApplyJobsRequest) String() string {
 func (*ApplyJobsRequest) ProtoMessage() {}
 
 func (x *ApplyJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4181,7 +4382,7 @@ type ApplyJobsResponse struct {
 
 func (x *ApplyJobsResponse) Reset() {
 	*x = ApplyJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4193,7 +4394,7 @@ func (x *ApplyJobsResponse) String() string {
 func (*ApplyJobsResponse) ProtoMessage() {}
 
 func (x *ApplyJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4242,7 +4443,7 @@ type ApplyJobsAnswer struct {
 
 func (x *ApplyJobsAnswer) Reset() {
 	*x = ApplyJobsAnswer{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4254,7 +4455,7 @@ func (x *ApplyJobsAnswer) String() string {
 func (*ApplyJobsAnswer) ProtoMessage() {}
 
 func (x *ApplyJobsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4338,7 +4539,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4350,7 +4551,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4424,7 +4625,7 @@ type PreviewJobRequest struct {
 
 func (x *PreviewJobRequest) Reset() {
 	*x = PreviewJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4436,7 +4637,7 @@ func (x *PreviewJobRequest) String() string {
 func (*PreviewJobRequest) ProtoMessage() {}
 
 func (x *PreviewJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4494,7 +4695,7 @@ type PreviewJobResponse struct {
 
 func (x *PreviewJobResponse) Reset() {
 	*x = PreviewJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4506,7 +4707,7 @@ func (x *PreviewJobResponse) String() string {
 func (*PreviewJobResponse) ProtoMessage() {}
 
 func (x *PreviewJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4583,7 +4784,7 @@ type CheckJobRequest struct {
 
 func (x *CheckJobRequest) Reset() {
 	*x = CheckJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4595,7 +4796,7 @@ func (x *CheckJobRequest) String() string {
 func (*CheckJobRequest) ProtoMessage() {}
 
 func (x *CheckJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4676,7 +4877,7 @@ type CheckJobResponse struct {
 
 func (x *CheckJobResponse) Reset() {
 	*x = CheckJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4688,7 +4889,7 @@ func (x *CheckJobResponse) String() string {
 func (*CheckJobResponse) ProtoMessage() {}
 
 func (x *CheckJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4737,7 +4938,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4749,7 +4950,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4823,7 +5024,7 @@ type GetJobRequest struct {
 
 func (x *GetJobRequest) Reset() {
 	*x = GetJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4835,7 +5036,7 @@ func (x *GetJobRequest) String() string {
 func (*GetJobRequest) ProtoMessage() {}
 
 func (x *GetJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4893,7 +5094,7 @@ type GetJobResponse struct {
 
 func (x *GetJobResponse) Reset() {
 	*x = GetJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4905,7 +5106,7 @@ func (x *GetJobResponse) String() string {
 func (*GetJobResponse) ProtoMessage() {}
 
 func (x *GetJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4967,7 +5168,7 @@ type ListJobsRequest struct {
 
 func (x *ListJobsRequest) Reset() {
 	*x = ListJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4979,7 +5180,7 @@ func (x *ListJobsRequest) String() string {
 func (*ListJobsRequest) ProtoMessage() {}
 
 func (x *ListJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5126,7 +5327,7 @@ type JobFilter struct {
 
 func (x *JobFilter) Reset() {
 	*x = JobFilter{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5138,7 +5339,7 @@ func (x *JobFilter) String() string {
 func (*JobFilter) ProtoMessage() {}
 
 func (x *JobFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5270,7 +5471,7 @@ type ListJobsResponse struct {
 
 func (x *ListJobsResponse) Reset() {
 	*x = ListJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5282,7 +5483,7 @@ func (x *ListJobsResponse) String() string {
 func (*ListJobsResponse) ProtoMessage() {}
 
 func (x *ListJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5388,7 +5589,7 @@ type JobCounts struct {
 
 func (x *JobCounts) Reset() {
 	*x = JobCounts{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5400,7 +5601,7 @@ func (x *JobCounts) String() string {
 func (*JobCounts) ProtoMessage() {}
 
 func (x *JobCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5528,7 +5729,7 @@ type ListJobVersionsRequest struct {
 
 func (x *ListJobVersionsRequest) Reset() {
 	*x = ListJobVersionsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5540,7 +5741,7 @@ func (x *ListJobVersionsRequest) String() string {
 func (*ListJobVersionsRequest) ProtoMessage() {}
 
 func (x *ListJobVersionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5598,7 +5799,7 @@ type ListJobVersionsResponse struct {
 
 func (x *ListJobVersionsResponse) Reset() {
 	*x = ListJobVersionsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5610,7 +5811,7 @@ func (x *ListJobVersionsResponse) String() string {
 func (*ListJobVersionsResponse) ProtoMessage() {}
 
 func (x *ListJobVersionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5661,7 +5862,7 @@ type JobVersion struct {
 
 func (x *JobVersion) Reset() {
 	*x = JobVersion{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5673,7 +5874,7 @@ func (x *JobVersion) String() string {
 func (*JobVersion) ProtoMessage() {}
 
 func (x *JobVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5801,7 +6002,7 @@ type DeleteJobRequest struct {
 
 func (x *DeleteJobRequest) Reset() {
 	*x = DeleteJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5813,7 +6014,7 @@ func (x *DeleteJobRequest) String() string {
 func (*DeleteJobRequest) ProtoMessage() {}
 
 func (x *DeleteJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5915,7 +6116,7 @@ type DeleteJobResponse struct {
 
 func (x *DeleteJobResponse) Reset() {
 	*x = DeleteJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5927,7 +6128,7 @@ func (x *DeleteJobResponse) String() string {
 func (*DeleteJobResponse) ProtoMessage() {}
 
 func (x *DeleteJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5987,7 +6188,7 @@ type RestartJobRequest struct {
 
 func (x *RestartJobRequest) Reset() {
 	*x = RestartJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5999,7 +6200,7 @@ func (x *RestartJobRequest) String() string {
 func (*RestartJobRequest) ProtoMessage() {}
 
 func (x *RestartJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6100,7 +6301,7 @@ type RestartJobResponse struct {
 
 func (x *RestartJobResponse) Reset() {
 	*x = RestartJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6112,7 +6313,7 @@ func (x *RestartJobResponse) String() string {
 func (*RestartJobResponse) ProtoMessage() {}
 
 func (x *RestartJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6172,7 +6373,7 @@ type AnswerDecisionRequest struct {
 
 func (x *AnswerDecisionRequest) Reset() {
 	*x = AnswerDecisionRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6184,7 +6385,7 @@ func (x *AnswerDecisionRequest) String() string {
 func (*AnswerDecisionRequest) ProtoMessage() {}
 
 func (x *AnswerDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6300,7 +6501,7 @@ type AnswerDecisionResponse struct {
 
 func (x *AnswerDecisionResponse) Reset() {
 	*x = AnswerDecisionResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6312,7 +6513,7 @@ func (x *AnswerDecisionResponse) String() string {
 func (*AnswerDecisionResponse) ProtoMessage() {}
 
 func (x *AnswerDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6402,7 +6603,7 @@ type MoveJobRequest struct {
 
 func (x *MoveJobRequest) Reset() {
 	*x = MoveJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6414,7 +6615,7 @@ func (x *MoveJobRequest) String() string {
 func (*MoveJobRequest) ProtoMessage() {}
 
 func (x *MoveJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6516,7 +6717,7 @@ type MoveJobResponse struct {
 
 func (x *MoveJobResponse) Reset() {
 	*x = MoveJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6528,7 +6729,7 @@ func (x *MoveJobResponse) String() string {
 func (*MoveJobResponse) ProtoMessage() {}
 
 func (x *MoveJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6610,7 +6811,7 @@ type ExplainPlacementRequest struct {
 
 func (x *ExplainPlacementRequest) Reset() {
 	*x = ExplainPlacementRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6622,7 +6823,7 @@ func (x *ExplainPlacementRequest) String() string {
 func (*ExplainPlacementRequest) ProtoMessage() {}
 
 func (x *ExplainPlacementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6680,7 +6881,7 @@ type ExplainPlacementResponse struct {
 
 func (x *ExplainPlacementResponse) Reset() {
 	*x = ExplainPlacementResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6692,7 +6893,7 @@ func (x *ExplainPlacementResponse) String() string {
 func (*ExplainPlacementResponse) ProtoMessage() {}
 
 func (x *ExplainPlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6743,7 +6944,7 @@ type Candidate struct {
 
 func (x *Candidate) Reset() {
 	*x = Candidate{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6755,7 +6956,7 @@ func (x *Candidate) String() string {
 func (*Candidate) ProtoMessage() {}
 
 func (x *Candidate) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6843,7 +7044,7 @@ type GetJobFiguresRequest struct {
 
 func (x *GetJobFiguresRequest) Reset() {
 	*x = GetJobFiguresRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6855,7 +7056,7 @@ func (x *GetJobFiguresRequest) String() string {
 func (*GetJobFiguresRequest) ProtoMessage() {}
 
 func (x *GetJobFiguresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6914,7 +7115,7 @@ type GetJobFiguresResponse struct {
 
 func (x *GetJobFiguresResponse) Reset() {
 	*x = GetJobFiguresResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6926,7 +7127,7 @@ func (x *GetJobFiguresResponse) String() string {
 func (*GetJobFiguresResponse) ProtoMessage() {}
 
 func (x *GetJobFiguresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6991,7 +7192,7 @@ type ListSnapshotsRequest struct {
 
 func (x *ListSnapshotsRequest) Reset() {
 	*x = ListSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7003,7 +7204,7 @@ func (x *ListSnapshotsRequest) String() string {
 func (*ListSnapshotsRequest) ProtoMessage() {}
 
 func (x *ListSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7061,7 +7262,7 @@ type ListSnapshotsResponse struct {
 
 func (x *ListSnapshotsResponse) Reset() {
 	*x = ListSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7073,7 +7274,7 @@ func (x *ListSnapshotsResponse) String() string {
 func (*ListSnapshotsResponse) ProtoMessage() {}
 
 func (x *ListSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7132,7 +7333,7 @@ type CreateSnapshotRequest struct {
 
 func (x *CreateSnapshotRequest) Reset() {
 	*x = CreateSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7144,7 +7345,7 @@ func (x *CreateSnapshotRequest) String() string {
 func (*CreateSnapshotRequest) ProtoMessage() {}
 
 func (x *CreateSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7227,7 +7428,7 @@ type CreateSnapshotResponse struct {
 
 func (x *CreateSnapshotResponse) Reset() {
 	*x = CreateSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7239,7 +7440,7 @@ func (x *CreateSnapshotResponse) String() string {
 func (*CreateSnapshotResponse) ProtoMessage() {}
 
 func (x *CreateSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7289,7 +7490,7 @@ type ExportSnapshotRequest struct {
 
 func (x *ExportSnapshotRequest) Reset() {
 	*x = ExportSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7301,7 +7502,7 @@ func (x *ExportSnapshotRequest) String() string {
 func (*ExportSnapshotRequest) ProtoMessage() {}
 
 func (x *ExportSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7412,7 +7613,7 @@ type ExportSnapshotResponse struct {
 
 func (x *ExportSnapshotResponse) Reset() {
 	*x = ExportSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7424,7 +7625,7 @@ func (x *ExportSnapshotResponse) String() string {
 func (*ExportSnapshotResponse) ProtoMessage() {}
 
 func (x *ExportSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7471,7 +7672,7 @@ type DeleteSnapshotsRequest struct {
 
 func (x *DeleteSnapshotsRequest) Reset() {
 	*x = DeleteSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7483,7 +7684,7 @@ func (x *DeleteSnapshotsRequest) String() string {
 func (*DeleteSnapshotsRequest) ProtoMessage() {}
 
 func (x *DeleteSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7554,7 +7755,7 @@ type DeleteSnapshotsResponse struct {
 
 func (x *DeleteSnapshotsResponse) Reset() {
 	*x = DeleteSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7566,7 +7767,7 @@ func (x *DeleteSnapshotsResponse) String() string {
 func (*DeleteSnapshotsResponse) ProtoMessage() {}
 
 func (x *DeleteSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7602,7 +7803,7 @@ type PruneSnapshotsRequest struct {
 
 func (x *PruneSnapshotsRequest) Reset() {
 	*x = PruneSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7614,7 +7815,7 @@ func (x *PruneSnapshotsRequest) String() string {
 func (*PruneSnapshotsRequest) ProtoMessage() {}
 
 func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7725,7 +7926,7 @@ type PruneSnapshotsResponse struct {
 
 func (x *PruneSnapshotsResponse) Reset() {
 	*x = PruneSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7737,7 +7938,7 @@ func (x *PruneSnapshotsResponse) String() string {
 func (*PruneSnapshotsResponse) ProtoMessage() {}
 
 func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7783,7 +7984,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7795,7 +7996,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7844,7 +8045,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7856,7 +8057,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8036,7 +8237,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x17\n" +
 	"\aat_once\x18\x03 \x01(\x05R\x06atOnce\x12\x0e\n" +
 	"\x02to\x18\x04 \x03(\tR\x02to\x12\x16\n" +
-	"\x06paused\x18\x05 \x01(\bR\x06paused\"\x8d\x03\n" +
+	"\x06paused\x18\x05 \x01(\bR\x06paused\"\xb2\x03\n" +
 	"\vPlannedMove\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -8053,7 +8254,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	" \x03(\tR\aeffects\x12\x12\n" +
 	"\x04sign\x18\v \x01(\tR\x04sign\x12!\n" +
 	"\fsign_pending\x18\f \x01(\bR\vsignPending\x12\x16\n" +
-	"\x06fenced\x18\r \x01(\bR\x06fenced\"\xfc\x01\n" +
+	"\x06fenced\x18\r \x01(\bR\x06fenced\x12#\n" +
+	"\rstill_running\x18\x14 \x01(\bR\fstillRunning\"\xfc\x01\n" +
 	"\x14UpdateClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12M\n" +
 	"\x06labels\x18\x02 \x03(\v25.waterwheel.admin.v1.UpdateClusterRequest.LabelsEntryR\x06labels\x12#\n" +
@@ -8108,11 +8310,20 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\rhub_spiffe_id\x18\x14 \x01(\tR\vhubSpiffeId\"\x15\n" +
 	"\x13ListClustersRequest\"J\n" +
 	"\x14ListClustersResponse\x122\n" +
-	"\x05items\x18\x01 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\x05items\"'\n" +
+	"\x05items\x18\x01 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\x05items\"?\n" +
 	"\x11GetClusterRequest\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\"L\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06events\x18\x02 \x01(\bR\x06events\"\x87\x01\n" +
 	"\x12GetClusterResponse\x126\n" +
-	"\acluster\x18\x01 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\"@\n" +
+	"\acluster\x18\x01 \x01(\v2\x1c.waterwheel.admin.v1.ClusterR\acluster\x129\n" +
+	"\x06events\x18\x02 \x03(\v2!.waterwheel.admin.v1.ClusterEventR\x06events\"\xb7\x01\n" +
+	"\fClusterEvent\x12*\n" +
+	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x0e\n" +
+	"\x02by\x18\x03 \x01(\tR\x02by\x12\x16\n" +
+	"\x06tenant\x18\x04 \x01(\tR\x06tenant\x12\x10\n" +
+	"\x03job\x18\x05 \x01(\tR\x03job\x12-\n" +
+	"\x04move\x18\x06 \x01(\v2\x19.waterwheel.flink.v1.MoveR\x04move\"@\n" +
 	"\x14RemoveClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05force\x18\x02 \x01(\bR\x05force\"\x17\n" +
@@ -8342,7 +8553,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 88)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 89)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -8382,204 +8593,209 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*ListClustersResponse)(nil),      // 35: waterwheel.admin.v1.ListClustersResponse
 	(*GetClusterRequest)(nil),         // 36: waterwheel.admin.v1.GetClusterRequest
 	(*GetClusterResponse)(nil),        // 37: waterwheel.admin.v1.GetClusterResponse
-	(*RemoveClusterRequest)(nil),      // 38: waterwheel.admin.v1.RemoveClusterRequest
-	(*RemoveClusterResponse)(nil),     // 39: waterwheel.admin.v1.RemoveClusterResponse
-	(*ApplyJobRequest)(nil),           // 40: waterwheel.admin.v1.ApplyJobRequest
-	(*ApplyJobResponse)(nil),          // 41: waterwheel.admin.v1.ApplyJobResponse
-	(*ApplyJobsRequest)(nil),          // 42: waterwheel.admin.v1.ApplyJobsRequest
-	(*ApplyJobsResponse)(nil),         // 43: waterwheel.admin.v1.ApplyJobsResponse
-	(*ApplyJobsAnswer)(nil),           // 44: waterwheel.admin.v1.ApplyJobsAnswer
-	(*Refusal)(nil),                   // 45: waterwheel.admin.v1.Refusal
-	(*PreviewJobRequest)(nil),         // 46: waterwheel.admin.v1.PreviewJobRequest
-	(*PreviewJobResponse)(nil),        // 47: waterwheel.admin.v1.PreviewJobResponse
-	(*CheckJobRequest)(nil),           // 48: waterwheel.admin.v1.CheckJobRequest
-	(*CheckJobResponse)(nil),          // 49: waterwheel.admin.v1.CheckJobResponse
-	(*FieldChange)(nil),               // 50: waterwheel.admin.v1.FieldChange
-	(*GetJobRequest)(nil),             // 51: waterwheel.admin.v1.GetJobRequest
-	(*GetJobResponse)(nil),            // 52: waterwheel.admin.v1.GetJobResponse
-	(*ListJobsRequest)(nil),           // 53: waterwheel.admin.v1.ListJobsRequest
-	(*JobFilter)(nil),                 // 54: waterwheel.admin.v1.JobFilter
-	(*ListJobsResponse)(nil),          // 55: waterwheel.admin.v1.ListJobsResponse
-	(*JobCounts)(nil),                 // 56: waterwheel.admin.v1.JobCounts
-	(*ListJobVersionsRequest)(nil),    // 57: waterwheel.admin.v1.ListJobVersionsRequest
-	(*ListJobVersionsResponse)(nil),   // 58: waterwheel.admin.v1.ListJobVersionsResponse
-	(*JobVersion)(nil),                // 59: waterwheel.admin.v1.JobVersion
-	(*DeleteJobRequest)(nil),          // 60: waterwheel.admin.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),         // 61: waterwheel.admin.v1.DeleteJobResponse
-	(*RestartJobRequest)(nil),         // 62: waterwheel.admin.v1.RestartJobRequest
-	(*RestartJobResponse)(nil),        // 63: waterwheel.admin.v1.RestartJobResponse
-	(*AnswerDecisionRequest)(nil),     // 64: waterwheel.admin.v1.AnswerDecisionRequest
-	(*AnswerDecisionResponse)(nil),    // 65: waterwheel.admin.v1.AnswerDecisionResponse
-	(*MoveJobRequest)(nil),            // 66: waterwheel.admin.v1.MoveJobRequest
-	(*MoveJobResponse)(nil),           // 67: waterwheel.admin.v1.MoveJobResponse
-	(*ExplainPlacementRequest)(nil),   // 68: waterwheel.admin.v1.ExplainPlacementRequest
-	(*ExplainPlacementResponse)(nil),  // 69: waterwheel.admin.v1.ExplainPlacementResponse
-	(*Candidate)(nil),                 // 70: waterwheel.admin.v1.Candidate
-	(*GetJobFiguresRequest)(nil),      // 71: waterwheel.admin.v1.GetJobFiguresRequest
-	(*GetJobFiguresResponse)(nil),     // 72: waterwheel.admin.v1.GetJobFiguresResponse
-	(*ListSnapshotsRequest)(nil),      // 73: waterwheel.admin.v1.ListSnapshotsRequest
-	(*ListSnapshotsResponse)(nil),     // 74: waterwheel.admin.v1.ListSnapshotsResponse
-	(*CreateSnapshotRequest)(nil),     // 75: waterwheel.admin.v1.CreateSnapshotRequest
-	(*CreateSnapshotResponse)(nil),    // 76: waterwheel.admin.v1.CreateSnapshotResponse
-	(*ExportSnapshotRequest)(nil),     // 77: waterwheel.admin.v1.ExportSnapshotRequest
-	(*ExportSnapshotResponse)(nil),    // 78: waterwheel.admin.v1.ExportSnapshotResponse
-	(*DeleteSnapshotsRequest)(nil),    // 79: waterwheel.admin.v1.DeleteSnapshotsRequest
-	(*DeleteSnapshotsResponse)(nil),   // 80: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*PruneSnapshotsRequest)(nil),     // 81: waterwheel.admin.v1.PruneSnapshotsRequest
-	(*PruneSnapshotsResponse)(nil),    // 82: waterwheel.admin.v1.PruneSnapshotsResponse
-	(*BadFields)(nil),                 // 83: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 84: waterwheel.admin.v1.BadField
-	nil,                               // 85: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 86: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	nil,                               // 87: waterwheel.admin.v1.JobCounts.ByStateEntry
-	(*v1.HealingRule)(nil),            // 88: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 89: google.protobuf.Timestamp
-	(*v1.OwnerPolicy)(nil),            // 90: waterwheel.flink.v1.OwnerPolicy
-	(*durationpb.Duration)(nil),       // 91: google.protobuf.Duration
-	(*v1.Job)(nil),                    // 92: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 93: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 94: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 95: waterwheel.flink.v1.Inventory
+	(*ClusterEvent)(nil),              // 38: waterwheel.admin.v1.ClusterEvent
+	(*RemoveClusterRequest)(nil),      // 39: waterwheel.admin.v1.RemoveClusterRequest
+	(*RemoveClusterResponse)(nil),     // 40: waterwheel.admin.v1.RemoveClusterResponse
+	(*ApplyJobRequest)(nil),           // 41: waterwheel.admin.v1.ApplyJobRequest
+	(*ApplyJobResponse)(nil),          // 42: waterwheel.admin.v1.ApplyJobResponse
+	(*ApplyJobsRequest)(nil),          // 43: waterwheel.admin.v1.ApplyJobsRequest
+	(*ApplyJobsResponse)(nil),         // 44: waterwheel.admin.v1.ApplyJobsResponse
+	(*ApplyJobsAnswer)(nil),           // 45: waterwheel.admin.v1.ApplyJobsAnswer
+	(*Refusal)(nil),                   // 46: waterwheel.admin.v1.Refusal
+	(*PreviewJobRequest)(nil),         // 47: waterwheel.admin.v1.PreviewJobRequest
+	(*PreviewJobResponse)(nil),        // 48: waterwheel.admin.v1.PreviewJobResponse
+	(*CheckJobRequest)(nil),           // 49: waterwheel.admin.v1.CheckJobRequest
+	(*CheckJobResponse)(nil),          // 50: waterwheel.admin.v1.CheckJobResponse
+	(*FieldChange)(nil),               // 51: waterwheel.admin.v1.FieldChange
+	(*GetJobRequest)(nil),             // 52: waterwheel.admin.v1.GetJobRequest
+	(*GetJobResponse)(nil),            // 53: waterwheel.admin.v1.GetJobResponse
+	(*ListJobsRequest)(nil),           // 54: waterwheel.admin.v1.ListJobsRequest
+	(*JobFilter)(nil),                 // 55: waterwheel.admin.v1.JobFilter
+	(*ListJobsResponse)(nil),          // 56: waterwheel.admin.v1.ListJobsResponse
+	(*JobCounts)(nil),                 // 57: waterwheel.admin.v1.JobCounts
+	(*ListJobVersionsRequest)(nil),    // 58: waterwheel.admin.v1.ListJobVersionsRequest
+	(*ListJobVersionsResponse)(nil),   // 59: waterwheel.admin.v1.ListJobVersionsResponse
+	(*JobVersion)(nil),                // 60: waterwheel.admin.v1.JobVersion
+	(*DeleteJobRequest)(nil),          // 61: waterwheel.admin.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),         // 62: waterwheel.admin.v1.DeleteJobResponse
+	(*RestartJobRequest)(nil),         // 63: waterwheel.admin.v1.RestartJobRequest
+	(*RestartJobResponse)(nil),        // 64: waterwheel.admin.v1.RestartJobResponse
+	(*AnswerDecisionRequest)(nil),     // 65: waterwheel.admin.v1.AnswerDecisionRequest
+	(*AnswerDecisionResponse)(nil),    // 66: waterwheel.admin.v1.AnswerDecisionResponse
+	(*MoveJobRequest)(nil),            // 67: waterwheel.admin.v1.MoveJobRequest
+	(*MoveJobResponse)(nil),           // 68: waterwheel.admin.v1.MoveJobResponse
+	(*ExplainPlacementRequest)(nil),   // 69: waterwheel.admin.v1.ExplainPlacementRequest
+	(*ExplainPlacementResponse)(nil),  // 70: waterwheel.admin.v1.ExplainPlacementResponse
+	(*Candidate)(nil),                 // 71: waterwheel.admin.v1.Candidate
+	(*GetJobFiguresRequest)(nil),      // 72: waterwheel.admin.v1.GetJobFiguresRequest
+	(*GetJobFiguresResponse)(nil),     // 73: waterwheel.admin.v1.GetJobFiguresResponse
+	(*ListSnapshotsRequest)(nil),      // 74: waterwheel.admin.v1.ListSnapshotsRequest
+	(*ListSnapshotsResponse)(nil),     // 75: waterwheel.admin.v1.ListSnapshotsResponse
+	(*CreateSnapshotRequest)(nil),     // 76: waterwheel.admin.v1.CreateSnapshotRequest
+	(*CreateSnapshotResponse)(nil),    // 77: waterwheel.admin.v1.CreateSnapshotResponse
+	(*ExportSnapshotRequest)(nil),     // 78: waterwheel.admin.v1.ExportSnapshotRequest
+	(*ExportSnapshotResponse)(nil),    // 79: waterwheel.admin.v1.ExportSnapshotResponse
+	(*DeleteSnapshotsRequest)(nil),    // 80: waterwheel.admin.v1.DeleteSnapshotsRequest
+	(*DeleteSnapshotsResponse)(nil),   // 81: waterwheel.admin.v1.DeleteSnapshotsResponse
+	(*PruneSnapshotsRequest)(nil),     // 82: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 83: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 84: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 85: waterwheel.admin.v1.BadField
+	nil,                               // 86: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 87: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	nil,                               // 88: waterwheel.admin.v1.JobCounts.ByStateEntry
+	(*v1.HealingRule)(nil),            // 89: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 90: google.protobuf.Timestamp
+	(*v1.OwnerPolicy)(nil),            // 91: waterwheel.flink.v1.OwnerPolicy
+	(*durationpb.Duration)(nil),       // 92: google.protobuf.Duration
+	(*v1.Move)(nil),                   // 93: waterwheel.flink.v1.Move
+	(*v1.Job)(nil),                    // 94: waterwheel.flink.v1.Job
+	(*v1.JobSpec)(nil),                // 95: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 96: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 97: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
-	4,  // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
-	4,  // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	88, // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	88, // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	89, // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
-	11, // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
-	15, // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
-	16, // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
-	14, // 8: waterwheel.admin.v1.GetRecoveryResponse.lost:type_name -> waterwheel.admin.v1.LostChanges
-	89, // 9: waterwheel.admin.v1.LostChanges.found_at:type_name -> google.protobuf.Timestamp
-	89, // 10: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	89, // 11: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	89, // 12: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	89, // 13: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	85, // 14: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
-	22, // 15: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	90, // 16: waterwheel.admin.v1.Cluster.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
-	89, // 17: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	91, // 18: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	89, // 19: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	86, // 20: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	21, // 21: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	23, // 22: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	21, // 23: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	23, // 24: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	23, // 25: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	21, // 26: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	89, // 27: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
-	21, // 28: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
-	21, // 29: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	92, // 30: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	92, // 31: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	92, // 32: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
-	44, // 33: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
-	41, // 34: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
-	45, // 35: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	84, // 36: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	92, // 37: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	50, // 38: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	92, // 39: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	89, // 40: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	92, // 41: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	54, // 42: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	92, // 43: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	56, // 44: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	87, // 45: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
-	59, // 46: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	89, // 47: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	50, // 48: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	93, // 49: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	92, // 50: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	92, // 51: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	89, // 52: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	92, // 53: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	50, // 54: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	92, // 55: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	23, // 56: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	70, // 57: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	94, // 58: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	94, // 59: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	95, // 60: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	89, // 61: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	89, // 62: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	89, // 63: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	84, // 64: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,  // 65: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,  // 66: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,  // 67: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,  // 68: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,  // 69: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12, // 70: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	17, // 71: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	19, // 72: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	32, // 73: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	34, // 74: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	36, // 75: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	38, // 76: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	24, // 77: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	26, // 78: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	28, // 79: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	30, // 80: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	40, // 81: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	42, // 82: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	46, // 83: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	48, // 84: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	51, // 85: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	53, // 86: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	57, // 87: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	60, // 88: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	62, // 89: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	64, // 90: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	66, // 91: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	68, // 92: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	71, // 93: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	73, // 94: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	75, // 95: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	77, // 96: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	79, // 97: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	81, // 98: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,  // 99: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,  // 100: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,  // 101: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,  // 102: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10, // 103: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13, // 104: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	18, // 105: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	20, // 106: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	33, // 107: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	35, // 108: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	37, // 109: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	39, // 110: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	25, // 111: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	27, // 112: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	29, // 113: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	31, // 114: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	41, // 115: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	43, // 116: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	47, // 117: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	49, // 118: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	52, // 119: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	55, // 120: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	58, // 121: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	61, // 122: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	63, // 123: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	65, // 124: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	67, // 125: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	69, // 126: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	72, // 127: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	74, // 128: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	76, // 129: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	78, // 130: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	80, // 131: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	82, // 132: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	99, // [99:133] is the sub-list for method output_type
-	65, // [65:99] is the sub-list for method input_type
-	65, // [65:65] is the sub-list for extension type_name
-	65, // [65:65] is the sub-list for extension extendee
-	0,  // [0:65] is the sub-list for field type_name
+	4,   // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
+	4,   // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
+	89,  // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	89,  // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	90,  // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	11,  // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
+	15,  // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
+	16,  // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
+	14,  // 8: waterwheel.admin.v1.GetRecoveryResponse.lost:type_name -> waterwheel.admin.v1.LostChanges
+	90,  // 9: waterwheel.admin.v1.LostChanges.found_at:type_name -> google.protobuf.Timestamp
+	90,  // 10: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	90,  // 11: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	90,  // 12: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	90,  // 13: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	86,  // 14: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	22,  // 15: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
+	91,  // 16: waterwheel.admin.v1.Cluster.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	90,  // 17: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	92,  // 18: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	90,  // 19: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	87,  // 20: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	21,  // 21: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	23,  // 22: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	21,  // 23: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	23,  // 24: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	23,  // 25: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	21,  // 26: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	90,  // 27: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	21,  // 28: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
+	21,  // 29: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	38,  // 30: waterwheel.admin.v1.GetClusterResponse.events:type_name -> waterwheel.admin.v1.ClusterEvent
+	90,  // 31: waterwheel.admin.v1.ClusterEvent.at:type_name -> google.protobuf.Timestamp
+	93,  // 32: waterwheel.admin.v1.ClusterEvent.move:type_name -> waterwheel.flink.v1.Move
+	94,  // 33: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	94,  // 34: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	94,  // 35: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	45,  // 36: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
+	42,  // 37: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
+	46,  // 38: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
+	85,  // 39: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	94,  // 40: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	51,  // 41: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	94,  // 42: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	90,  // 43: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	94,  // 44: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	55,  // 45: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	94,  // 46: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	57,  // 47: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	88,  // 48: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	60,  // 49: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	90,  // 50: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	51,  // 51: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	95,  // 52: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	94,  // 53: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	94,  // 54: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	90,  // 55: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	94,  // 56: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	51,  // 57: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	94,  // 58: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	23,  // 59: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	71,  // 60: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	96,  // 61: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	96,  // 62: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	97,  // 63: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	90,  // 64: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	90,  // 65: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	90,  // 66: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	85,  // 67: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,   // 68: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,   // 69: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,   // 70: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,   // 71: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,   // 72: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12,  // 73: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	17,  // 74: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	19,  // 75: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	32,  // 76: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	34,  // 77: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	36,  // 78: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	39,  // 79: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	24,  // 80: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	26,  // 81: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	28,  // 82: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	30,  // 83: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	41,  // 84: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	43,  // 85: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	47,  // 86: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	49,  // 87: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	52,  // 88: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	54,  // 89: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	58,  // 90: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	61,  // 91: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	63,  // 92: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	65,  // 93: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	67,  // 94: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	69,  // 95: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	72,  // 96: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	74,  // 97: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	76,  // 98: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	78,  // 99: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	80,  // 100: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	82,  // 101: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,   // 102: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,   // 103: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,   // 104: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,   // 105: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10,  // 106: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13,  // 107: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	18,  // 108: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	20,  // 109: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	33,  // 110: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	35,  // 111: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	37,  // 112: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	40,  // 113: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	25,  // 114: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	27,  // 115: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	29,  // 116: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	31,  // 117: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	42,  // 118: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	44,  // 119: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	48,  // 120: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	50,  // 121: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	53,  // 122: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	56,  // 123: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	59,  // 124: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	62,  // 125: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	64,  // 126: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	66,  // 127: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	68,  // 128: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	70,  // 129: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	73,  // 130: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	75,  // 131: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	77,  // 132: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	79,  // 133: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	81,  // 134: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	83,  // 135: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	102, // [102:136] is the sub-list for method output_type
+	68,  // [68:102] is the sub-list for method input_type
+	68,  // [68:68] is the sub-list for extension type_name
+	68,  // [68:68] is the sub-list for extension extendee
+	0,   // [0:68] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -8593,7 +8809,7 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   88,
+			NumMessages:   89,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

@@ -5657,6 +5657,7 @@ type Figures struct {
 	xxx_hidden_Restarts        float64                `protobuf:"fixed64,10,opt,name=restarts"`
 	xxx_hidden_LagSeconds      float64                `protobuf:"fixed64,11,opt,name=lag_seconds,json=lagSeconds"`
 	xxx_hidden_LagAtLeast      bool                   `protobuf:"varint,12,opt,name=lag_at_least,json=lagAtLeast"`
+	xxx_hidden_NewRestarts     int32                  `protobuf:"varint,13,opt,name=new_restarts,json=newRestarts"`
 	XXX_raceDetectHookData     protoimpl.RaceDetectHookData
 	XXX_presence               [1]uint32
 	unknownFields              protoimpl.UnknownFields
@@ -5772,6 +5773,13 @@ func (x *Figures) GetLagAtLeast() bool {
 	return false
 }
 
+func (x *Figures) GetNewRestarts() int32 {
+	if x != nil {
+		return x.xxx_hidden_NewRestarts
+	}
+	return 0
+}
+
 func (x *Figures) SetAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_At = v
 }
@@ -5814,11 +5822,15 @@ func (x *Figures) SetRestarts(v float64) {
 
 func (x *Figures) SetLagSeconds(v float64) {
 	x.xxx_hidden_LagSeconds = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 12)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 13)
 }
 
 func (x *Figures) SetLagAtLeast(v bool) {
 	x.xxx_hidden_LagAtLeast = v
+}
+
+func (x *Figures) SetNewRestarts(v int32) {
+	x.xxx_hidden_NewRestarts = v
 }
 
 func (x *Figures) HasAt() bool {
@@ -5869,6 +5881,8 @@ type Figures_builder struct {
 	LagSeconds *float64
 	// The lag, in records and in seconds, is a lower bound.
 	LagAtLeast bool
+	// Only in GetJobFigures: restarts during this minute, or these ten minutes. A new run counts as one.
+	NewRestarts int32
 }
 
 func (b0 Figures_builder) Build() *Figures {
@@ -5886,10 +5900,11 @@ func (b0 Figures_builder) Build() *Figures {
 	x.xxx_hidden_CheckpointBytes = b.CheckpointBytes
 	x.xxx_hidden_Restarts = b.Restarts
 	if b.LagSeconds != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 12)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 13)
 		x.xxx_hidden_LagSeconds = *b.LagSeconds
 	}
 	x.xxx_hidden_LagAtLeast = b.LagAtLeast
+	x.xxx_hidden_NewRestarts = b.NewRestarts
 	return m0
 }
 
@@ -8669,7 +8684,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x12\n" +
 	"\x04spec\x18\x02 \x01(\tR\x04spec\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\tR\x05value\x12\x1a\n" +
-	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\xfa\x02\n" +
+	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\x9d\x03\n" +
 	"\aFigures\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x18\n" +
 	"\arecords\x18\x02 \x01(\x01R\arecords\x12\x10\n" +
@@ -8685,7 +8700,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vlag_seconds\x18\v \x01(\x01B\x05\xaa\x01\x02\b\x01R\n" +
 	"lagSeconds\x12 \n" +
 	"\flag_at_least\x18\f \x01(\bR\n" +
-	"lagAtLeast\"\xe2\x01\n" +
+	"lagAtLeast\x12!\n" +
+	"\fnew_restarts\x18\r \x01(\x05R\vnewRestarts\"\xe2\x01\n" +
 	"\x04Home\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x129\n" +
 	"\n" +
