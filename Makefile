@@ -217,6 +217,10 @@ test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the consol
 	@go build -o bin/console-world ./e2e/console
 	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/console.test.mjs
 
+.PHONY: console-picture
+console-picture: build need-chromium $(WEB)/node_modules/.package-lock.json ## take docs/console.png from jobs on real Flink
+	node $(WEB)/test/picture.mjs docs/console.png
+
 .PHONY: test-apiserver
 test-apiserver: ## the tests against a real API server, which is compiled the first time; needs no Docker
 	@[[ -n $${WATERWHEEL_KUBE_BIN:-} ]] || export WATERWHEEL_KUBE_BIN=$$(go -C e2e/offline/node run . bin etcd kube-apiserver kube-controller-manager)

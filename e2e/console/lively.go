@@ -20,7 +20,7 @@ import (
 func lively(p *sim.Place) func(*agent.Config, *agent.Deps) {
 	return func(cfg *agent.Config, deps *agent.Deps) {
 		cfg.Inspect = agent.InspectConfig{Logs: true, FlinkUI: true}
-		deps.Runtime, deps.Flink = logging{p}, measured{deps.Flink.(sim.Tools)}
+		deps.Runtime, deps.Flink = logging{p}, measured{deps.Flink.(sim.Witnesses)}
 	}
 }
 
@@ -53,7 +53,7 @@ func writer(format string) func(context.Context, int, bool, io.Writer) error {
 	}
 }
 
-type measured struct{ sim.Tools }
+type measured struct{ sim.Witnesses }
 
 // Gauges implements figures.Flink.
 func (measured) Gauges(context.Context, string, string) (g flink.Gauges, _ error) { return g, nil }
@@ -65,6 +65,7 @@ func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (
 	wave := 0.5 + 0.35*math.Sin(float64(f.At.Unix())/170+own) + 0.15*math.Sin(float64(f.At.Unix())/41+own)
 	f.Records, f.Busy, f.Heap, f.LagSeconds = (500+300*own)*(2+wave), 0.3+0.3*wave, 0.45+0.1*wave, 0.2+4*wave*wave
 	f.Lag = f.Records * f.LagSeconds
+	f.Restarts, f.CheckpointTook, f.CheckpointBytes = 0, 0.2+0.3*wave, (40+own)*(1<<20)*(1+wave)
 
 	return f, nil
 }

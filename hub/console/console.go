@@ -52,7 +52,7 @@ const (
 // something, also one with a client certificate.
 func Handler(cfg Config, api http.Handler) http.Handler {
 	c, mux := console{cfg}, http.NewServeMux()
-	for _, page := range []string{"/{$}", "/jobs", "/jobs/", "/new", "/clusters", "/access"} {
+	for _, page := range []string{"/{$}", "/jobs", "/jobs/", "/new", "/clusters", "/clusters/", "/access"} {
 		mux.Handle("GET "+page, strict(servePage))
 	}
 	mux.Handle("GET /assets/{name}", strict(serveAsset))
@@ -67,12 +67,23 @@ func Handler(cfg Config, api http.Handler) http.Handler {
 			r = r.Clone(r.Context())
 			r.Header.Set("Authorization", access.SessionScheme+" "+secretOf(r))
 		}
-		if _, pattern := mux.Handler(r); pattern != "" {
+		switch _, pattern := mux.Handler(r); {
+		case pattern != "":
 			mux.ServeHTTP(w, r)
-		} else {
+		case asksForPage(r):
+			strict(serveNotFoundPage)(w, r)
+		default:
 			api.ServeHTTP(w, r)
 		}
 	}))
+}
+
+// asksForPage reports whether a browser opens an address that is neither a method of the API nor a page of Flink's UI.
+func asksForPage(r *http.Request) bool {
+	first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
+	ofAPI := first == "flink" || strings.Contains(first, ".")
+
+	return r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") && !ofAPI
 }
 
 type console struct{ Config }

@@ -46,7 +46,7 @@ func TestTheFirstPageHasAtMost100KBOfScript(t *testing.T) {
 }
 
 func TestEachPageHasStrictHeadersAndIsCheckedForChanges(t *testing.T) {
-	for _, path := range []string{"/", "/jobs", "/jobs/acme/clicks/logs", "/new", "/clusters", "/access"} {
+	for _, path := range []string{"/", "/jobs", "/jobs/acme/clicks/logs", "/new", "/clusters", "/clusters/eu-1", "/access"} {
 		w := request(t, http.MethodGet, path)
 		h := w.Header()
 		csp := h.Get("Content-Security-Policy")
@@ -65,6 +65,20 @@ func TestEachPageHasStrictHeadersAndIsCheckedForChanges(t *testing.T) {
 	}
 	if w := request(t, http.MethodGet, "/assets/main-OLD.js"); w.Code != http.StatusNotFound {
 		t.Errorf("an unknown file: %d", w.Code)
+	}
+}
+
+func TestABrowserGetsTheConsoleAtAnUnknownAddress(t *testing.T) {
+	w := request(t, http.MethodGet, "/job/clicks", "Accept", "text/html")
+	if w.Code != http.StatusNotFound || w.Body.String() != request(t, http.MethodGet, "/").Body.String() {
+		t.Errorf("%d, %s", w.Code, w.Body)
+	}
+	for path, accept := range map[string]string{
+		"/job/clicks": "*/*", "/flink/ticket/": "text/html", "/waterwheel.admin.v1.JobService/GetJob": "text/html",
+	} {
+		if w := request(t, http.MethodGet, path, "Accept", accept); w.Code != http.StatusTeapot {
+			t.Errorf("%s for %s does not reach the API: %d", path, accept, w.Code)
+		}
 	}
 }
 

@@ -54,6 +54,13 @@ var files = sync.OnceValue(func() map[string]func() file {
 
 func servePage(w http.ResponseWriter, r *http.Request) { serveFile(w, r, "index.html") }
 
+// serveNotFoundPage serves the console, which says that it has no such page and offers its menu.
+func serveNotFoundPage(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", contentTypes[".html"])
+	w.WriteHeader(http.StatusNotFound)
+	_, _ = w.Write(files()["index.html"]().plain)
+}
+
 func serveAsset(w http.ResponseWriter, r *http.Request) { serveFile(w, r, r.PathValue("name")) }
 
 func serveFile(w http.ResponseWriter, r *http.Request, name string) {

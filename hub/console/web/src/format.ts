@@ -12,6 +12,8 @@ export function span(seconds: number): string {
   return seconds < 172800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
 }
 
+export const duration = (seconds: number) => (seconds < 1 ? `${Math.round(seconds * 1000)} ms` : span(seconds));
+
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 1 });
 
 export const count = (n?: number) => (n === undefined || n < 0 ? unknown : compact.format(n));

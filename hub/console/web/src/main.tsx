@@ -1,16 +1,17 @@
 import { render } from "preact";
-import { useEffect, useErrorBoundary } from "preact/hooks";
+import { useEffect, useErrorBoundary, useState } from "preact/hooks";
 import { api, awaySince, may, messageOf, session, signIn, signOut } from "./api";
 import { caller } from "./format";
 import type { WhoAmIResponse } from "./gen/waterwheel/admin/v1/access_pb";
 import { useLoad } from "./live";
 import { Access, grantText } from "./pages/access";
 import { Change } from "./pages/change";
+import { ClusterPage } from "./pages/cluster";
 import { Clusters } from "./pages/clusters";
 import { JobPage } from "./pages/job";
 import { Jobs } from "./pages/jobs";
 import { Overview } from "./pages/overview";
-import { Button, Copyable, Empty, Head, Loading, Notice, Problem, Sentence } from "./parts/basics";
+import { Button, Card, Copyable, Empty, Head, Loading, Notice, Problem, Sentence } from "./parts/basics";
 import { dialog, Overlays, tell } from "./parts/dialog";
 import { Jump } from "./parts/jump";
 import { drawOnlyPrintableText } from "./printable";
@@ -30,9 +31,10 @@ const jump = () => dialog.set(<Jump pages={may("operator") ? [...pages, { title:
 function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   const [error] = useErrorBoundary();
   if (error) return <Problem error={`This page cannot be shown. Load it again. (${messageOf(error)})`} />;
-  const [, page, tenant, name, tab = ""] = path.split("/");
+  const [, page, ...rest] = path.split("/");
+  const [tenant, name, tab = ""] = rest;
   if (page === "") return <Overview />;
-  if (page === "clusters") return <Clusters />;
+  if (page === "clusters") return rest[0] ? <ClusterPage name={rest[0]} /> : <Clusters />;
   if (page === "access") return <Access me={me} />;
   if (page === "new") return <Change />;
   if (page === "jobs" && !tenant) return <Jobs />;
@@ -41,9 +43,14 @@ function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   return (
     <>
       <Head title="Not found" />
-      <Empty title="There is no such page">
-        <a href="/jobs">See all jobs</a>
-      </Empty>
+      <Card>
+        <Empty title="The console has no page at this address">
+          <p>
+            A job is at <code>/jobs/TENANT/NAME</code>, and a cluster at <code>/clusters/NAME</code>.
+          </p>
+          <Button onClick={jump}>Find a job or a cluster</Button>
+        </Empty>
+      </Card>
     </>
   );
 }
@@ -52,6 +59,7 @@ function Shell({ me }: { me: WhoAmIResponse }) {
   const { pathname } = useAddress();
   const away = useStore(awaySince);
   const dark = useStore(theme) === "dark";
+  const [moreShown, setMoreShown] = useState(false); // on a phone
   useEffect(() => {
     const key = (event: KeyboardEvent) => {
       const target = event.composedPath()[0];
@@ -71,7 +79,7 @@ function Shell({ me }: { me: WhoAmIResponse }) {
       <a class="skip" href="#main">
         Skip to the content
       </a>
-      <nav aria-label="Main">
+      <nav aria-label="Main" class={moreShown ? "more-shown" : undefined}>
         <Brand />
         <Button kind="search" onClick={jump}>
           Jump to… <kbd>/</kbd>
@@ -84,6 +92,9 @@ function Shell({ me }: { me: WhoAmIResponse }) {
             {p.title}
           </a>
         ))}
+        <button type="button" class="small more" aria-expanded={moreShown} onClick={() => setMoreShown(!moreShown)}>
+          More
+        </button>
         <footer>
           <strong>{caller(me.name)}</strong>
           <span class="muted">{me.grants.map(grantText).join(", ") || "no role"}</span>
@@ -115,7 +126,7 @@ function Brand() {
   return (
     <div class="brand">
       <img src="/assets/icon.svg" alt="" width="28" height="28" />
-      Waterwheel
+      <span>Waterwheel</span>
     </div>
   );
 }

@@ -34,6 +34,8 @@ export const idOf = ({ metadata }: { metadata?: JobId }): JobId => ({ tenant: me
 export const jobPath = ({ tenant, name }: JobId, tab = "") =>
   `/jobs/${encodeURIComponent(tenant)}/${encodeURIComponent(name)}${tab && `/${tab}`}`;
 
+export const clusterPath = (name: string) => `/clusters/${encodeURIComponent(name)}`;
+
 addEventListener("popstate", () => address.set(location.href));
 
 addEventListener("click", (event) => {

@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import axe from "axe-core";
+import { layoutFaults, phone } from "./phone.mjs";
 import { launch, startWorld } from "./world.mjs";
 
 const html = '<img src=x onerror="alert(1)">';
+const desktop = { width: 1360, height: 860 };
 let world;
 let browser;
 
@@ -23,7 +25,7 @@ function scenario(name, run, config = async () => undefined) {
   test(name, async () => {
     const link = await world.link(await config());
     const { origin } = new URL(link);
-    const context = await browser.newContext({ baseURL: origin, viewport: { width: 1360, height: 860 } });
+    const context = await browser.newContext({ baseURL: origin, viewport: desktop });
     context.setDefaultTimeout(120_000);
     const page = await context.newPage();
     const faults = [];
@@ -54,13 +56,30 @@ async function type(page, editor, text) {
   await page.keyboard.insertText(text);
 }
 
+/** Checks a screen on a phone and on a desktop, in dark and in light. */
 async function accessible(page, name) {
   await page.locator(".loading").first().waitFor({ state: "detached" });
   await page.evaluate(axe.source);
+  await resize(page, phone);
+  assert.deepEqual(await page.evaluate(layoutFaults), [], name);
+  await checkWithAxe(page, `${name}-phone`);
+  await resize(page, desktop);
+  await checkWithAxe(page, name);
+}
+
+async function resize(page, size) {
+  await page.setViewportSize(size);
+  await page.waitForFunction(
+    (width) => innerWidth === width && [...document.querySelectorAll(".uplot")].every((c) => c.offsetWidth <= c.parentElement.clientWidth),
+    size.width,
+  );
+}
+
+async function checkWithAxe(page, name) {
   for (const colorScheme of ["dark", "light"]) {
     await page.emulateMedia({ colorScheme });
     await page.waitForFunction((scheme) => document.documentElement.style.colorScheme === scheme, colorScheme);
-    if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}-${colorScheme}.png`) });
+    if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}-${colorScheme}.png`), fullPage: true });
     const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"] }));
     const serious = violations.filter((v) => v.impact === "serious" || v.impact === "critical");
     assert.deepEqual(
@@ -160,7 +179,9 @@ scenario("a move is followed live", async (page) => {
   await page.locator(".steps .now").waitFor();
   await page.locator(".steps .done", { hasText: "Moved" }).waitFor();
   await page.locator(".facts", { hasText: "eu-2" }).waitFor();
-  await page.locator("canvas").first().waitFor();
+  await page.locator("figcaption", { hasText: /Checkpoint size [\d.]+ MiB/ }).waitFor();
+  await page.locator("figcaption", { hasText: /Checkpoint duration \d+ ms/ }).waitFor();
+  await page.locator("figcaption", { hasText: /Restarts \d/ }).waitFor();
   await accessible(page, "job");
   await click(page, "link", "Snapshots");
   await see(page, "savepoints/");
@@ -224,7 +245,7 @@ scenario("clusters are invited and drained, and tokens are created and audited",
     .waitFor();
   await accessible(page, "drain");
   await click(page, "button", "Drain");
-  await see(page, "eu-2 → eu-1");
+  await see(page, "Move from eu-2 to eu-1");
   await click(page, "link", "Access");
   await accessible(page, "access");
   await click(page, "link", "Tokens");
@@ -237,6 +258,47 @@ scenario("clusters are invited and drained, and tokens are created and audited",
   await click(page, "link", "Audit log");
   await see(page, "token.create");
   await accessible(page, "audit");
+});
+
+scenario("a lost cluster is on its page and on its jobs, and a failover warns of a job that still runs", async (page) => {
+  await world.do("join ap-2");
+  await world.apply("billing", { cluster: "ap-2", checkpointing: { interval: "1s" }, settle: "10s" });
+  await world.cli("wait job/billing --for condition=Ready");
+  await page.goto("/jobs/default/billing");
+  await page.locator(".facts").getByRole("link", { name: "ap-2" }).click();
+  await page.getByRole("rowheader", { name: "billing" }).waitFor();
+  await page.locator(".pairs > div", { hasText: "Logs" }).getByText("Can be read here").waitFor();
+  await click(page, "button", "Cordon");
+  await page.locator(".events li", { hasText: "Closed to new jobs, by admin/test" }).waitFor();
+  await accessible(page, "cluster");
+  await world.do("leave ap-2");
+  await page.locator(".head .badge.warn", { hasText: "Not connected" }).waitFor();
+  await accessible(page, "cluster-lost");
+  await click(page, "button", "Fail over");
+  await page.getByLabel("To cluster").selectOption("eu-1");
+  await page.locator("dialog .notice.warn", { hasText: "billing still runs there" }).waitFor();
+  await see(page, "Has a fence");
+  await accessible(page, "failover");
+  await page.getByLabel("ap-2 is down").check();
+  await click(page, "button", "Fail over");
+  await page.locator(".events li", { hasText: "billing: Failover from ap-2 to eu-1, by admin/test" }).waitFor();
+  await accessible(page, "cluster-failed-over");
+});
+
+scenario("the menu of a phone has all that the desktop has, and an unknown address leads back", async (page) => {
+  assert.equal((await page.goto("/job/clicks")).status(), 404);
+  await see(page, "The console has no page at this address");
+  await accessible(page, "not-found");
+  await page.setViewportSize(phone);
+  assert.ok(await page.getByRole("button", { name: "Sign out" }).isHidden());
+  await click(page, "button", "More");
+  await page.getByRole("button", { name: "Sign out" }).waitFor();
+  await page.getByRole("button", { name: "Jump to" }).click();
+  await page.keyboard.type("us-1");
+  await page.getByRole("option", { name: "us-1 cluster", selected: true }).click();
+  await page.getByRole("heading", { name: "us-1" }).waitFor();
+  await page.goto("/clusters/us-2");
+  await see(page, "This cluster does not exist");
 });
 
 const token = (name, role) => async () => {
@@ -254,6 +316,7 @@ scenario(
       "/jobs/default/payments/versions",
       "/jobs/default/clicks/snapshots",
       "/clusters",
+      "/clusters/eu-1",
       "/access",
     ]) {
       await page.goto(path);

@@ -3,10 +3,12 @@ import { api, may } from "../api";
 import { bytes, plural, unknown } from "../format";
 import type { Cluster } from "../gen/waterwheel/admin/v1/admin_pb";
 import { useLoad } from "../live";
-import { Ago, Badge, Bar, Button, Card, Empty, Head, Input, Labels, Sentence, Show, Table } from "../parts/basics";
-import { Evacuate, Invite } from "../parts/clusterdialogs";
-import { act, dialog } from "../parts/dialog";
+import { Ago, Bar, Button, Card, ClusterLink, Empty, Head, Input, Labels, Sentence, Show, Table } from "../parts/basics";
+import { ClusterButtons, ClusterState } from "../parts/cluster";
+import { Invite } from "../parts/clusterdialogs";
+import { dialog } from "../parts/dialog";
 import { isMoving, MoveSteps } from "../parts/status";
+import { MoveRoute } from "../parts/summary";
 import { idOf, jobPath } from "../route";
 
 const maxRows = 100;
@@ -59,29 +61,17 @@ export function Clusters() {
 }
 
 function Row({ cluster: c }: { cluster: Cluster }) {
-  const invited = c.state === "invited";
   return (
     <tr>
       <th scope="row">
-        {c.name}
+        <ClusterLink name={c.name} />
         <div class="sub">
           {c.tenants.join(", ") || "all tenants"} <Labels of={c.labels} />
         </div>
       </th>
-      <td>
+      <td class="state">
         <div class="row">
-          {invited ? (
-            <Badge tone="idle">Invited</Badge>
-          ) : c.connected ? (
-            <Badge tone="good">Connected</Badge>
-          ) : (
-            <Badge tone="warn">Not connected</Badge>
-          )}
-          {c.drain ? (
-            <Badge tone="busy">{c.drain.paused ? "Drain paused" : "Draining"}</Badge>
-          ) : (
-            c.cordoned && <Badge tone="idle">Cordoned</Badge>
-          )}
+          <ClusterState cluster={c} />
           {!c.connected && c.lastSeen && (
             <span class="muted">
               seen <Ago at={c.lastSeen} />
@@ -120,43 +110,10 @@ function Row({ cluster: c }: { cluster: Cluster }) {
       </td>
       <td>
         <div class="row end">
-          {invited
-            ? may("admin", "*") && (
-                <Button kind="small" onClick={() => dialog.set(<Invite known={c.name} />)}>
-                  Invite again
-                </Button>
-              )
-            : may("operator", "*") && <Buttons cluster={c} />}
+          <ClusterButtons cluster={c} kind="small" />
         </div>
       </td>
     </tr>
-  );
-}
-
-function Buttons({ cluster: { name, cordoned, drain, connected } }: { cluster: Cluster }) {
-  const cordon = () =>
-    act(api.clusters.updateCluster({ name, cordoned: !cordoned }), `${name} gets ${cordoned ? "new jobs again" : "no new jobs"}.`);
-  const hold = () =>
-    act(
-      api.clusters.drainCluster({ name, pause: !drain?.paused, resume: drain?.paused }),
-      `The drain ${drain?.paused ? "continues" : "is paused"}.`,
-    );
-  return (
-    <>
-      <Button kind="small" onClick={cordon}>
-        {drain ? "End drain" : cordoned ? "Uncordon" : "Cordon"}
-      </Button>
-      {drain && (
-        <Button kind="small" onClick={hold}>
-          {drain.paused ? "Continue" : "Pause"}
-        </Button>
-      )}
-      {(!drain || !connected) && (
-        <Button kind="small" onClick={() => dialog.set(<Evacuate name={name} lost={!connected} />)}>
-          {connected ? "Drain" : "Fail over"}
-        </Button>
-      )}
-    </>
   );
 }
 
@@ -175,9 +132,11 @@ function Moves() {
               <li key={job.metadata?.uid}>
                 <div class="stack grow">
                   <div class="row">
-                    <a href={jobPath(idOf(job))}>{job.metadata?.name}</a>
+                    <a class="name" href={jobPath(idOf(job))}>
+                      {job.metadata?.name}
+                    </a>
                     <span class="muted">
-                      {move.from} → {move.to}
+                      <MoveRoute move={move} />
                     </span>
                   </div>
                   <MoveSteps move={move} />

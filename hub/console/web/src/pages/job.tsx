@@ -1,12 +1,13 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { api, may, messageOf } from "../api";
-import { bytes, caller, secondsOf, span, unknown } from "../format";
+import { bytes, caller, unknown } from "../format";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
-import { ask, Remedies, RestartFrom, RollBack } from "../parts/actions";
-import { Ago, Badge, Button, Card, Empty, Head, Labels, Sentence, Show, Table } from "../parts/basics";
+import { ask, RestartFrom, RollBack } from "../parts/actions";
+import { Ago, Badge, Button, Card, Empty, Head, Labels, Show, Table } from "../parts/basics";
 import { act, dialog, tell } from "../parts/dialog";
-import { Changes, isMoving, MoveSteps, State, toneOf } from "../parts/status";
+import { Changes, State } from "../parts/status";
+import { JobSummary } from "../parts/summary";
 import { idOf, type JobId, jobPath } from "../route";
 import { Activity } from "./activity";
 import { Logs } from "./logs";
@@ -50,7 +51,7 @@ export function JobPage({ id, tab }: { id: JobId; tab: string }) {
           {(job) =>
             job && (
               <>
-                <Verdict job={job} />
+                <JobSummary job={job} />
                 <nav class="tabs" aria-label="Job">
                   {tabs.map(([path, title]) => (
                     <a key={path} href={jobPath(id, path)} aria-current={tab === path ? "page" : undefined}>
@@ -118,58 +119,6 @@ function Buttons({ job }: { job: Job }) {
         </>
       )}
     </>
-  );
-}
-
-/** How long the steps of a move stay after its end, in seconds. */
-const moveShownFor = 600;
-
-function Verdict({ job }: { job: Job }) {
-  const { summary, move, asOf, freshness } = job.status ?? {};
-  return (
-    <section class={`card verdict stack ${toneOf(job)}`} aria-label="Status">
-      <div class="row">
-        <p class="grow" aria-live="polite">
-          <Sentence text={summary?.message ?? ""} />
-        </p>
-        <span class="muted">
-          {freshness === "live" ? (
-            "live"
-          ) : asOf ? (
-            <>
-              as of <Ago at={asOf} />
-            </>
-          ) : (
-            "no report yet"
-          )}
-        </span>
-      </div>
-      <div class="row">
-        <Remedies job={job} />
-      </div>
-      <Failover job={job} />
-      {move && (isMoving(move) || Date.now() / 1000 - secondsOf(move.since) < moveShownFor) && (
-        <>
-          <p class="muted">
-            Move from {move.from} to {move.to}
-            {move.outage && `. The job stood still for ${span(secondsOf(move.outage))}`}. <Sentence text={move.message} />
-          </p>
-          <MoveSteps move={move} />
-        </>
-      )}
-    </section>
-  );
-}
-
-function Failover({ job }: { job: Job }) {
-  const { failover, fence } = job.status ?? {};
-  if (!failover) return null;
-  return (
-    <p class="muted">
-      <Badge tone={fence?.on ? "good" : "idle"}>{fence?.on ? "Fenced" : "Not fenced"}</Badge> Failover is{" "}
-      {failover.automatic ? `automatic after ${job.spec?.failover?.after || "2m"}` : "manual"}.{" "}
-      <Sentence text={failover.limits.join(" ") || "It writes nothing twice."} />
-    </p>
   );
 }
 
@@ -244,14 +193,17 @@ function Snapshots({ job }: { job: Job }) {
               <Table columns={["Snapshot", "Kind", "Completed", "Size", "Kept", ""]}>
                 {inventory.items.map((s) => (
                   <tr key={s.name}>
-                    <th scope="row" title={s.path}>
+                    <th scope="row" class="wide">
                       {s.name}
+                      <div class="sub path">
+                        {s.path || "No complete checkpoint that stays: the run still writes here, or completed none."}
+                      </div>
                     </th>
                     <td>{s.kind}</td>
-                    <td>
+                    <td class="nowrap">
                       <Ago at={s.completedAt} />
                     </td>
-                    <td>{s.bytes > 0 ? `${s.partly ? "≥ " : ""}${bytes(s.bytes)}` : unknown}</td>
+                    <td class="nowrap">{s.bytes > 0 ? `${s.partly ? "≥ " : ""}${bytes(s.bytes)}` : unknown}</td>
                     <td>{s.inUse ? <Badge tone="good">In use</Badge> : s.asked ? <Badge tone="idle">By request</Badge> : unknown}</td>
                     <td class="end">
                       {operates && s.path && (
@@ -271,7 +223,7 @@ function Snapshots({ job }: { job: Job }) {
             {inventory && (
               <p class="pad muted">
                 Read <Ago at={inventory.readAt} />. {inventory.more > 0 && `${inventory.more} older ones are not listed. `}
-                <Sentence text={inventory.trouble} />
+                {inventory.trouble}
               </p>
             )}
           </>

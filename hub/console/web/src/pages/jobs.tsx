@@ -4,8 +4,9 @@ import { count, lag, plural } from "../format";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { ask } from "../parts/actions";
-import { Ago, Button, Card, Empty, Head, Input, Labels, Select, Show } from "../parts/basics";
-import { isMoving, Spark, State } from "../parts/status";
+import { Ago, Button, Card, ClusterLink, cellLabels, Empty, Head, Input, Labels, Select, Show } from "../parts/basics";
+import { CauseBlock } from "../parts/cause";
+import { headlineOf, isMoving, Spark, State } from "../parts/status";
 import { go, idOf, jobPath, useAddress, withQuery } from "../route";
 
 const states = [
@@ -77,7 +78,7 @@ export function Jobs() {
         {({ items, nextPageToken }) => (
           <Card>
             {items.length > 0 ? (
-              <List jobs={items} order={order} />
+              <JobTable jobs={items} order={order} />
             ) : (
               <Empty title={filtered ? "No job matches" : "No jobs yet"}>
                 {filtered ? <a href="/jobs">Clear the filters</a> : may("operator") && <a href="/new">Start with a SQL example</a>}
@@ -106,7 +107,7 @@ function Sorted({ title, by, order }: { title: string; by: string; order: string
   );
 }
 
-function List({ jobs, order }: { jobs: Job[]; order: string }) {
+export function JobTable({ jobs, order }: { jobs: Job[]; order: string }) {
   const [marked, setMarked] = useState<(string | undefined)[]>([]);
   const own = jobs.filter((job) => may("operator", idOf(job).tenant));
   const chosen = own.filter((job) => marked.includes(job.metadata?.uid));
@@ -117,7 +118,7 @@ function List({ jobs, order }: { jobs: Job[]; order: string }) {
   return (
     <>
       <div class="scroll">
-        <table>
+        <table class="jobs" style={cellLabels([...(own.length > 0 ? [""] : []), "", "", "Cluster", "Lag", "Records/s", "Snapshot"])}>
           <thead>
             <tr>
               {own.length > 0 && (
@@ -183,15 +184,26 @@ function Cells({ job }: { job: Job }) {
           {metadata?.tenant} <Labels of={metadata?.labels} />
         </div>
       </th>
-      <td>
+      <td class="state">
         <State job={job} />
-        {!status?.summary?.upToDate && (
-          <div class="sub clip" title={status?.summary?.message}>
-            {status?.summary?.message}
-          </div>
+        {(!status?.summary?.upToDate || status.summary.needsPerson) && (
+          <>
+            <div class="sub clip" title={headlineOf(job)}>
+              {headlineOf(job)}
+            </div>
+            <CauseBlock of={status?.summary?.cause} brief />
+          </>
         )}
       </td>
-      <td class="nowrap">{isMoving(status?.move) ? `${status?.move?.from} → ${status?.move?.to}` : status?.cluster}</td>
+      <td class="nowrap">
+        {isMoving(status?.move) ? (
+          <>
+            <ClusterLink name={status?.move?.from} /> → <ClusterLink name={status?.move?.to} />
+          </>
+        ) : (
+          <ClusterLink name={status?.cluster} />
+        )}
+      </td>
       <td class="nowrap">
         <Spark values={status?.summary?.lagHistory ?? []} /> {lag(status?.figures)}
       </td>

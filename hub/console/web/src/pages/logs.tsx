@@ -9,14 +9,36 @@ import { useStore } from "../store";
 
 const maxLines = 2000;
 
+interface Line {
+  n: number;
+  text: string;
+  level?: string;
+}
+
 interface Log {
-  lines: { n: number; text: string }[];
+  lines: Line[];
   source?: LogSource;
   end?: string;
   error?: unknown;
 }
 
-const levelOf = (line: string) => line.slice(0, 50).match(/\b(ERROR|WARN)\b/)?.[1];
+/** A line of a stack trace has the level of the line that it belongs to. */
+function levelOf(line: string, before?: string): string | undefined {
+  if (/^(\[[^\]]+\] )?(\s+at |\s+\.\.\. \d+ |\s*Suppressed: |Caused by: |[\w.$]+(Exception|Error)\b)/.test(line)) return before;
+  return line.slice(0, 70).match(/\b(FATAL|ERROR|WARN|INFO|DEBUG|TRACE)\b/)?.[1];
+}
+
+function LogLine({ line: { text, level = "" } }: { line: Line }) {
+  const at = level ? text.slice(0, 70).indexOf(level) : -1;
+  if (at < 0) return <div class={level}>{text}</div>;
+  return (
+    <div class={level}>
+      <span>{text.slice(0, at)}</span>
+      <b>{level}</b>
+      {text.slice(at + level.length)}
+    </div>
+  );
+}
 
 export function Logs({ job }: { job: Job }) {
   const { tenant, name } = idOf(job);
@@ -34,6 +56,11 @@ export function Logs({ job }: { job: Job }) {
     const abort = new AbortController();
     let now: Log = { lines: [] };
     let n = 0;
+    let level: string | undefined;
+    const lineOf = (text: string): Line => {
+      level = levelOf(text, level);
+      return { n: n++, text, level };
+    };
     const show = (next: Partial<Log>) => {
       now = { ...now, ...next };
       if (!abort.signal.aborted) setLog(now);
@@ -49,7 +76,7 @@ export function Logs({ job }: { job: Job }) {
           show({
             source: m.source ?? now.source,
             end: m.end,
-            lines: [...now.lines, ...m.lines.map((text) => ({ n: n++, text }))].slice(-maxLines),
+            lines: [...now.lines, ...m.lines.map(lineOf)].slice(-maxLines),
           });
           await pause(m.lines.length / 10); // the page stays usable beside a fast log
         }
@@ -103,10 +130,8 @@ export function Logs({ job }: { job: Job }) {
             atEnd.current = e.scrollHeight - e.scrollTop - e.clientHeight < 40;
           }}
         >
-          {lines.map(({ n, text }) => (
-            <div key={n} class={levelOf(text)}>
-              {text}
-            </div>
+          {lines.map((line) => (
+            <LogLine key={line.n} line={line} />
           ))}
           {lines.length === 0 && <div>{!log.source ? "Asking the agent…" : filter ? "No line has this text." : "No lines yet."}</div>}
         </div>

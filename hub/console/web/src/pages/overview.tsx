@@ -1,12 +1,16 @@
 import type { ComponentChildren } from "preact";
 import { api, may } from "../api";
 import { bytes, plural } from "../format";
+import type { JobCounts } from "../gen/waterwheel/admin/v1/admin_pb";
 import type { GetOverviewResponse } from "../gen/waterwheel/admin/v1/fleet_pb";
 import { useLoad } from "../live";
 import { Remedies } from "../parts/actions";
-import { Ago, Badge, Bar, Card, Empty, Head, Sentence, Show } from "../parts/basics";
-import { State, toneOfState } from "../parts/status";
-import { idOf, jobPath } from "../route";
+import { Ago, Badge, Bar, Card, ClusterLink, Empty, Head, Sentence, Show } from "../parts/basics";
+import { CauseBlock } from "../parts/cause";
+import { ClusterState } from "../parts/cluster";
+import { headlineOf, State, toneOfState } from "../parts/status";
+import { Referral } from "../parts/summary";
+import { clusterPath, idOf, jobPath } from "../route";
 
 export function Overview() {
   const overview = useLoad([], (call) => api.fleet.getOverview({}, call), { every: 5, watch: { filter: { allTenants: true } } });
@@ -24,7 +28,7 @@ export function Overview() {
           <>
             <Tiles of={o} />
             <Needs of={o} />
-            <States counts={o.jobCounts?.byState ?? {}} />
+            {o.jobCounts && <States counts={o.jobCounts} />}
           </>
         )}
       </Show>
@@ -48,7 +52,9 @@ function Tiles({ of: { jobCounts: j, clusterCounts: c, tenants } }: { of: GetOve
   return (
     <div class="tiles">
       <Tile to="/jobs?needs=1" label="Jobs that need a person" value={j.needsPerson}>
-        {j.critical > 0 ? <Badge tone="bad">{j.critical} critical</Badge> : "none is critical"}
+        {j.critical > 0 && <Badge tone="bad">{j.critical} critical</Badge>}{" "}
+        {j.needsPerson > j.critical && <Badge tone="warn">{plural(j.needsPerson - j.critical, "warning")}</Badge>}
+        {j.needsPerson === 0 && "no warnings"}
       </Tile>
       <Tile to="/jobs" label="Jobs ready" value={`${j.ready} of ${j.total}`}>
         in {plural(tenants, "tenant")}
@@ -89,7 +95,7 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
     <Card title="Needs a person" tools={all > o.jobs.length && <a href="/jobs?needs=1">All {plural(all, "job")}</a>}>
       {o.jobs.length + o.clusters.length === 0 && (
         <Empty title="Nothing needs you">
-          <p>A job appears here when its agent cannot help it, and a cluster when it is not connected.</p>
+          <p>A job appears here when it fails, falls behind or is stuck, and a cluster when it is not connected.</p>
         </Empty>
       )}
       <ul class="needs">
@@ -97,10 +103,12 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
           <li key={job.metadata?.uid}>
             <div class="grow">
               <div class="row">
-                <a href={jobPath(idOf(job))}>{job.metadata?.name}</a>
+                <a class="name" href={jobPath(idOf(job))}>
+                  {job.metadata?.name}
+                </a>
                 <State job={job} />
                 <span class="muted">
-                  {job.metadata?.tenant} · {job.status?.cluster}
+                  {job.metadata?.tenant} · <ClusterLink name={job.status?.cluster} />
                   {job.status?.summary?.since && (
                     <>
                       {" "}
@@ -109,9 +117,9 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
                   )}
                 </span>
               </div>
-              <p>
-                <Sentence text={job.status?.summary?.message ?? ""} />
-              </p>
+              <p class="headline">{headlineOf(job)}</p>
+              <CauseBlock of={job.status?.summary?.cause} />
+              <Referral job={job} />
             </div>
             <Remedies job={job} limit={1} />
           </li>
@@ -120,10 +128,12 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
           <li key={c.uid}>
             <div class="grow">
               <div class="row">
-                <a href="/clusters">{c.name}</a>
-                <Badge tone="warn">{c.connected ? "Cluster needs a look" : "Cluster not connected"}</Badge>
+                <a class="name" href={clusterPath(c.name)}>
+                  {c.name}
+                </a>
+                <ClusterState cluster={c} />
                 <span class="muted">
-                  {plural(c.rows, "job")}
+                  cluster with {plural(c.rows, "job")}
                   {c.lastSeen && (
                     <>
                       {" "}
@@ -143,21 +153,23 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
   );
 }
 
-function States({ counts }: { counts: Record<string, number> }) {
-  const states = Object.entries(counts).sort(([a, m], [b, n]) => n - m || a.localeCompare(b));
+function States({ counts }: { counts: JobCounts }) {
+  const states = Object.entries(counts.byState).sort(([a, m], [b, n]) => n - m || a.localeCompare(b));
   if (states.length === 0) return null;
+  // "Running" can be the last report of a lost cluster.
+  const toneOf = (state: string, n: number) => (state === "Running" && counts.ready < n ? "idle" : toneOfState(state));
   return (
-    <Card title="Jobs by last reported state">
+    <Card title="Jobs by last reported state" tools={counts.stale > 0 && <Badge tone="warn">{counts.stale} not live</Badge>}>
       <div class="stack pad">
         <div class="shares" aria-hidden="true">
           {states.map(([state, n]) => (
-            <span key={state} class={toneOfState(state)} style={{ flexGrow: String(n) }} />
+            <span key={state} class={toneOf(state, n)} style={{ flexGrow: String(n) }} />
           ))}
         </div>
         <div class="row">
           {states.map(([state, n]) => (
             <a key={state} href={`/jobs?state=${state}`}>
-              <Badge tone={toneOfState(state)}>
+              <Badge tone={toneOf(state, n)}>
                 {n} {state}
               </Badge>
             </a>

@@ -185,7 +185,7 @@ function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
     case "edit":
       return () => go(jobPath(id, "change"));
     case "failover":
-      return may("operator", "*") ? () => dialog.set(<Evacuate name={cluster} lost />) : undefined;
+      return may("operator", "*") ? () => dialog.set(<Evacuate name={cluster} to={r.cluster} lost />) : undefined;
     case "accept":
     case "discard":
       return may("admin", "*") ? confirmed(() => api.recovery.settleJob({ tenant: id.tenant, job: id.name, answer: r.action })) : undefined;

@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../api";
 import { secondsOf, span, unknown } from "../format";
 import type { Loaded } from "../live";
+import { clusterPath } from "../route";
 import { Store, useStore } from "../store";
 
 export type Tone = "good" | "busy" | "warn" | "bad" | "idle";
@@ -15,7 +16,7 @@ export function Badge({ tone, children }: Parent & { tone: Tone }) {
   return <span class={`badge ${tone}`}>{children}</span>;
 }
 
-/** A message of the hub, whose commands stand between backticks. */
+/** One of the hub's own sentences, whose commands stand between backticks. Never give it a text that can quote a job. */
 export function Sentence({ text }: { text: string }) {
   return <>{text.split("`").map((part, i) => (i % 2 ? <code key={part}>{part}</code> : part))}</>;
 }
@@ -90,10 +91,35 @@ export function Card({ title, tools, children }: Parent & { title?: string; tool
   );
 }
 
+export function ClusterLink({ name }: { name?: string }) {
+  return name ? (
+    <a class="nowrap" href={clusterPath(name)}>
+      {name}
+    </a>
+  ) : null;
+}
+
+/** Names and values. `stacked`: one below the other. */
+export function Facts({ of, stacked }: { of: [string, ComponentChildren][]; stacked?: boolean }) {
+  return (
+    <dl class={stacked ? "pairs" : "card facts"}>
+      {of.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value || unknown}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** On a phone a row becomes a block, and the style sheet writes the name of its column above each cell. */
+export const cellLabels = (columns: string[]) => Object.fromEntries(columns.map((c, i) => [`--column-${i + 1}`, c ? `"${c}"` : "none"]));
+
 export function Table({ columns, children }: Parent & { columns: string[] }) {
   return (
     <div class="scroll" tabIndex={0}>
-      <table>
+      <table style={cellLabels(columns)}>
         <thead>
           <tr>
             {columns.map((c) => (

@@ -5,7 +5,7 @@ import { unknown } from "../format";
 import { useStore } from "../store";
 import { theme } from "../theme";
 
-interface Props {
+export interface Props {
   title: string;
   /** Seconds and value, oldest first. A negative value is not known. */
   points: [number, number][];
@@ -13,9 +13,17 @@ interface Props {
   step: number;
   marks: { at: number; label: string }[];
   format: (value: number) => string;
+  /** The values count events in each step: they are bars, and the caption has their sum. */
+  events?: boolean;
+  /** The axis goes at least up to this. Default 1. */
+  least?: number;
+  /** The values are bytes, so the axis has steps of powers of two. */
+  binary?: boolean;
 }
 
-const height = 150;
+const height = 140;
+const wholeSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
+const binarySteps = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const clock = (seconds: number) =>
   new Date(seconds * 1000).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
@@ -53,6 +61,12 @@ function drawMarks(u: uPlot, marks: Props["marks"], colour: string) {
   ctx.restore();
 }
 
+function captionValue({ points, step, events }: Props): number {
+  if (events) return points.reduce((sum, [, value]) => (value < 0 ? sum : Math.max(sum, 0) + value), -1);
+  const [at, value] = points.at(-1) ?? [0, -1];
+  return Date.now() / 1000 - at > 2.5 * step ? -1 : value; // an old value is not shown as the present one
+}
+
 export function Chart(props: Props) {
   const host = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
@@ -65,6 +79,11 @@ export function Chart(props: Props) {
     if (!element) return;
     const [line, text, grid, mark] = dark ? ["#4cc9de", "#9aa8b8", "#242e3a", "#c4a7ff"] : ["#0b7285", "#566373", "#e9edf2", "#6d3fc9"];
     const axis = { stroke: text, font: "11px system-ui, sans-serif", grid: { stroke: grid, width: 1 }, ticks: { show: false } };
+    const { events, binary, least = 1 } = latest.current;
+    const series: uPlot.Series = events
+      ? { fill: dark ? "#f2b955" : "#c77700", paths: uPlot.paths.bars?.({ size: [0.7, 14] }), points: { show: false } }
+      : { stroke: line, fill: `${line}1f`, width: 2, points: { size: 4, fill: line } };
+    const incrs = events ? wholeSteps : binary ? binarySteps : undefined;
     const u = new uPlot(
       {
         width: element.clientWidth,
@@ -76,7 +95,7 @@ export function Chart(props: Props) {
           x: {
             range: (_, first) => [Math.min(first - latest.current.step, Date.now() / 1000 - 5 * latest.current.step), Date.now() / 1000],
           },
-          y: { range: (_, __, max) => [0, Math.max(1, max * 1.15 || 0)] },
+          y: { range: (_, __, max) => [0, Math.max(least, max * 1.15 || 0)] },
         },
         axes: [
           {
@@ -86,9 +105,9 @@ export function Chart(props: Props) {
             incrs: [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800],
             values: (_, ticks) => ticks.map(clock),
           },
-          { ...axis, size: 50, values: (_, ticks) => ticks.map(latest.current.format) },
+          { ...axis, ...(incrs && { incrs }), size: 58, values: (_, ticks) => ticks.map(latest.current.format) },
         ],
-        series: [{}, { stroke: line, fill: `${line}1f`, width: 2, points: { size: 4, fill: line } }],
+        series: [{}, series],
         hooks: {
           draw: [(u) => drawMarks(u, latest.current.marks, mark)],
           setCursor: [
@@ -111,8 +130,7 @@ export function Chart(props: Props) {
     };
   }, [dark]);
   useEffect(() => plot.current?.setData(columns(props)), [props]);
-  const [at, value] = props.points.at(-1) ?? [0, -1];
-  const last = Date.now() / 1000 - at > 2.5 * props.step ? -1 : value; // an old value is not shown as the present one
+  const last = captionValue(props);
   return (
     <figure>
       <figcaption>

@@ -1,14 +1,15 @@
 import { useState } from "preact/hooks";
 import { api } from "../api";
 import { plural, quoted, secondsOf, span, unknown } from "../format";
-import type { InviteClusterResponse } from "../gen/waterwheel/admin/v1/admin_pb";
+import type { InviteClusterResponse, PlannedMove } from "../gen/waterwheel/admin/v1/admin_pb";
 import { useLoad } from "../live";
 import { Ago, Badge, Copyable, Input, Notice, Select, Sentence, Show, Table } from "./basics";
 import { Ask } from "./dialog";
+import { FenceBadge } from "./status";
 
 /** Drains a cluster, or fails it over if it is lost. */
-export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
-  const [target, setTarget] = useState("");
+export function Evacuate({ name, lost, to = "" }: { name: string; lost?: boolean; to?: string }) {
+  const [target, setTarget] = useState(to);
   const [down, setDown] = useState(false);
   const call = (dryRun: boolean) => {
     const request = { name, to: target ? [target] : [], dryRun };
@@ -18,7 +19,8 @@ export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
   const plan = useLoad(target, async () => ({ target, moves: (await call(true)).plan }), lost ? { every: 2 } : {});
   const others = clusters.data?.items.filter((c) => c.name !== name && c.state === "joined").map((c) => c.name) ?? [];
   const verb = lost ? "Fail over" : "Drain";
-  const run = async () => `Moves begin for ${plural((await call(false)).plan.filter((m) => m.to).length, "job")} of ${name}.`;
+  const run = async () =>
+    `${lost ? "The failover begins" : "Moves begin"} for ${plural((await call(false)).plan.filter((m) => m.to).length, "job")} of ${name}.`;
   return (
     <Ask
       title={`${verb} ${name}`}
@@ -45,28 +47,50 @@ export function Evacuate({ name, lost }: { name: string; lost?: boolean }) {
                   <td class="nowrap">{m.to || <Badge tone="warn">Stays</Badge>}</td>
                   {lost && (
                     <td>
-                      {m.signPending ? "Reading the state storage…" : m.sign}{" "}
-                      <Badge tone={m.fenced ? "good" : "warn"}>{m.fenced ? "Fenced" : "Not fenced"}</Badge>
+                      <div class="row">
+                        {m.stillRunning && <Badge tone="warn">Still running</Badge>}
+                        <FenceBadge on={m.fenced} />
+                      </div>
+                      <div class="sub">{m.signPending ? "Reading the state storage…" : m.sign}</div>
                     </td>
                   )}
                   <td class="nowrap">{lost ? <Ago at={m.snapshotAt} /> : m.outage ? span(secondsOf(m.outage)) : unknown}</td>
-                  <td class="muted">
-                    <Sentence text={[m.message, ...m.effects].join(" ")} />
-                  </td>
+                  <td class="muted state">{[m.message, ...m.effects].join(" ")}</td>
                 </tr>
               ))}
             </Table>
           )
         }
       </Show>
+      {lost && <SignsOfLife cluster={name} moves={plan.data?.moves.filter((m) => m.to) ?? []} />}
       {lost && (
-        <label class="row">
+        <label class="row confirm">
           <input type="checkbox" checked={down} onChange={(e) => setDown(e.currentTarget.checked)} />
           {name} is down. If it is not, its jobs without a fence run twice until it reaches the hub again.
         </label>
       )}
     </Ask>
   );
+}
+
+/** Warns before a person confirms that a cluster is down, if its jobs say otherwise or have not been looked at yet. */
+function SignsOfLife({ cluster, moves }: { cluster: string; moves: PlannedMove[] }) {
+  const running = moves.filter((m) => m.stillRunning);
+  const withoutFence = running.filter((m) => !m.fenced);
+  if (running.length > 0) {
+    return (
+      <Notice tone={withoutFence.length > 0 ? "bad" : "warn"}>
+        <strong>
+          {cluster} is not down: {running.length === 1 ? `${running[0]?.name} still runs` : `${running.length} jobs still run`} there.
+        </strong>{" "}
+        A failover interrupts work that is going on, and rows can repeat.
+        {withoutFence.length > 0 && ` ${plural(withoutFence.length, "job")} without a fence would run in both clusters.`}
+      </Notice>
+    );
+  }
+  const unread = moves.filter((m) => m.signPending).length;
+  if (unread === 0) return null;
+  return <Notice tone="warn">{plural(unread, "job")} may still run. Wait until another cluster has read the state storage.</Notice>;
 }
 
 function helmCommand(i: InviteClusterResponse): string {

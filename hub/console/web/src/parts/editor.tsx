@@ -4,10 +4,11 @@ import { StandardSQL } from "@codemirror/lang-sql";
 import { yaml } from "@codemirror/lang-yaml";
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
-import { drawSelection, EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { drawSelection, EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { useEffect, useRef } from "preact/hooks";
 import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
+import { printable, unprintable } from "../printable";
 
 const look = [
   EditorView.theme({
@@ -31,6 +32,11 @@ const look = [
     ]),
   ),
 ];
+
+const writtenOut = highlightSpecialChars({
+  specialChars: unprintable,
+  render: (code) => Object.assign(document.createElement("mark"), { textContent: printable(String.fromCodePoint(code)) }),
+});
 
 interface Props {
   language: "yaml" | "sql";
@@ -56,6 +62,7 @@ export function Editor(props: Props) {
       parent: root,
       extensions: [
         look,
+        writtenOut,
         lintGutter(),
         lineNumbers(),
         history(),
@@ -81,7 +88,7 @@ export function Editor(props: Props) {
           from: Math.min(line.from + Math.max(0, f.column - 1), line.to),
           to: line.to,
           severity: "error" as const,
-          message: f.message,
+          message: printable(f.message),
         };
       });
     view.current?.dispatch(setDiagnostics(state, diagnostics));

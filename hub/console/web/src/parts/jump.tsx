@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api } from "../api";
 import { useLoad } from "../live";
-import { go, idOf, jobPath } from "../route";
+import { clusterPath, go, idOf, jobPath } from "../route";
 import { Problem } from "./basics";
 import { dialog, Modal } from "./dialog";
 import { State } from "./status";
@@ -23,7 +23,7 @@ export function Jump({ pages }: { pages: { title: string; path: string }[] }) {
     ...found.filter((j) => has(j.title)),
     ...(clusters.data?.items ?? [])
       .filter((c) => has(c.name))
-      .map((c) => ({ title: c.name, kind: "jobs of this cluster", path: `/jobs?cluster=${encodeURIComponent(c.name)}`, job: undefined })),
+      .map((c) => ({ title: c.name, kind: "cluster", path: clusterPath(c.name), job: undefined })),
     ...found.filter((j) => !has(j.title)),
   ].slice(0, 10);
   const open = (path?: string) => {

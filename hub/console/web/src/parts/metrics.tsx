@@ -1,52 +1,59 @@
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { api } from "../api";
-import { count, lag, lagSeconds, secondsOf, span, unknown } from "../format";
+import { bytes, count, duration, lag, lagSeconds, secondsOf, span } from "../format";
 import type { Figures, Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { idOf } from "../route";
-import { Ago, Card, Empty, Show } from "./basics";
+import { Ago, Card, ClusterLink, Empty, Facts, Show } from "./basics";
+import type { Props as ChartProps } from "./chart";
 
 const percent = (share: number) => `${Math.round(share * 100)}%`;
 
-export function Charts({ job, marks }: { job: Job; marks: { at: number; label: string }[] }) {
-  const [range, setRange] = useState<"hour" | "day">("hour");
-  const figures = useLoad([], (call) => api.jobs.getJobFigures(idOf(job), call), { every: 20 });
-  const code = useLoad([], () => import("../parts/chart"));
-  const now = job.status?.figures;
-  const past = figures.data?.[range] ?? [];
-  const points = now && secondsOf(now.at) > secondsOf(past.at(-1)?.at) ? [...past, now] : past;
-  const inSeconds = points.some((f) => f.lagSeconds > 0);
-  const charts: [string, (f: Figures) => number, (n: number) => string][] = [
-    ["Records per second", (f) => f.records, count],
-    inSeconds ? ["Lag", lagSeconds, span] : ["Lag in records", (f) => f.lag, count],
-    ["Busiest task", (f) => f.busy, percent],
-    ["Fullest heap", (f) => f.heap, percent],
+const restartsOf = (f: Figures) => (f.restarts < 0 && f.newRestarts === 0 ? -1 : f.newRestarts);
+
+/** Before its first checkpoint Flink reports a size and a duration of 0. */
+const ofCheckpoint = (f: Figures, value: number) => (f.checkpointBytes <= 0 && f.checkpointTook <= 0 ? -1 : value);
+
+function chartsOf(past: Figures[], now?: Figures): Omit<ChartProps, "marks" | "step">[] {
+  const all = now && secondsOf(now.at) > secondsOf(past.at(-1)?.at) ? [...past, now] : past;
+  const points = (value: (f: Figures) => number, of = all) => of.map((f): [number, number] => [secondsOf(f.at), value(f)]);
+  if (all.length === 0) return [];
+  return [
+    { title: "Records per second", points: points((f) => f.records), format: count },
+    all.some((f) => f.lagSeconds > 0)
+      ? { title: "Lag", points: points(lagSeconds), format: span }
+      : { title: "Lag in records", points: points((f) => f.lag), format: count },
+    { title: "Restarts", points: points(restartsOf, past), format: count, events: true, least: 2 },
+    { title: "Checkpoint duration", points: points((f) => ofCheckpoint(f, f.checkpointTook)), format: duration, least: 0.01 },
+    { title: "Checkpoint size", points: points((f) => ofCheckpoint(f, f.checkpointBytes)), format: bytes, binary: true },
+    { title: "Busiest task", points: points((f) => f.busy), format: percent },
+    { title: "Fullest heap", points: points((f) => f.heap), format: percent },
+    { title: "Back pressure", points: points((f) => f.backPressure), format: percent },
   ];
+}
+
+export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] }) {
+  const [range, setRange] = useState<"hour" | "day">("hour");
+  const figures = useLoad([], (call) => api.jobs.getJobFigures(idOf(job), call), { every: 10 });
+  const code = useLoad([], () => import("./chart"));
+  const charts = chartsOf(figures.data?.[range] ?? [], job.status?.figures);
   const ranges = (["hour", "day"] as const).map((r) => (
     <button type="button" class="small" key={r} aria-pressed={range === r} onClick={() => setRange(r)}>
       Last {r}
     </button>
   ));
   return (
-    <Card title="Load" tools={ranges}>
+    <Card title="Metrics" tools={ranges}>
       <Show of={figures.data ? code : { error: figures.error }}>
         {({ Chart }) =>
-          points.length === 0 ? (
-            <Empty title="No figures yet">
+          charts.length === 0 ? (
+            <Empty title="No metrics yet">
               <p>The agent measures a job while it runs.</p>
             </Empty>
           ) : (
             <div class="charts">
-              {charts.map(([title, value, format]) => (
-                <Chart
-                  key={title}
-                  title={title}
-                  format={format}
-                  marks={marks}
-                  step={range === "hour" ? 60 : 600}
-                  points={points.map((f) => [secondsOf(f.at), value(f)])}
-                />
+              {charts.map((chart) => (
+                <Chart key={chart.title} marks={marks} step={range === "hour" ? 60 : 600} {...chart} />
               ))}
             </div>
           )
@@ -58,23 +65,17 @@ export function Charts({ job, marks }: { job: Job; marks: { at: number; label: s
 
 export function JobFacts({ job }: { job: Job }) {
   const s = job.status;
-  const facts: [string, ComponentChildren][] = [
-    ["Cluster", s?.cluster],
-    ["Flink", s?.flink?.version || job.spec?.flinkVersion],
-    ["Parallelism", s?.flink?.parallelism || job.spec?.parallelism],
-    ["Tasks running", s?.flink?.tasksTotal && `${s.flink.tasksRunning} of ${s.flink.tasksTotal}`],
-    ["Lag", lag(s?.figures)],
-    ["Newest snapshot", <Ago key="at" at={s?.snapshot?.completedAt} />],
-    ["Run", s?.run && `t${s.term}/r${s.run}`],
-  ];
+  const live = s?.freshness === "live";
   return (
-    <dl class="card facts">
-      {facts.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value || unknown}</dd>
-        </div>
-      ))}
-    </dl>
+    <Facts
+      of={[
+        ["Cluster", s?.cluster && <ClusterLink key="cluster" name={s.cluster} />],
+        ["Flink", s?.flink?.version || job.spec?.flinkVersion],
+        ["Parallelism", s?.flink?.parallelism || job.spec?.parallelism],
+        ["Tasks running", live ? s.flink?.tasksTotal && `${s.flink.tasksRunning} of ${s.flink.tasksTotal}` : "not known"],
+        ["Lag", lag(s?.figures)],
+        [live ? "Newest snapshot" : "Last known snapshot", <Ago key="at" at={s?.snapshot?.completedAt} />],
+      ]}
+    />
   );
 }

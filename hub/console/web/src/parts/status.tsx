@@ -9,13 +9,21 @@ export function toneOfState(state: string): Tone {
   return ["Suspended", "Finished", "Unknown"].includes(state) ? "idle" : "busy";
 }
 
-/** Good only if the hub says that the job is ready. */
+/** As the hub's summary says. A job that has failed is never calm, also while its agent still tries by itself. */
 export function toneOf({ status }: Job): Tone {
   const summary = status?.summary;
   if (summary?.needsPerson) return summary.severity === "critical" ? "bad" : "warn";
   if (summary?.ready) return "good";
-  if (status?.freshness !== "live") return "idle";
-  return status.state === "Running" ? "busy" : toneOfState(status.state);
+  if (status?.state === "Failing" || status?.state === "Failed") return "warn";
+  return status?.freshness !== "live" || summary?.upToDate ? "idle" : "busy";
+}
+
+/** It is drawn as plain text: the fallback can quote the job. */
+export const headlineOf = ({ status }: Job) => status?.summary?.headline || (status?.summary?.message ?? "");
+
+/** "Fenced" is only the job that a failover has stopped. */
+export function FenceBadge({ on }: { on?: boolean }) {
+  return <Badge tone={on ? "idle" : "warn"}>{on ? "Has a fence" : "No fence"}</Badge>;
 }
 
 export function State({ job }: { job: Job }) {
@@ -27,7 +35,7 @@ export function State({ job }: { job: Job }) {
 
 export const isMoving = (move?: Move) => !!move && move.phase !== "Moved" && move.phase !== "Failed";
 
-const phases: Record<string, string> = {
+const movePhases: Record<string, string> = {
   Preparing: "Check the target",
   Releasing: "Stop with a savepoint",
   Starting: "Start on the target",
@@ -38,12 +46,14 @@ const phases: Record<string, string> = {
   Failed: "Not moved",
 };
 
-const usualPhases = ["Preparing", "Releasing", "Starting", "Tidying", "Moved"];
+const failoverPhases = { ...movePhases, Preparing: "Prepare the target", Moved: "Failed over", Failed: "Not failed over" };
 
 export function MoveSteps({ move }: { move: Move }) {
+  const phases: Record<string, string> = move.failover ? failoverPhases : movePhases;
+  const usualPhases = move.failover ? ["Preparing", "Starting", "Moved"] : ["Preparing", "Releasing", "Starting", "Tidying", "Moved"];
   const ahead = usualPhases.includes(move.phase) ? usualPhases.slice(usualPhases.indexOf(move.phase) + 1) : [];
   return (
-    <ol class="steps" aria-label={`Move from ${move.from} to ${move.to}`}>
+    <ol class="steps" aria-label={`${move.failover ? "Failover" : "Move"} from ${move.from} to ${move.to}`}>
       {move.steps.map((step, i) => {
         const next = move.steps[i + 1];
         const last = move.phase === "Failed" ? "failed" : isMoving(move) ? "now" : "done";
