@@ -233,7 +233,8 @@ func (a *Agent) wire(p place) error {
 			}
 		},
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
-		Encode: wire.StatusToProto, Censor: a.censor, Facts: a.facts, Figures: a.measured, FiguresReady: measured,
+		Encode: wire.StatusToProto, Censor: a.censor, Withhold: a.withholding(),
+		Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		Answer: inspector.Answer, Fences: fences, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {

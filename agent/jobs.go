@@ -57,7 +57,7 @@ func (a *Agent) governed(look observer, p place) observer {
 		if p.allows != nil { // it knows the owner's pod templates too
 			own.Also = func(s flink.Spec) error { return p.allows(o.Tenant, s) }
 		}
-		seen.Policy = own
+		seen.Policy = a.guard.Heeding(o.UID, own)
 		seen.Room.Gives += fingerprint // a job that was refused is tried again when the lists change
 		return seen, err
 	}

@@ -26,9 +26,17 @@ func (a *Agent) newGuard(deps Deps) *redact.Guard {
 // censor is what the hub gets of a text about a job.
 func (a *Agent) censor(uid, text string, headed bool) string {
 	if a.cfg.Jobs.FailureTexts == TextsClass {
-		text = redact.ClassOnly(text, headed)
+		text = a.guard.ClassOnly(uid, text, headed)
 	}
 	return a.guard.Mask(uid, text)
+}
+
+// withholding makes the messages of a status anew if the owner keeps a job's texts in the cluster; nil: the owner does not.
+func (a *Agent) withholding() func(uid string, st flink.Status) flink.Status {
+	if a.cfg.Jobs.FailureTexts != TextsClass {
+		return nil
+	}
+	return func(uid string, st flink.Status) flink.Status { return a.guard.Withhold(uid, st) }
 }
 
 // masked takes the secrets out of what is seen of a job.

@@ -34,8 +34,8 @@ type OldState struct {
 	At      time.Time // when the job was given to the later one
 }
 
-// Condition tells users of a job how to return to the snapshot. The hub reads the message too, from agents of every version:
-// see Status.OldState.
+// Condition tells users of a job how to return to the snapshot. Released hubs read the message up to "To return to it", so
+// that part must stay.
 func (s OldState) Condition(job string) Condition {
 	return Condition{
 		Type: ConditionMajorUpgrade, Status: True, Reason: "StateOfOlderFlink", LastTransitionTime: s.At,
@@ -44,16 +44,13 @@ func (s OldState) Condition(job string) Condition {
 	}
 }
 
-var oldStateMessage = regexp.MustCompile(`^The last snapshot of Flink (\S+) is (.+?)\. To return to it`)
-
-// OldState is the snapshot that the condition MajorUpgrade names; nil: there is none.
+// OldState is the snapshot that the condition MajorUpgrade is about; nil: there is none.
 func (s Status) OldState() *OldState {
 	c := s.Condition(ConditionMajorUpgrade)
-	m := oldStateMessage.FindStringSubmatch(c.Message)
-	if m == nil {
-		return nil
+	if e := s.Explanation; e != nil && e.OlderSnapshot != "" {
+		return &OldState{Version: e.OlderFlink, Path: e.OlderSnapshot, At: c.LastTransitionTime}
 	}
-	return &OldState{Version: m[1], Path: m[2], At: c.LastTransitionTime}
+	return oldStateInSentence(c)
 }
 
 // OldState is the snapshot that OldStateAnnotation names; nil: there is none.

@@ -70,6 +70,9 @@ type Transition struct {
 	State     JobState
 	Message   string
 	Run       int32
+
+	Headline   string `json:",omitzero"` // for the job's owner; empty: an agent before explanations wrote it
+	Generation int32  `json:",omitzero"` // of the order at that time
 }
 
 // Status is everything that is said about a job. The agent makes it; the hub
@@ -101,6 +104,8 @@ type Status struct {
 	Fence     Fence         `json:",omitzero"` // of the last run that told
 	// RefusedChange is set while the order is refused because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
+	// Explanation is what Message says, as data. Read it with Explained: it is nil if the agent reports only sentences.
+	Explanation *Explanation `json:",omitzero"`
 }
 
 // FlinkStatus is Flink's own view of the current run.
@@ -151,6 +156,9 @@ func (s Status) Durable(prev Status) bool {
 func (s Status) Equal(o Status) bool {
 	if !slices.Equal(s.Conditions, o.Conditions) || !slices.Equal(s.Settled, o.Settled) || !slices.Equal(s.Transitions, o.Transitions) ||
 		!slices.Equal(s.Links.Logs, o.Links.Logs) {
+		return false
+	}
+	if !s.Explanation.Equal(o.Explanation) {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

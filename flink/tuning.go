@@ -266,6 +266,8 @@ type Asked struct{ Generation, Restart int32 }
 type Hopeless struct {
 	Run     Run
 	Why     string    // and what to do, in one sentence
+	Advice  string    `json:",omitzero"` // the part of Why that the rule says
+	Said    string    `json:",omitzero"` // and the part that it quotes
 	Stops   int       `json:",omitzero"` // in a row, with this one
 	RetryAt time.Time `json:",omitzero"` // when the next run starts; zero: when a person asks
 	Gives   string    `json:",omitzero"` // Room.Gives at the stop: with another one the job starts at once

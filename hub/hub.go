@@ -228,7 +228,7 @@ func (h *Hub) wire(deps Deps) error {
 		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
 		Session: h.session,
 		Now:     measured.Now, Past: measured.Past,
-		Explain: explain, Stopping: stopping, CallAgent: h.sessions.Call,
+		Explain: explain, Started: time.Now(), Stopping: stopping, CallAgent: h.sessions.Call,
 		Count:  func(method, code string) { metrics.AdminRequests.Inc(method, code) },
 		Logger: h.log,
 	}

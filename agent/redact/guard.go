@@ -30,12 +30,15 @@ type Guard struct {
 	lookup func(name string) (string, bool)
 	salt   string
 
-	mu   sync.Mutex // guards jobs, and known of each
+	mu   sync.Mutex // guards jobs, and known, name and harmless of each
 	jobs map[string]*job
 }
 
 type job struct {
-	known secret.Known
+	known    secret.Known
+	name     string
+	harmless harmless
+
 	spec  flink.Spec          // as ordered last
 	runs  []flink.RunObserved // as seen last
 	told  map[flink.Run]bool
@@ -110,12 +113,14 @@ func (g *Guard) learn(ctx context.Context, j *job, r flink.RunObserved) bool {
 type masking struct {
 	learned func() bool
 	mask    func(string) string
+	thrown  func(class string)
 }
 
 func (g *Guard) masking(ctx context.Context, uid string, r flink.RunObserved) masking {
 	return masking{
 		learned: sync.OnceValue(func() bool { return g.learn(ctx, g.job(uid), r) }),
 		mask:    func(text string) string { return g.Mask(uid, text) },
+		thrown:  func(class string) { g.noteHarmless(uid, class, "") },
 	}
 }
 
@@ -134,6 +139,7 @@ func (m masking) cause(old *flink.Cause) *flink.Cause {
 		return nil
 	}
 	c := *old
+	m.thrown(c.Class)
 	c.Message, c.Network = m.text(c.Message), m.text(c.Network)
 	if c.Outer, c.Task = m.mask(c.Outer), m.mask(c.Task); !m.learned() {
 		c.Outer, c.Task = "", ""
@@ -169,6 +175,9 @@ func (m masking) err(text string) string {
 // Observed is an observation without the secrets of its job.
 func (g *Guard) Observed(ctx context.Context, o flink.Order, seen flink.Observed) flink.Observed {
 	j := g.job(o.UID)
+	g.mu.Lock()
+	j.name = o.Name
+	g.mu.Unlock()
 	j.spec, j.runs, seen.Runs = o.Spec, seen.Runs, slices.Clone(seen.Runs)
 	maps.DeleteFunc(j.told, func(run flink.Run, _ bool) bool {
 		return !slices.ContainsFunc(seen.Runs, func(r flink.RunObserved) bool { return r.Run == run })

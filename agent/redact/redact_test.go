@@ -93,21 +93,18 @@ func TestAJobManagerIsAskedOnceAndOnlyAfterAFailure(t *testing.T) {
 }
 
 func TestClassOnly(t *testing.T) {
-	const refusal = `Generation 2 was refused: spec.sql, line 2: "s3://b/a.jar": the owner of this cluster does not allow it: ` +
-		`jobs.jars of the agent's chart has only [s3://jars]. Generation 1 keeps running`
 	for _, c := range []struct {
 		headed     bool
 		text, want string
 	}{
 		{true, "Running since 10:00:00Z, from checkpoint 3", "Running since 10:00:00Z, from checkpoint 3"},
-		{true, refusal, refusal},
 		{
 			true, "Generation 2 was refused: org.postgresql.util.PSQLException: Key (email)=(ada@example.org) exists. Generation 1 keeps running",
-			"Generation 2 was refused: org.postgresql.util.PSQLException (details stay in the cluster). Generation 1 keeps running",
+			"Generation 2 was refused: org.postgresql.util.PSQLException (details stay in the cluster)",
 		},
 		{
 			true, "Run t1/r2 has ended (its JobManager ended with exit code 1: Ada). Run `waterwheel restart a --from PATH`",
-			"Run t1/r2 has ended: ended with exit code 1 (details stay in the cluster). See `waterwheel restart a --from PATH`",
+			"Run t1/r2 has ended: ended with exit code 1 (details stay in the cluster)",
 		},
 		{false, "Ada is unknown", "(details stay in the cluster)"},
 		{false, "spec.python: line 3: KeyError: 'Ada'", "KeyError (details stay in the cluster)"},

@@ -25,12 +25,29 @@ var verbatim = fields{
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
 	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
+	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id",
 }
 
 // headed are the texts that begin with the agent's own words.
 var headed = fields{
-	"JobStatus": "message", "Condition": "message", "Transition": "message",
+	"JobStatus": "message", "Condition": "message", "Transition": "message headline", "Explanation": "why detail", "Cause": "exception",
 	"Decision": "symptom evidence why", "Inventory": "trouble", "SnapshotResult": "refused",
+}
+
+// remade are the texts that Config.Withhold makes anew.
+var remade = fields{"JobStatus": "message", "Condition": "message", "Transition": "message headline", "Explanation": "why detail"}
+
+// censoring is what happens to the texts of a frame.
+type censoring struct {
+	change Censor
+	spared fields
+}
+
+func (c Config) censoring() censoring {
+	if c.Withhold == nil {
+		return censoring{change: c.Censor}
+	}
+	return censoring{change: c.Censor, spared: remade}
 }
 
 type fields map[protoreflect.Name]string
@@ -45,9 +62,9 @@ func (f fields) has(field protoreflect.FieldDescriptor) bool {
 }
 
 // censor changes the texts of a frame. Each field that is not listed as verbatim counts as one, so a new field is safe by itself.
-func (c Censor) censor(frame proto.Message) { c.message(frame.ProtoReflect(), "") }
+func (c censoring) censor(frame proto.Message) { c.message(frame.ProtoReflect(), "") }
 
-func (c Censor) message(m protoreflect.Message, uid string) {
+func (c censoring) message(m protoreflect.Message, uid string) {
 	passed := false
 	switch p := m.Interface().(type) {
 	case *agentv1.JobReport:
@@ -60,6 +77,10 @@ func (c Censor) message(m protoreflect.Message, uid string) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		if verbatim.has(f) {
 			return true
+		}
+		c := c
+		if c.spared.has(f) {
+			c.change = nil
 		}
 		isHeaded := headed.has(f) || passed && f.Name() == "message"
 		switch {
@@ -79,14 +100,14 @@ func (c Censor) message(m protoreflect.Message, uid string) {
 	})
 }
 
-func (c Censor) value(v protoreflect.Value, uid string, isHeaded bool, set func(protoreflect.Value)) {
+func (c censoring) value(v protoreflect.Value, uid string, isHeaded bool, set func(protoreflect.Value)) {
 	switch old := v.Interface().(type) {
 	case protoreflect.Message:
 		c.message(old, uid)
 	case string:
 		text := old
-		if c != nil && uid != "" {
-			text = c(uid, text, isHeaded)
+		if c.change != nil && uid != "" {
+			text = c.change(uid, text, isHeaded)
 		}
 		if text = secret.Mask(text); text != old {
 			set(protoreflect.ValueOfString(text))

@@ -38,8 +38,8 @@ func TestEachTextOfAFrameIsCensored(t *testing.T) {
 		})
 	}
 	censor := Censor(func(_, text string, _ bool) string { return strings.ReplaceAll(text, "record", "withheld") })
-	censor.censor(agentv1.SyncRequest_builder{Report: report}.Build())
-	censor.censor(agentv1.SyncRequest_builder{Ack: ack}.Build())
+	Config{Censor: censor}.censoring().censor(agentv1.SyncRequest_builder{Report: report}.Build())
+	Config{Censor: censor}.censoring().censor(agentv1.SyncRequest_builder{Ack: ack}.Build())
 	for field, get := range texts {
 		if got := get(); verbatim.has(field) != (got == planted) || got != planted && strings.Contains(got, "hunter2") {
 			t.Errorf("%s is %q", field.FullName(), got)

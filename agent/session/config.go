@@ -96,6 +96,8 @@ type Config struct {
 	Encode func(flink.Status) *flinkv1.JobStatus
 	// Censor changes each text about a job before it is sent. Credentials are masked also without one.
 	Censor Censor
+	// Withhold makes the messages of a status anew, without any text of the job. They are not given to Censor then. It may be nil.
+	Withhold func(uid string, st flink.Status) flink.Status
 	// Facts about the place, asked at each Tick. nil: nothing is said.
 	Facts func() Facts
 	// Figures are what was measured of at most so many jobs since the last call. They are sent when nothing else is to be said.

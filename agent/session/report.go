@@ -180,6 +180,9 @@ func (s *stream) report(now time.Time) (sent bool, err error) {
 	var statuses []*agentv1.JobReport
 	size := 0
 	for _, r := range rows[:min(len(rows), reportRows)] {
+		if withhold := s.c.cfg.Withhold; withhold != nil {
+			r.Status = withhold(r.UID, r.Status)
+		}
 		p := agentv1.JobReport_builder{Uid: r.UID, Term: r.Term, Status: s.c.cfg.Encode(r.Status)}.Build()
 		if size += proto.Size(p); size > reportBytes && len(statuses) > 0 {
 			break

@@ -121,7 +121,7 @@ func (s *stream) greet(progress func()) error {
 	if s.c.cfg.Receipt != nil {
 		hello.SetReceipt(s.c.cfg.Receipt())
 	}
-	s.c.cfg.Censor.censor(hello)
+	s.c.cfg.censoring().censor(hello)
 	if err := rpc.Send(agentv1.SyncRequest_builder{Hello: hello}.Build()); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
@@ -182,7 +182,7 @@ func (s *stream) wait() error {
 
 // send is called by the sender alone. When the stream is over it waits for the receiver to read why.
 func (s *stream) send(m *agentv1.SyncRequest) error {
-	s.c.cfg.Censor.censor(m)
+	s.c.cfg.censoring().censor(m)
 	err := s.rpc.Send(m)
 	if errors.Is(err, io.EOF) {
 		<-s.ctx.Done()

@@ -65,19 +65,43 @@ func outer(chain []Link) string {
 
 // Context is what to say before a cause: its table or task, and its outer message. It is empty or ends with ": ".
 func Context(c flink.Cause) string {
-	var tables []string
-	for _, m := range table.FindAllStringSubmatch(c.Task, -1) {
-		tables = append(tables, m[1]+m[2]+m[3])
-	}
 	text := ""
-	switch tables = slices.Compact(tables); {
-	case len(tables) > 0:
-		text = "at table " + clip(strings.Join(tables, " or "), maxContext) + ": "
-	case c.Task != "" && c.By == flink.ByJob:
-		text = `in task "` + clip(c.Task, maxContext) + `": `
+	switch place := placeOf(c); {
+	case tablesOf(c) != "":
+		text = "at " + place + ": "
+	case place != "":
+		text = "in " + place + ": "
 	}
 	if c.Outer != "" {
 		text += c.Outer + ": "
 	}
 	return text
+}
+
+// QuoteOf is a cause as people are shown it.
+func QuoteOf(c flink.Cause, where Where) flink.Quote {
+	q := flink.Quote{ID: ClassifyCause(&c, where).ID, Exception: c.Class, Text: c.Message, Task: placeOf(c)}
+	if c.Outer != "" {
+		q.Text += " (" + c.Outer + ")"
+	}
+	return q
+}
+
+// placeOf is the table or else the task that failed; empty: neither is known.
+func placeOf(c flink.Cause) string {
+	if tables := tablesOf(c); tables != "" {
+		return "table " + tables
+	}
+	if c.Task != "" && c.By == flink.ByJob {
+		return `task "` + clip(c.Task, maxContext) + `"`
+	}
+	return ""
+}
+
+func tablesOf(c flink.Cause) string {
+	var tables []string
+	for _, m := range table.FindAllStringSubmatch(c.Task, -1) {
+		tables = append(tables, m[1]+m[2]+m[3])
+	}
+	return clip(strings.Join(slices.Compact(tables), " or "), maxContext)
 }

@@ -112,7 +112,7 @@ var rows = withConnectors([]Row{
 		ID: "python-missing", Tells: true,
 		Classes:  []string{"PythonMissing"},
 		Kind:     Permanent,
-		Sentence: "the job's Python cannot run programs for this Flink; once it can, run `waterwheel restart`",
+		Sentence: "the job's Python cannot run programs for this Flink; once it can, restart the job",
 	},
 	{
 		ID: "python-program", Where: []Where{AtStart, InLog},
@@ -140,14 +140,14 @@ var rows = withConnectors([]Row{
 		Texts:    []string{"gives no answer at this new address"},
 		With:     []string{ofStatement},
 		Kind:     Permanent,
-		Sentence: "the new address of a table gives no answer; correct it, or check again with `waterwheel restart`, or set spec.check: never",
+		Sentence: "the new address of a table gives no answer; correct it, or restart the job to check again, or set spec.check: never",
 	},
 	{
 		ID:       "table-refused",
 		Texts:    []string{", option '"},
 		With:     []string{ofStatement},
 		Kind:     Permanent,
-		Sentence: "a table cannot be used; correct it, or prepare its system and check again with `waterwheel restart`",
+		Sentence: "a table cannot be used; correct it, or prepare its system and restart the job to check again",
 	},
 	{
 		ID:       "sql",
@@ -168,7 +168,7 @@ var rows = withConnectors([]Row{
 		ID:       "snapshot-missing",
 		Texts:    []string{"Cannot find checkpoint or savepoint file/directory", "Cannot find meta data file '_metadata'"},
 		Kind:     Permanent,
-		Sentence: "the snapshot to start from is not there; bring it back and ask `restart`; before a first start spec.startFrom may name another",
+		Sentence: "the snapshot to start from is not there; bring it back and restart the job; before a first start spec.startFrom may name another",
 	},
 	{
 		ID:       "snapshot-corrupt",

@@ -28,6 +28,8 @@ type Remedy struct {
 	Evidence string         // what was counted and read, in words
 	Changes  []flink.Change // of the spec: Before is what Case.Spec says
 	Stop     string         // not empty: no setting cures the job. It is to be stopped with its state kept, and this says why and what to correct
+	Advice   string         // Stop without what it quotes
+	Said     string         // what Stop quotes
 	Retry    Retry          // of a job that is stopped
 	Holds    string         // not empty: why no remedy is tried, and what a person can do
 	ProvenBy time.Duration  // how long after the change the failure must have stayed away

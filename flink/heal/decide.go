@@ -3,6 +3,7 @@ package heal
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -96,6 +97,7 @@ func (r rule) remedy(c Case, s flink.Sign) Remedy {
 	}
 	if r.stop != "" {
 		m.Stop, m.Retry = fmt.Sprintf(r.stop, s.Said), r.retry
+		m.Advice, m.Said = strings.Replace(fmt.Sprintf(r.stop, ""), " ()", "", 1), s.Said
 		return m
 	}
 	m.Changes, m.Holds = r.change(c)

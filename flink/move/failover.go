@@ -167,7 +167,7 @@ func (f *failover) awaitStart(facts Facts) {
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
-		f.Unusable, f.UnusableWhy, f.Missing = f.startsFrom(), t.Message, snapshotMissing(t)
+		f.Unusable, f.UnusableWhy, f.Missing = f.startsFrom(), t.Explained().Detail, snapshotMissing(t)
 		if f.Arrival++; IsFenced(t) {
 			f.Arrival += lostTerms
 		}

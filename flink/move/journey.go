@@ -128,4 +128,6 @@ func notReady(target flink.Status) string {
 	return fmt.Sprintf("the other cluster was not ready within %s: %s", PrepareWithin, lastMessage(target))
 }
 
-func lastMessage(st flink.Status) string { return cmp.Or(st.Message, "it has reported nothing") }
+func lastMessage(st flink.Status) string {
+	return cmp.Or(st.Explained().Detail, "it has reported nothing")
+}

@@ -100,7 +100,7 @@ func (m *plannedMove) awaitStart(f Facts) {
 	case m.Canceled:
 		goBack(canceled)
 	case t.State == flink.Failed && t.Term == m.Arrival:
-		goBack(t.Message)
+		goBack(t.Explained().Detail)
 	case m.late(f.Now, StartWithin):
 		goBack(fmt.Sprintf("the job did not start there within %s: %s", StartWithin, lastMessage(t)))
 	}

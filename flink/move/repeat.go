@@ -90,7 +90,7 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 	untried := !namedOther && m.Unusable != m.Snapshot
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,
-		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Message, Missing: true,
+		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Explained().Detail, Missing: true,
 	}, replaceable && untried && snapshotMissing(st)
 }
 
@@ -98,6 +98,10 @@ const reasonSnapshotMissing = "SnapshotMissing"
 
 // snapshotMissing reports whether a status says that the job could not read the snapshot to start from.
 func snapshotMissing(st flink.Status) bool {
-	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing ||
-		failure.ClassifyCause(&flink.Cause{Message: st.Message}, failure.AtRestore).OfSnapshot()
+	q := st.Explained().Quote
+	v := failure.Verdict{ID: q.ID}
+	if q.ID == "" {
+		v = failure.ClassifyCause(&flink.Cause{Class: q.Exception, Message: q.Text}, failure.AtRestore)
+	}
+	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing || v.OfSnapshot()
 }

@@ -46,7 +46,7 @@ func (p *ledger) recordLost() {
 	p.m.Term, p.m.LastRun, p.m.Lost = p.order.Term, int32(p.now.Unix()/60), false
 	p.m.HadSnapshot = p.order.Spec.Stateful()
 	p.m.StartedFrom = p.order.Restart // what that named is behind it
-	p.refuse(nil, flink.ReasonRecordLost, recordLost, p.order.Name, p.order.Name)
+	p.refuse(nil, flink.ReasonRecordLost, advisingAnySnapshot(ownWords(recordLost)))
 }
 
 // unheard lists the living runs whose JobManagers have to say more: whether they have the job, where several may, and where

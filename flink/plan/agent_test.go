@@ -11,7 +11,7 @@ import (
 
 // pass is one pass of the agent: observe, plan, save, act. It holds the plan against the laws that every pass keeps.
 func (w *world) pass() plan.Plan {
-	ob := w.observe()
+	ob := withSuffix(w.observe(), w.suffix)
 	before := clone(w.mem)
 	p := plan.Next(w.order, ob, w.mem, w.now)
 	if !reflect.DeepEqual(before, w.mem) {
@@ -21,6 +21,7 @@ func (w *world) pass() plan.Plan {
 		w.sin("the same input has two answers: %s and %s", p.Situation, again.Situation)
 	}
 	w.judge(ob, p)
+	w.noteStatus(p.Status)
 	if ob.Newest != nil {
 		w.told[ob.Newest.Snapshot.Path] = true
 	}
@@ -41,7 +42,7 @@ func (w *world) pass() plan.Plan {
 	if p.Action == nil || crash == "before" {
 		return p
 	}
-	out := w.act(p.Action)
+	out := withSuffix(w.act(p.Action), w.suffix)
 	if crash == "" {
 		w.mem = plan.Note(w.mem, p.Action, out, w.now)
 	}

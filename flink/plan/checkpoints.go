@@ -70,5 +70,5 @@ func (p *facts) noCheckpoints(c *RunRecord, j flink.JobObserved) string {
 		why = "Flink says: " + strings.TrimSuffix(bounded(j.CheckpointFailure), ".") + ". "
 	}
 	return fmt.Sprintf(noCheckpointSince,
-		when(g.Since), why)
+		when(g.Since), why) + noCheckpointsWays
 }

@@ -104,7 +104,7 @@ func (p *facts) crashWords(c *RunRecord, s flink.RunObserved) string {
 
 // crashing says why a run whose JobManager ends again and again is down, and for how long it is left to it.
 func (p *pass) crashing(c *RunRecord, s flink.RunObserved) *Plan {
-	how := said{requeue: time.Second}
+	how := said{requeue: time.Second, about: quoting("its JobManager "+p.crashWords(c, s), failure.InLog)}
 	if p.now.Sub(c.Crash.Since) > waitingLong {
 		how.stalled = "CrashLoop"
 	}

@@ -100,7 +100,12 @@ func waitForTasksToSave(p *pass, c *RunRecord) *Plan {
 	}
 	return p.say(DeleteBlocked, flink.Deleting, fmt.Sprintf(
 		deletingWithoutTasks,
-		c.Run, j.State), said{stalled: "NoSavepointPossible", requeue: slow})
+		c.Run, j.State), withoutSavepoint())
+}
+
+// withoutSavepoint is what is said of a deletion that waits for a savepoint which cannot be taken.
+func withoutSavepoint() said {
+	return said{stalled: "NoSavepointPossible", requeue: slow, about: advising(flink.Explanation{}, flink.RemedyDeleteUnsaved)}
 }
 
 func stopToDelete(p *pass, c *RunRecord) *Plan {
@@ -130,7 +135,7 @@ func refuseWithoutSavepoint(p *pass, c *RunRecord) *Plan {
 	}
 	return p.say(DeleteBlocked, flink.Deleting, fmt.Sprintf(
 		deletingNotSaved,
-		c.Run, p.why(c), brief(p.m.Snapshot.Path)), said{stalled: "NoSavepointPossible", requeue: slow})
+		c.Run, p.why(c), brief(p.m.Snapshot.Path)), withoutSavepoint())
 }
 
 // blocked reports whether the wish for a savepoint stands against the deletion:
@@ -161,7 +166,8 @@ func (p *pass) sweep(msg string) *Plan {
 
 func (p *pass) gone(msg string) *Plan {
 	if p.seen.Remains != "" {
-		return p.wait(Deleting, flink.Deleting, slow, deletingObjects, bounded(p.seen.Remains))
+		remains := bounded(p.seen.Remains)
+		return p.say(Deleting, flink.Deleting, fmt.Sprintf(deletingObjects, remains), said{requeue: slow, about: naming(remains)})
 	}
 	pl := p.say(Gone, flink.Deleting, msg, said{requeue: slow})
 	pl.Gone, pl.Status.Gone = true, true

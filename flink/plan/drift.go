@@ -70,10 +70,11 @@ func (p *pass) putBack(r *RunRecord, s flink.RunObserved) *Plan {
 	if n := r.Drift.Times; n > 0 {
 		msg += restoredBefore + times(n) + " before"
 	}
-	how := said{requeue: quick}
+	how := said{requeue: quick, about: naming(or(what, jobManagerMissing) + lastTry(r))}
 	if r.Drift.Times >= driftFight {
 		how.stalled = "Drift"
 		msg += driftFights
+		how.about.Why = "its Kubernetes objects are being restored" + driftFights
 	}
 	if at := p.putBackAt(r, s); p.now.Before(at) {
 		how.requeue = at.Sub(p.now)

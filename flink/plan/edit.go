@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // edit brings the successor of a run that is not what is wanted any more.
@@ -43,8 +44,7 @@ func refuseOlderFlink(p *pass, c *RunRecord) *Plan {
 	if p.namesStart() || p.fresh() || !older(p.order.Spec, c.Spec) {
 		return nil
 	}
-	p.refuse(nil, string(flink.RefusedVersion), flinkTooOld,
-		p.order.Spec.FlinkVersion, c.Spec.FlinkVersion, p.order.Name, p.order.Spec.FlinkVersion)
+	p.refuse(nil, string(flink.RefusedVersion), ofOlderFlink(p.order.Spec.FlinkVersion, c.Spec.FlinkVersion))
 	return again
 }
 
@@ -69,8 +69,10 @@ func waitAfterFailures(p *pass, c *RunRecord) *Plan {
 	if p.m.GaveUp != "" {
 		why = " (" + p.m.GaveUp + ")"
 	}
-	return p.wait(BackingOff, p.goingOn(), p.m.RetryAt.Sub(p.now), nextFailed,
-		times(p.m.Failures), why, c.Run, clock(p.m.RetryAt))
+	about := ledBy(fmt.Sprintf(nextFailedWhy, times(p.m.Failures)), quoting(p.m.GaveUp, failure.AtStart))
+	about.RetryAt = p.m.RetryAt
+	return p.say(BackingOff, p.goingOn(), fmt.Sprintf(nextFailed, times(p.m.Failures), why, c.Run, clock(p.m.RetryAt)),
+		said{requeue: p.m.RetryAt.Sub(p.now), about: about})
 }
 
 func refuseTooLarge(p *pass, _ *RunRecord) *Plan {
@@ -78,7 +80,7 @@ func refuseTooLarge(p *pass, _ *RunRecord) *Plan {
 	if total <= 0 || need <= total {
 		return nil
 	}
-	p.refuse(nil, "NoRoom", runTooLarge, bytes(need), p.limit(), bytes(total))
+	p.refuse(nil, "NoRoom", ownWords(runTooLarge, bytes(need), p.limit(), bytes(total)))
 	return again
 }
 
@@ -134,12 +136,13 @@ func (p *pass) coldSwitch(why string) *Plan {
 		return p.untried(why)
 	}
 	if c.Good && p.differs(c) && p.m.Retried == p.asked() { // nobody asked for a second try: it stops nothing that works
-		p.refuse(nil, "StartFailed", noSecondTry, c.Run, why)
+		p.refuse(nil, "StartFailed", advising(ledBy(noSecondTry, quoting(why, failure.AtStart)), flink.RemedyRestart))
 		return again
 	}
 	if free := p.seen.Room.Free() + p.look(c).Memory; p.order.Spec.MemoryBytes() > free {
-		return p.wait(NoRoom, p.goingOn(), slow, editWaitsForMemory,
-			p.order.Generation, bytes(p.order.Spec.MemoryBytes()), c.Run, bytes(max(free, 0)), c.Run)
+		need, left := bytes(p.order.Spec.MemoryBytes()), bytes(max(free, 0))
+		return p.say(NoRoom, p.goingOn(), fmt.Sprintf(editWaitsForMemory, p.order.Generation, need, c.Run, left, c.Run),
+			said{requeue: slow, about: ownWords(editNeedsMemory, p.order.Generation, need, left)})
 	}
 	sit := SpecChanged
 	if c.Replaced {

@@ -123,7 +123,7 @@ func (p *ledger) resumed(own flink.Order) bool {
 	p.m.Resume.Done, p.order = true, own
 	if f.IsRefused() && !flink.SameRun(c.Spec, own.Spec) && p.m.Retried != p.asked() {
 		c.Good = true // also if it was found without a record
-		p.refuse(nil, f.Refused.Reason, "%s", f.Refused.Message)
+		p.refuse(nil, f.Refused.Reason, naming(flink.WithoutAdvice(f.Refused.Message)))
 	}
 	return true
 }

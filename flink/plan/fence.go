@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -57,5 +56,6 @@ func restFenced(p *pass, _ *RunRecord) *Plan {
 		return nil
 	}
 	p.staysDown()
-	return p.say(Fenced, flink.Failed, fmt.Sprintf(stoppedByFence, p.order.Name), said{stalled: string(Fenced), requeue: lookAgain})
+	return p.say(Fenced, flink.Failed, stoppedByFence,
+		said{stalled: string(Fenced), requeue: lookAgain, about: advising(ownWords(stoppedByFence), flink.RemedyRestart)})
 }

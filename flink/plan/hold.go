@@ -23,7 +23,9 @@ func (p *pass) held() *Plan {
 	}
 	p.m = facts
 	st := would.Status.State
-	return p.say(Held, st, fmt.Sprintf(heldWould, heldWords(*p.seen.Hold), does, would.Status.Message), said{settled: true, requeue: slow})
+	hold := heldWords(*p.seen.Hold)
+	return p.say(Held, st, fmt.Sprintf(heldWould, hold, does, would.Status.Explained().Detail),
+		said{settled: true, requeue: slow, about: naming(hold)})
 }
 
 // heldWords says who holds a job, since when and why.

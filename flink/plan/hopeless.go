@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // hopeless is why a run was stopped that fails in a way that no setting cures.
@@ -17,7 +18,7 @@ func stopHopeless(p *pass, c *RunRecord) *Plan {
 	}
 	p.dropNext()
 	if p.unsettled(c) && !p.refused() && !p.outgrewStable(c) {
-		p.refuse(c, hopeless, "%s", p.m.Tuning.Hopeless.Why) // the version before may work
+		p.refuse(c, hopeless, p.ofHopeless()) // the version before may work
 	}
 	if p.loses(c) && !c.HA {
 		return p.stop(Canceling, flink.Failing, "since "+p.m.Tuning.Hopeless.Why)
@@ -44,13 +45,35 @@ func restHopeless(p *pass, c *RunRecord) *Plan {
 	p.dropNext()
 	p.staysDown()
 	if h.RetryAt.IsZero() {
-		return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStartChange, h.Why, "the spec or"), said{stalled: hopeless, requeue: lookAgain})
+		return p.stopped(hopeless, p.ofHopeless(), "the spec or")
 	}
-	return p.stoppedUntil(h.RetryAt, hopeless, h.Why)
+	return p.stoppedUntil(h.RetryAt, hopeless, p.ofHopeless())
 }
 
-func (p *pass) stoppedUntil(at time.Time, reason, why string) *Plan {
-	return p.say(StartImpossible, flink.Failed, fmt.Sprintf(stoppedForNow, why, when(at)), said{stalled: reason, requeue: at.Sub(p.now)})
+// ofHopeless explains why healing stops the job.
+func (p *facts) ofHopeless() flink.Explanation {
+	h := p.m.Tuning.Hopeless
+	e := naming(h.Why)
+	if h.Advice == "" {
+		return e
+	}
+	e.Why, e.Quote.Text = stoppedByHealing+h.Advice, h.Said
+	if f := p.m.Instability; f.Count > 0 && !ofProcess(f.Cause) {
+		e.Quote = failure.QuoteOf(f.Cause, failure.AtRunning)
+	}
+	return e
+}
+
+// stopped says that nothing runs until a person changes something, or restarts the job.
+func (p *pass) stopped(reason string, e flink.Explanation, change string) *Plan {
+	return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStartChange, e.Detail, change),
+		said{stalled: reason, requeue: lookAgain, about: advising(e, flink.RemedyEdit, flink.RemedyRestart)})
+}
+
+func (p *pass) stoppedUntil(at time.Time, reason string, e flink.Explanation) *Plan {
+	e.RetryAt = at
+	return p.say(StartImpossible, flink.Failed, fmt.Sprintf(stoppedForNow, e.Detail, when(at)),
+		said{stalled: reason, requeue: at.Sub(p.now), about: advising(e, flink.RemedyRestart, flink.RemedyEdit)})
 }
 
 // startsNow ends the wait after a failed run.

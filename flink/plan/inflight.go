@@ -39,7 +39,7 @@ func (p *facts) whyNoSavepoint(c *RunRecord) string {
 	case p.goesUnsaved(c):
 		return savepointUnwanted
 	case p.m.Savepoint.Attempt > 0:
-		return fmt.Sprintf(savepointFailedWith, bounded(p.m.Savepoint.LastErr))
+		return savepointFailedWith
 	case !p.look(c).REST.Job.AllRunning() && !p.waitsForTasks(c):
 		return savepointWithoutTasks
 	}
@@ -58,7 +58,7 @@ func (p *ledger) refuseRowsInFlight(c *RunRecord) bool {
 	}
 	change := inFlightChange(c.Spec.ProgramDigest(), p.order.Spec)
 	change.Keep = change.Keep && !hasOtherVertices(p.m.Next, p.look(c).REST.Job.Vertices)
-	p.refuse(nil, inFlightRefused, "%s", p.inFlightText(why))
+	p.refuse(nil, inFlightRefused, ofRowsInFlight(why, bounded(p.m.Savepoint.LastErr)))
 	p.offer(change, p.order.Generation)
 	if p.m.Next != nil { // a cold switch would stop the run for the next try
 		p.retryLater()
@@ -84,8 +84,10 @@ func hasOtherVertices(n *RunRecord, running []flink.Vertex) bool {
 	return !slices.Equal(ids(n.Graph.Vertices), ids(running))
 }
 
-func (p *facts) inFlightText(whyNoSavepoint string) string {
-	return fmt.Sprintf(rowsNeedSavepoint, rowsInFlight, whyNoSavepoint, p.order.Name)
+// ofRowsInFlight explains a change that needs a savepoint. lastErr is why that failed; empty: none did.
+func ofRowsInFlight(whyNoSavepoint, lastErr string) flink.Explanation {
+	e := ledBy(fmt.Sprintf(rowsNeedSavepoint, rowsInFlight, whyNoSavepoint), naming(lastErr))
+	return advising(followedBy(e, ownWords(rowsInFlightWays)), flink.RemedyRestart)
 }
 
 // noteWrittenBy remembers which program wrote the checkpoint that a run starts from. It is called while the run before is the

@@ -141,17 +141,20 @@ func tellRefused(p *pass, c *RunRecord) *Plan {
 		return nil
 	}
 	f := p.m.Refused
-	msg := fmt.Sprintf(editRefused, f.Generation, f.Message, c.Generation)
-	switch {
-	case f.Generation == c.Generation && f.Restart == c.Restart:
-		msg = fmt.Sprintf(tuningRefused, f.Message, c.Run)
-	case f.Generation == c.Generation:
-		msg = fmt.Sprintf(restartRefused, f.Message, c.Run)
+	about := f.explained(p.order)
+	msg := fmt.Sprintf(editRefused, f.Generation, about.Detail, c.Generation)
+	if f.Generation == c.Generation {
+		what := restartRefused
+		if f.Restart == c.Restart {
+			what = tuningRefused
+		}
+		about = ledBy(what, about)
+		msg = fmt.Sprintf(keepsRunning, about.Detail, c.Run)
 	}
-	if at := p.retryAt(); !at.IsZero() {
-		msg += nextTry + clock(at)
+	if about.RetryAt = p.retryAt(); !about.RetryAt.IsZero() {
+		msg += nextTry + clock(about.RetryAt)
 	}
-	return p.say(PreflightRefused, p.goingOn(), msg, said{stalled: f.Reason, requeue: p.rhythm()})
+	return p.say(PreflightRefused, p.goingOn(), msg, said{stalled: f.Reason, requeue: p.rhythm(), about: about})
 }
 
 func tellSeveralJobs(p *pass, c *RunRecord) *Plan {
@@ -185,11 +188,14 @@ func tellTooNarrow(p *pass, c *RunRecord) *Plan {
 	if j.Parallelism <= 0 || j.Parallelism >= j.Wanted || p.m.Instability.lasts() {
 		return nil
 	}
+	how := said{requeue: time.Second, about: ownWords(slotsMissing, j.Parallelism, j.Wanted)}
 	if j.Wanted > c.Spec.Parallelism && rest.TaskManagers >= c.Spec.TaskManagers() {
-		return p.say(TasksNotRunning, flink.Running, fmt.Sprintf(parallelismInProgram,
-			p.worksSince(c), j.Parallelism, j.Wanted, j.Wanted, c.Spec.Parallelism, j.Wanted), said{stalled: "Parallelism", requeue: p.rhythm()})
+		how = said{
+			stalled: "Parallelism", requeue: p.rhythm(),
+			about: advising(ownWords(parallelismInProgram, j.Parallelism, j.Wanted, j.Wanted, c.Spec.Parallelism, j.Wanted), flink.RemedyEdit),
+		}
 	}
-	return p.wait(TasksNotRunning, flink.Running, time.Second, slotsMissing, p.worksSince(c), j.Parallelism, j.Wanted)
+	return p.say(TasksNotRunning, flink.Running, p.worksSince(c)+". "+how.about.Detail, how)
 }
 
 func tellNoCheckpoints(p *pass, c *RunRecord) *Plan {
@@ -198,11 +204,14 @@ func tellNoCheckpoints(p *pass, c *RunRecord) *Plan {
 	if trouble == "" {
 		return nil
 	}
-	return p.say(NoCheckpoints, flink.Running, trouble+p.lately(s), said{stalled: string(NoCheckpoints), requeue: p.rhythm()})
+	about := quoting(bounded(s.REST.Job.CheckpointFailure), failure.AtRunning)
+	about.Why = fmt.Sprintf(noCheckpointsWhy, when(c.Progress.Since)) + noCheckpointsWays
+	return p.say(NoCheckpoints, flink.Running, trouble+p.lately(s), said{stalled: string(NoCheckpoints), requeue: p.rhythm(), about: about})
 }
 
 func tellInSync(p *pass, c *RunRecord) *Plan {
-	return p.say(InSync, flink.Running, p.worksSince(c)+p.sharing(c)+p.lately(p.look(c)), said{ready: true, requeue: p.rhythm()})
+	return p.say(InSync, flink.Running, p.worksSince(c)+p.sharing(c)+p.lately(p.look(c)),
+		said{ready: true, requeue: p.rhythm(), about: p.ofWorking(c)})
 }
 
 // worksSince says for how long a run has worked, and where it came from.

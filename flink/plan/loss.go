@@ -87,7 +87,7 @@ func (p *facts) lossWords() string {
 	if l.Count > 1 {
 		count = fmt.Sprintf(manyCommittables, l.Count)
 	}
-	return fmt.Sprintf(possibleLoss, l.Run, count, brief(l.From), l.Vertex, others, p.order.Name)
+	return fmt.Sprintf(possibleLoss, l.Run, count, brief(l.From), l.Vertex, others)
 }
 
 func (p *facts) lossCondition() flink.Condition {

@@ -35,7 +35,7 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if !n.Graph.Refuses(p.order.Spec) || p.stateToTake() == "" {
 		return nil
 	}
-	p.refuse(nil, stateRefused, "%s", lostText(n))
+	p.refuse(nil, stateRefused, ofLostState(n))
 	if !p.tunes(n) { // else no spec has the change
 		p.offer(n.Graph.Change, n.Generation)
 	}
@@ -43,19 +43,19 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	return again
 }
 
-// lostText says what state the program of a run cannot take, and what to do. Flink gives operators of SQL their uids itself.
-func lostText(n *RunRecord) string {
-	lost, format := slices.Clone(n.Graph.Lost), stateLost
+// ofLostState says what state the program of a run cannot take, and what to do. Flink gives operators of SQL their uids itself.
+func ofLostState(n *RunRecord) flink.Explanation {
+	lost, what, ways := slices.Clone(n.Graph.Lost), stateLost, stateLostWays
 	if n.Spec.SQL != "" {
-		format = queryStateLost
+		what, ways = queryStateLost, queryStateLostWays
 		for i := range lost {
 			lost[i].UID = ""
 		}
 	}
 	if n.Graph.Change.ID == "" { // an older launcher answered
-		return fmt.Sprintf(format, lostWords(lost))
+		return followedBy(ledBy(what, naming(lostWords(lost))), ownWords("%s", ways))
 	}
-	return changeText(n.Spec, lostWords(lost), n.Graph.Change)
+	return ofChange(n.Spec, lostWords(lost), n.Graph.Change)
 }
 
 // lostWords names operators, with how much state each has.

@@ -64,4 +64,8 @@ type Said struct {
 	State       flink.JobState
 	Conditions  []flink.Condition
 	Transitions []flink.Transition
+
+	// Why the last run ended, until another one works.
+	EndWhy   string      `json:",omitzero"`
+	EndQuote flink.Quote `json:",omitzero"`
 }

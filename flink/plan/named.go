@@ -99,12 +99,12 @@ func (p *ledger) takeBackNamed(r *RunRecord) {
 
 // backToOwn takes back the job's own newest snapshot after a start from one that a
 // restart named came to nothing, and says so.
-func (p *ledger) backToOwn(c *RunRecord) string {
+func (p *ledger) backToOwn(c *RunRecord) flink.Explanation {
 	if c.Instead.IsZero() || !c.RunningAt.IsZero() || c.Newest > 0 || !flink.SamePath(p.m.Snapshot.Path, c.Intended) {
-		return ""
+		return flink.Explanation{}
 	}
 	p.m.Snapshot, p.m.HadSnapshot = c.Instead, true
-	return fmt.Sprintf(restartFromOwn, brief(c.Instead.Path))
+	return ownWords(restartFromOwn, kindOfSnapshot(c.Instead.Path))
 }
 
 // toNamed says, of a run that is stopped, what its savepoint is for when a restart named another snapshot.
@@ -125,27 +125,27 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 	switch k, forbidden := p.seen.SnapshotCheck, p.seen.ForbidsPath(named, path); {
 	case flink.SamePath(path, p.order.RestartFrom) && p.order.StartsEmpty():
 	case forbidden != "": // for this cluster it does not exist
-		p.refuse(nil, "SnapshotMissing", "%s", forbidden)
+		p.refuse(nil, "SnapshotMissing", ownWords("%s", forbidden))
 		return again
 	case k == nil || !flink.SamePath(k.Path, path):
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:
-		other := ""
+		missing := ownWords(noSnapshotThere, named, path)
 		if flink.SamePath(path, p.order.RestartFrom) && p.m.Current == nil { // it came with a move: the job has no state of its own here
-			other = restartFromOther + p.anyOther()
+			missing = advisingAnySnapshot(missing)
 		}
-		p.refuse(nil, "SnapshotMissing", noSnapshotThere+"%s", named, path, other)
+		p.refuse(nil, "SnapshotMissing", missing)
 		return again
 	}
 	return nil
 }
 
 // askPerson leaves it to a person where to start from, since that is not to be known for certain here.
-func (p *pass) askPerson(c *RunRecord, sit Situation, why string) *Plan {
+func (p *pass) askPerson(c *RunRecord, sit Situation, why flink.Explanation) *Plan {
 	p.dropNext()
-	seen := fmt.Sprintf(noneSeen, p.order.Name)
-	if !p.m.Snapshot.IsZero() {
-		seen = lastSeenIs + p.m.Snapshot.Path
+	seen, about := lastSeenIs+p.m.Snapshot.Path, advising(followedBy(why, ownWords(findNewer)), flink.RemedyRestartFromPath)
+	if p.m.Snapshot.IsZero() {
+		seen, about = noneSeen, advising(about, flink.RemedyRestartEmpty)
 	}
 	if e := p.m.Earlier; !e.IsZero() && failure.ClassifyCause(c.End.Cause, failure.AtRestore).OfSnapshot() {
 		seen += mayBeDamaged + e.Path
@@ -153,8 +153,9 @@ func (p *pass) askPerson(c *RunRecord, sit Situation, why string) *Plan {
 	if c.StopDir != "" {
 		seen += wasBeingSaved + c.StopDir
 	}
-	return p.say(sit, flink.Failed, fmt.Sprintf(needsPerson,
-		c.Run, p.why(c), why, seen, p.order.Name, p.notNamed()), said{stalled: string(sit), requeue: slow})
+	about.Quote = flink.Quote{Text: joinWords(why.Quote.Text, "; ", seen) + p.notNamed()}
+	return p.say(sit, flink.Failed, fmt.Sprintf(needsPerson, c.Run, p.why(c), why.Detail, seen, findNewer, p.notNamed()),
+		said{stalled: string(sit), requeue: slow, about: about})
 }
 
 // notNamed says why the snapshot that a restart named is not started from.
@@ -162,5 +163,5 @@ func (p *facts) notNamed() string {
 	if !p.refused() || p.order.RestartFrom == "" || p.m.StartedFrom == p.order.Restart {
 		return ""
 	}
-	return notStarted + p.m.Refused.Message
+	return notStarted + p.m.Refused.explained(p.order).Detail
 }

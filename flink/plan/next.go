@@ -91,7 +91,7 @@ func (p *pass) unseen() *Plan {
 		return leaveRunning(p, nil)
 	}
 	return p.say(Unseen, flink.Unknown, fmt.Sprintf(runsUnseen, bounded(p.seen.Blind)),
-		said{stalled: string(Unseen), requeue: slow})
+		said{stalled: string(Unseen), requeue: slow, about: naming(bounded(p.seen.Blind))})
 }
 
 // learn takes what was seen into the memory. It has an answer while it cannot be told which run has the job.

@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/waterwheel-io/waterwheel/flink"
-)
+import "github.com/waterwheel-io/waterwheel/flink"
 
 // OldState is the last snapshot that an earlier major version of Flink wrote, before the job was given to a later one.
 type OldState = flink.OldState
@@ -46,13 +42,19 @@ func (p *ledger) forgetOld(c *RunRecord) {
 }
 
 // setBack says how a job goes on that another major version of Flink may be unable to restore; empty: that is not the case.
-func (p *facts) setBack(c *RunRecord) string {
-	if own := c.Spec.FlinkVersion; c.Phase != PhaseProven && flink.Newer(c.Reads, own) {
-		return ". " + fmt.Sprintf(flinkTooOld, own, c.Reads, p.order.Name, own)
+func (p *facts) setBack(c *RunRecord) flink.Explanation {
+	switch own := c.Spec.FlinkVersion; {
+	case c.Phase == PhaseProven:
+	case flink.Newer(c.Reads, own):
+		return ofOlderFlink(own, c.Reads)
+	case flink.Newer(own, c.Reads):
+		e := ownWords(setFlinkBack, own, c.Reads, c.Reads)
+		e.Detail += thenContinuesFrom + c.Intended
+		return e
 	}
-	if c.Phase == PhaseProven || !flink.Newer(c.Spec.FlinkVersion, c.Reads) {
-		return ""
-	}
-	return fmt.Sprintf(setFlinkBack,
-		c.Spec.FlinkVersion, c.Reads, c.Reads, c.Intended)
+	return flink.Explanation{}
+}
+
+func ofOlderFlink(wanted, writer string) flink.Explanation {
+	return advising(ownWords(flinkTooOld, wanted, writer, wanted), flink.RemedyRestartFromPath)
 }

@@ -1,8 +1,8 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -57,24 +57,26 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 	case n == nil, n.Run != c.Run, c.HA && p.now.Sub(c.End.GoneAt) < readAfter:
 		return p.wait(p.lossSituation(c), p.endState(), quick, findsNewest, c.Run, p.why(c))
 	case c.HAFault != "":
-		return p.askPerson(c, Situation(c.HAFault), newestUnknown)
+		return p.askPerson(c, Situation(c.HAFault), ownWords(newestUnknown))
 	case c.HA && c.End.Kind == EndStopped:
-		return p.askPerson(c, SnapshotsUnread, savepointUnknown)
+		return p.askPerson(c, SnapshotsUnread, ownWords(savepointUnknown))
 	case n.Err != "" && p.m.storedAfar(c):
-		return p.askPerson(c, SnapshotsUnread, snapshotUnknown+bounded(n.Err)+")")
+		return p.askPerson(c, SnapshotsUnread, ledBy(snapshotUnknown, naming(bounded(n.Err))))
 	case n.Err != "":
-		return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), n.Err, p.order.Name, p.notNamed()),
-			said{stalled: "SnapshotsUnread", requeue: slow})
+		about := advising(ledBy(storageUnreadWhy, quoting(n.Err, failure.AtRunning)), flink.RemedyRestartFromPath)
+		return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), n.Err, p.notNamed()),
+			said{stalled: "SnapshotsUnread", requeue: slow, about: about})
 	case c.mute():
-		return p.askPerson(c, SnapshotsUnread, checkpointsElsewhere)
+		return p.askPerson(c, SnapshotsUnread, ownWords(checkpointsElsewhere))
 	case c.Checkpoint.IsZero() && c.droppedUnseen():
-		return p.askPerson(c, SnapshotMissing, checkpointsDropped)
+		return p.askPerson(c, SnapshotMissing, ownWords(checkpointsDropped))
 	case c.HA:
-		return p.askPerson(c, SnapshotMissing, newestTooOld+brief(n.Snapshot.Path))
+		return p.askPerson(c, SnapshotMissing, ownWords("%s", newestTooOld+brief(n.Snapshot.Path)))
 	}
-	return p.say(SnapshotMissing, flink.Failed, fmt.Sprintf(
-		newestMissing,
-		c.Run, p.why(c), brief(c.Checkpoint.Path), brief(n.Snapshot.Path), p.snapshotLost(n.Snapshot), p.notNamed()), said{stalled: "SnapshotMissing", requeue: slow})
+	about := advisingSnapshot(ownWords(newestMissing, brief(c.Checkpoint.Path), kindOfSnapshot(n.Snapshot.Path)), or(n.Snapshot.Path, p.m.Earlier.Path))
+	about.Quote.Text = strings.TrimPrefix(p.notNamed(), ". ")
+	return p.say(SnapshotMissing, flink.Failed, fmt.Sprintf(hasEnded, c.Run, p.why(c), about.Detail, p.notNamed()),
+		said{stalled: "SnapshotMissing", requeue: slow, about: about})
 }
 
 // restFinished says that the job is done, or that its program failed after it, and what would run it again.
@@ -83,12 +85,13 @@ func restFinished(p *pass, c *RunRecord) *Plan {
 	case !p.finished():
 		return nil
 	case e.Cause != nil:
-		return p.say(ProgramFailed, flink.Failed, fmt.Sprintf(
-			programFailedAfter, p.remedy(*e.Cause), p.again()),
-			said{stalled: string(ProgramFailed), reason: p.noStateLeft(), requeue: lookAgain})
+		failed := ofCause(*e.Cause, failure.AtRunning, p.order.Spec)
+		failed.Detail = p.remedy(*e.Cause)
+		about := followedBy(ledBy(programFailedAfter, failed), p.again())
+		return p.say(ProgramFailed, flink.Failed, about.Detail, said{stalled: string(ProgramFailed), reason: p.noStateLeft(), requeue: lookAgain, about: about})
 	default:
-		return p.say(JobFinished, flink.Finished, fmt.Sprintf(finishedAt, when(e.At), p.again()),
-			said{settled: true, reason: p.noStateLeft(), requeue: lookAgain})
+		return p.say(JobFinished, flink.Finished, fmt.Sprintf(finishedAt, when(e.At), p.again().Detail),
+			said{settled: true, reason: p.noStateLeft(), requeue: lookAgain, about: p.again()})
 	}
 }
 
@@ -97,16 +100,28 @@ func restSuspended(p *pass, _ *RunRecord) *Plan {
 		return nil
 	}
 	p.staysDown()
-	msg := "Suspended"
 	switch {
 	case p.namesStart():
-		msg += fmt.Sprintf(resumesNamed, p.namedWords()+p.askedBy())
+		return p.resting(p.ofNamedResume())
 	case !p.order.Spec.Stateful():
-		msg += resumesEmpty
+		return p.resting(ofResume(fromNothingByMode, fromNothingByMode))
 	case !p.m.Snapshot.IsZero():
-		msg += "; it resumes from " + brief(p.m.Snapshot.Path)
+		return p.resting(ofResume("from "+kindOfSnapshot(p.m.Snapshot.Path), "from "+brief(p.m.Snapshot.Path)))
 	}
-	return p.rest(SuspendedInSync, "%s", msg)
+	return p.rest(SuspendedInSync, "Suspended")
+}
+
+// ofResume explains where a suspended job continues from, to its owner and in detail.
+func ofResume(from, inDetail string) flink.Explanation {
+	return flink.Explanation{Why: resumes + from, Detail: "Suspended; " + resumes + inDetail}
+}
+
+func (p *facts) ofNamedResume() flink.Explanation {
+	from := "without state"
+	if !p.order.StartsEmpty() {
+		from = "from " + kindOfSnapshot(p.order.RestartFrom)
+	}
+	return ofResume(from+p.askedBy(), p.namedWords()+p.askedBy())
 }
 
 // countTheFailure counts an unasked end once, which may show that the order cannot start.
@@ -141,19 +156,33 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 	}
 	v := failure.ClassifyCause(e.Cause, failure.AtRestore)
 	if v.Kind == failure.Permanent && !(c.Good && v.OfStorage()) {
-		again := cmp.Or(p.backToOwn(c), p.setBack(c), p.otherSnapshot(c))
-		p.refuse(c, "StartFailed", "%s%s", p.sentence(*e.Cause, failure.AtRestore), again)
+		p.refuse(c, "StartFailed", followedBy(ofCause(*e.Cause, failure.AtRestore, p.order.Spec), p.wayToState(c)))
 		if v.Outside() {
 			p.retryLater()
 		}
 		return true
 	}
 	if e.Kind == EndFailed && p.m.Failures >= maxStarts && !c.Good && !v.Away() && p.m.Tuning.Hopeless == nil {
-		p.refuse(c, "StartFailed", "%d starts failed: %s%s", p.m.Failures, p.why(c), p.setBack(c))
+		p.refuse(c, "StartFailed", followedBy(afterStarts(p.m.Failures, p.ofEnd(c)), p.setBack(c)))
 		p.retryLater()
 		return true
 	}
 	return false
+}
+
+// wayToState says from which state a job can continue that could not start from its snapshot.
+func (p *ledger) wayToState(c *RunRecord) flink.Explanation {
+	if own := p.backToOwn(c); own.Why != "" {
+		return own
+	}
+	if back := p.setBack(c); back.Why != "" {
+		return back
+	}
+	return p.otherSnapshot(c)
+}
+
+func afterStarts(failed int, last flink.Explanation) flink.Explanation {
+	return ledBy(fmt.Sprintf(startsFailed, failed), last)
 }
 
 func backOff(p *pass, c *RunRecord) *Plan {
@@ -168,19 +197,23 @@ func backOff(p *pass, c *RunRecord) *Plan {
 	if p.m.Failures >= maxStarts {
 		stalled = "StartFailed"
 	}
-	return p.say(BackingOff, st, fmt.Sprintf(nextStartsAt,
-		c.Run, p.why(c), clock(p.m.RetryAt), p.m.Failures+1, p.setBack(c)), said{stalled: stalled, requeue: p.m.RetryAt.Sub(p.now)})
+	about := followedBy(p.ofEnd(c), p.setBack(c))
+	about.RetryAt = p.m.RetryAt
+	msg := joinWords(fmt.Sprintf(nextStartsAt, c.Run, p.why(c), clock(p.m.RetryAt), p.m.Failures+1), ". ", p.setBack(c).Detail)
+	return p.say(BackingOff, st, msg, said{stalled: stalled, requeue: p.m.RetryAt.Sub(p.now), about: about})
 }
 
 // again says what runs a job again that is done.
-func (p *facts) again() string {
+func (p *facts) again() flink.Explanation {
 	switch {
 	case !p.m.Snapshot.IsZero():
-		return fmt.Sprintf(restartFromStop, brief(p.m.Snapshot.Path))
+		e := ownWords(editDoesNotRun+restartFromStop, brief(p.m.Snapshot.Path))
+		e.Why = fmt.Sprintf(editDoesNotRun+restartFromStop, kindOfSnapshot(p.m.Snapshot.Path))
+		return advising(e, flink.RemedyRestart)
 	case p.leftNothing():
-		return fmt.Sprintf(restartEmptyDoes, p.order.Name)
+		return advising(ownWords(editDoesNotRun+restartEmptyDoes), flink.RemedyRestartEmpty)
 	}
-	return restartDoes
+	return advising(ownWords(editDoesNotRun+restartDoes), flink.RemedyRestart)
 }
 
 // noStateLeft is the reason of a job that is done and that a plain restart does not run again; empty: one does.

@@ -12,7 +12,7 @@ func refuseForbidden(p *pass, _ *RunRecord) *Plan {
 	if why == "" {
 		return nil
 	}
-	p.refuse(nil, string(flink.RefusedPlace), "%s", why)
+	p.refuse(nil, string(flink.RefusedPlace), ownWords("%s", why))
 	return again
 }
 

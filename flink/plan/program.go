@@ -65,10 +65,12 @@ func letMainGoOn(p *pass, c *RunRecord) *Plan {
 	if n := len(m.Jobs); n > 1 {
 		msg += fmt.Sprintf(" (job %d)", n)
 	}
+	how := said{ready: true, requeue: time.Second}
 	if p.outdated(c) {
 		msg += editAfterJob
+		how.about = advising(ownWords("its job has finished, and its program is still running"+editAfterJob), flink.RemedyRestart)
 	}
-	return p.say(ProgramAtWork, flink.Running, msg, said{ready: true, requeue: time.Second})
+	return p.say(ProgramAtWork, flink.Running, msg, how)
 }
 
 // lostProgram turns the loss of a run into the end of its program, if its job had finished: no checkpoint of the job is

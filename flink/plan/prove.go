@@ -15,11 +15,11 @@ func refuseSeveralJobs(p *pass, c *RunRecord) *Plan {
 	case len(rest.OtherJobs) == 0 || c.leaves():
 		return nil
 	case rest.Job == nil:
-		p.refuse(c, "SeveralJobs", severalExecutes)
+		p.refuse(c, "SeveralJobs", ownWords(severalExecutes))
 		p.end(c, EndCanceled, &flink.Cause{Message: severalJobsEnd})
 		return p.impossible()
 	}
-	return p.stopRefused(c, "SeveralJobs", severalExecutes)
+	return p.stopRefused(c, "SeveralJobs", ownWords(severalExecutes))
 }
 
 // refuseHalfProgram stops a run of whose program with two execute() calls the first has been started.
@@ -27,19 +27,19 @@ func refuseHalfProgram(p *pass, c *RunRecord) *Plan {
 	if p.look(c).REST.Job == nil || c.Denied == nil || !halfProgram(*c.Denied) || c.leaves() {
 		return nil
 	}
-	return p.stopRefused(c, string(c.Denied.Kind), p.sentence(c.Denied.Cause, failure.AtStart))
+	return p.stopRefused(c, string(c.Denied.Kind), ofCause(c.Denied.Cause, failure.AtStart, p.order.Spec))
 }
 
 // stopRefused stops a run whose program cannot be run, although a job of it is. The job is canceled first: its processes may
 // take long to end, and what it completes until then is to be known.
-func (p *pass) stopRefused(c *RunRecord, reason, why string) *Plan {
+func (p *pass) stopRefused(c *RunRecord, reason string, why flink.Explanation) *Plan {
 	if !p.differs(c) { // else that is known of an older spec alone
-		p.refuse(c, reason, "%s", why)
+		p.refuse(c, reason, why)
 	}
 	if p.loses(c) && !c.HA {
-		return p.stop(Canceling, p.stopState(), "since "+why)
+		return p.stop(Canceling, p.stopState(), "since "+why.Detail)
 	}
-	return p.cancel(c, cancelsRefused, c.Run, why)
+	return p.cancel(c, cancelsRefused, c.Run, why.Detail)
 }
 
 // leaves reports whether a run's job was asked to end.
@@ -66,7 +66,7 @@ func waitForJob(p *pass, c *RunRecord) *Plan {
 	case c.Denied != nil && s.REST.JobsListed && wanted:
 		if d := *c.Denied; c.final(&d) {
 			p.end(c, EndAbandoned, &d.Cause)
-			p.refuse(c, string(d.Kind), "%s", p.sentence(d.Cause, failure.AtStart))
+			p.refuse(c, string(d.Kind), ofCause(d.Cause, failure.AtStart, p.order.Spec))
 			if failure.ClassifyCause(&d.Cause, failure.AtStart).Outside() {
 				p.retryLater()
 			}
@@ -99,7 +99,7 @@ func waitForJob(p *pass, c *RunRecord) *Plan {
 func (p *pass) notAccepted(c *RunRecord, why string) *Plan {
 	p.failed(flink.Cause{Message: why})
 	if p.m.Failures >= mayFail && !c.Good && p.unsettled(c) && !p.refused() {
-		p.refuse(c, rolledBack, startsFailed, p.m.Failures+1, why)
+		p.refuse(c, rolledBack, afterStarts(p.m.Failures+1, quoting(why, failure.AtStart)))
 	}
 	return p.giveUp(c, why)
 }
@@ -130,7 +130,9 @@ func checkProof(p *pass, c *RunRecord) *Plan {
 		return nil
 	}
 	if why, ok := fits(c, *j); !ok {
-		p.refuse(c, "RestoredWrong", runWasStopped, c.Run, why)
+		p.refuse(c, "RestoredWrong", advising(flink.Explanation{
+			Why: restoredWrong, Quote: flink.Quote{Text: why}, Detail: fmt.Sprintf(runWasStopped, c.Run, why),
+		}, flink.RemedyRestartFromPath))
 		p.end(c, EndAbandoned, &flink.Cause{Message: why})
 		return p.act(RestoredWrong, flink.Failed, EndRun{Run: c.Run}, stopsSince, c.Run, why)
 	}
@@ -165,15 +167,19 @@ func deploy(p *pass, c *RunRecord) *Plan {
 		return p.cancel(c, endsTooSmall, c.Run, shortWords(c))
 	}
 	msg := fmt.Sprintf(deploying, c.Run, j.State, j.TasksRunning, j.TasksTotal, p.reason(c))
+	var about flink.Explanation
 	restarts := j.Cause != nil && !ofProcess(*j.Cause)             // each restart passes through CREATED
 	waited := min(p.now.Sub(c.PhaseSince), p.now.Sub(j.StartTime)) // without the time of main()
 	if j.State == flink.JobCreated && !restarts && s.REST.SlotsFree == 0 && waited > stuckLimit {
 		msg = fmt.Sprintf(waitsForSlots, c.Run, age(waited), s.REST.SlotsFree, s.REST.SlotsTotal)
+		about.Why = "its tasks wait for slots"
 	}
 	if j.Cause != nil {
-		msg += lastFailure + p.remedy(p.m.Instability.located(*j.Cause)) + lastWords(s, *j.Cause) + p.setBack(c)
+		msg += lastFailure + p.remedy(p.m.Instability.located(*j.Cause)) + lastWords(s, *j.Cause)
+		msg = joinWords(msg, ". ", p.setBack(c).Detail)
+		about = followedBy(ofCause(p.m.Instability.located(*j.Cause), failure.AtRestore, p.order.Spec), p.setBack(c))
 	}
-	return p.wait(Starting, p.state(c), quick, "%s", msg)
+	return p.say(Starting, p.state(c), msg, said{requeue: quick, about: about})
 }
 
 // prove records that the current run works and came from where it should.

@@ -3,30 +3,25 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// RefusalIn reads from a status why its recorded generation is refused while an earlier one runs. Agents of all releases report
-// that in the sentence editRefused.
+// RefusalIn reads from a status why its recorded generation is refused while an earlier one runs.
 func RefusalIn(st flink.Status) (r flink.SpecRefusal, refused bool) {
 	if st.Situation != string(PreflightRefused) || st.ObservedGeneration >= st.RecordedGeneration {
 		return r, false
 	}
-	why := st.Message
-	if _, rest, ok := strings.Cut(why, " was refused: "); ok {
-		why = rest
-	}
-	if end := strings.LastIndex(why, ". Generation "); end >= 0 {
-		why = why[:end]
-	}
+	e := st.Explained()
+	why := joinWords(e.Why, ": ", e.Quote.String())
 	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why, Change: st.RefusedChange}, true
 }
 
 // WithRefusal is the status of a job that is ready, as it reads while a later generation is refused.
 func WithRefusal(st flink.Status, generation int32, r flink.SpecRefusal) flink.Status {
-	st.Situation, st.Message = string(PreflightRefused), fmt.Sprintf(editRefused, generation, r.Message, st.ObservedGeneration)
+	why := flink.WithoutAdvice(r.Message)
+	st.Situation, st.Message = string(PreflightRefused), fmt.Sprintf(editRefused, generation, why, st.ObservedGeneration)
+	st.Explanation = &flink.Explanation{Quote: flink.Quote{Text: why}}
 	st.Conditions = slices.Clone(st.Conditions)
 	for i := range st.Conditions {
 		switch c := &st.Conditions[i]; c.Type {

@@ -38,7 +38,8 @@ func (p *pass) replace(c *RunRecord, sit Situation, why string) *Plan {
 		return p.unreplaced(sit, why, fmt.Sprintf(runTooLarge, bytes(need), p.limit(), bytes(total)))
 	}
 	if forbidden := p.seen.ForbidsSpec(c.Spec); forbidden != "" && (p.refused() || !p.differs(c)) {
-		return p.say(sit, p.goingOn(), fmt.Sprintf(replacesIfAllowed, c.Run, why, forbidden), said{stalled: string(flink.RefusedPlace), requeue: slow})
+		return p.say(sit, p.goingOn(), fmt.Sprintf(replacesIfAllowed, c.Run, why, forbidden),
+			said{stalled: string(flink.RefusedPlace), requeue: slow, about: ownWords(notReplaced, forbidden)})
 	}
 	if p.refused() { // its own spec follows, and not beside it
 		if need, free := c.Spec.MemoryBytes(), p.seen.Room.Free()+p.look(c).Memory; need > free {
@@ -52,7 +53,7 @@ func (p *pass) replace(c *RunRecord, sit Situation, why string) *Plan {
 // unreplaced leaves a run that is to be replaced as it is, for want of room for another one.
 func (p *pass) unreplaced(sit Situation, why, room string) *Plan {
 	return p.say(sit, p.goingOn(), fmt.Sprintf(replacesWithRoom, p.m.Current.Run, why, room),
-		said{stalled: "NoRoom", requeue: slow})
+		said{stalled: "NoRoom", requeue: slow, about: ownWords(notReplaced, room)})
 }
 
 // idles reports whether a run has worked with less than it wants for long, since a TaskManager of it lives and does nothing.

@@ -1,10 +1,12 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // mayFail is how often a version may fail before it has settled: once may be no fault of its own.
@@ -129,7 +131,9 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	case !p.unsettled(c) || p.refused():
 		return nil
 	default:
-		p.refuse(c, rolledBack, failedUnsettled, times(int(j.Restarts)), age(p.now.Sub(c.PhaseSince)), p.remedy(*j.Cause))
+		cause := ofCause(p.m.Instability.located(*j.Cause), failure.AtRunning, p.order.Spec)
+		cause.Detail = p.remedy(*j.Cause)
+		p.refuse(c, rolledBack, ledBy(fmt.Sprintf(failedUnsettled, times(int(j.Restarts)), age(p.now.Sub(c.PhaseSince))), cause))
 	}
 	if p.m.Stable.Generation == c.Generation {
 		return p.cancel(c, endsTuned, c.Run)
@@ -177,7 +181,7 @@ func refuseFailing(p *pass, c *RunRecord) *Plan {
 	case p.standsIn(c):
 		p.standInFailed(c)
 	case p.unsettled(c) && !p.refused():
-		p.refuse(c, rolledBack, startsFailed, p.m.Failures, p.why(c))
+		p.refuse(c, rolledBack, afterStarts(p.m.Failures, p.ofEnd(c)))
 	}
 	return nil
 }
@@ -212,11 +216,4 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 	why := lostWords(r.Graph.Lost)
 	p.refuseReturn(r, why, r.Graph.Change)
 	return p.abandon(r, returnLost+why)
-}
-
-func orPath(s *StableRecord) string {
-	if s == nil {
-		return "PATH"
-	}
-	return or(s.Snapshot.Path, "PATH")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
 // said is what a sentence carries beside its words.
@@ -19,11 +20,17 @@ type said struct {
 	settled bool   // nothing is under way
 	reason  string // why it is not ready; empty: the situation
 	requeue time.Duration
+	about   flink.Explanation // its Detail is not used; what is missing is filled in by explain
 }
 
 // wait says what is waited for.
 func (p *pass) wait(sit Situation, st flink.JobState, d time.Duration, format string, args ...any) *Plan {
 	return p.say(sit, st, fmt.Sprintf(format, args...), said{requeue: d})
+}
+
+// resting is rest with words that the job's owner is told too.
+func (p *pass) resting(e flink.Explanation) *Plan {
+	return p.say(SuspendedInSync, flink.Suspended, e.Detail, said{settled: true, requeue: time.Minute, about: e})
 }
 
 // rest says that all is as it should be, with nothing running.
@@ -46,9 +53,14 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		s.stalled = string(NoRoom)
 	}
 	st, msg, s = p.tellInstability(st, msg, s)
+	about := p.explain(st, s.about)
+	detail := msg
+	if msg, about.Detail = report.Advised(msg, p.order.Name, about.Remedies), ""; msg != detail {
+		about.Detail = detail
+	}
 	status := flink.Status{
 		RecordedGeneration: p.order.Generation, RecordedRestart: p.order.Restart, State: st, Term: p.order.Term,
-		Situation: string(sit), Message: msg, AsOf: p.seen.At, Snapshot: p.m.Snapshot,
+		Situation: string(sit), Message: msg, AsOf: p.seen.At, Snapshot: p.m.Snapshot, Explanation: &about,
 	}
 	if c := p.m.Current; c != nil {
 		p.describe(&status, c)
@@ -83,7 +95,8 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	if p.m.Loss != nil {
 		status.Conditions = append(status.Conditions, p.lossCondition())
 	}
-	p.transition(sit, st, msg, status.Run)
+	p.transition(status, detail)
+	p.rememberEnd()
 	status.Transitions = p.m.Said.Transitions
 	p.m.Said.Conditions = status.Conditions
 	p.m.Said.Situation, p.m.Said.State = sit, st
@@ -158,25 +171,18 @@ func (p *pass) since(conds []flink.Condition) []flink.Condition {
 }
 
 // transition remembers a change of situation or state, the last MaxTransitions of them.
-func (p *pass) transition(sit Situation, st flink.JobState, msg string, run int32) {
-	if sit == p.m.Said.Situation && st == p.m.Said.State {
+func (p *pass) transition(s flink.Status, detail string) {
+	if Situation(s.Situation) == p.m.Said.Situation && s.State == p.m.Said.State {
 		return
 	}
-	t := flink.Transition{At: p.now, Situation: string(sit), State: st, Message: msg, Run: run}
+	t := flink.Transition{
+		At: p.now, Situation: s.Situation, State: s.State, Message: detail, Run: s.Run, Headline: report.Headline(s), Generation: s.RecordedGeneration,
+	}
 	p.m.Said.Transitions = append(p.m.Said.Transitions, t)
 	p.m.Said.Transitions = p.m.Said.Transitions[max(0, len(p.m.Said.Transitions)-flink.MaxTransitions):]
 }
 
-// times is a count for people.
-func times(n int) string {
-	switch n {
-	case 1:
-		return "once"
-	case 2:
-		return "twice"
-	}
-	return fmt.Sprintf("%d times", n)
-}
+func times(n int) string { return report.Times(n) }
 
 func or(a, b string) string {
 	if a != "" {
@@ -215,9 +221,9 @@ func lastAct(r *RunRecord) string {
 
 // lastWords says how the TaskManager ended that a failure names: Flink itself
 // knows only that it is not to be reached.
-func lastWords(s flink.RunObserved, c flink.Cause) string {
+func lastWords(s flink.RunObserved, cause flink.Cause) string {
 	for _, t := range s.TaskManagers {
-		switch named := t.ID != "" && strings.Contains(c.Message, t.ID+" "); {
+		switch named := t.ID != "" && strings.Contains(cause.Message, t.ID+" "); {
 		case named && t.State == flink.ProcessExited:
 			return "; it " + exit(t)
 		case named && t.Restarts > 0 && t.Reason != "": // and was started again in place

@@ -2,7 +2,9 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -53,11 +55,9 @@ func (p *ledger) tooWide(n *RunRecord) bool {
 		case wants <= v.Max:
 			continue
 		case keeps && v.Stateful:
-			p.refuse(nil, "MaxParallelism", stateTooNarrow,
-				wants, v.Name, v.Max, v.Max)
+			p.refuse(nil, "MaxParallelism", ofTooNarrow(stateTooNarrow, wants, v))
 		case same && v.Max < leastDefault:
-			p.refuse(nil, "MaxParallelism", programTooNarrow,
-				wants, v.Name, v.Max, v.Max)
+			p.refuse(nil, "MaxParallelism", ofTooNarrow(programTooNarrow, wants, v))
 		default:
 			continue
 		}
@@ -102,5 +102,12 @@ func (p *ledger) healsInstead(c *RunRecord) {
 			p.tooWide(p.m.Next)
 		}
 	default:
+	}
+}
+
+func ofTooNarrow(format string, wanted int32, v flink.Vertex) flink.Explanation {
+	return flink.Explanation{
+		Why: fmt.Sprintf(format, wanted, anOperator, v.Max, v.Max), Quote: flink.Quote{Text: "the operator is " + v.Name},
+		Detail: fmt.Sprintf(format, wanted, strconv.Quote(v.Name), v.Max, v.Max),
 	}
 }

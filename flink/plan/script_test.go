@@ -37,12 +37,9 @@ func TestStories(t *testing.T) {
 			if len(a.Files) == 0 || a.Files[0].Name != "story" {
 				t.Fatalf("%s: its first file must be named story", file)
 			}
-			s := newScript()
-			for n, line := range strings.Split(strings.TrimSpace(string(a.Files[0].Data)), "\n") {
-				if err := s.do(line); err != nil {
-					t.Fatalf("%s: line %d, %q: %v", file, n+1, line, err)
-				}
-			}
+			s, lines := newScript(), strings.Split(strings.TrimSpace(string(a.Files[0].Data)), "\n")
+			s.play(t, lines)
+			checkThatNoTextDecides(t, lines, s.w.statuses)
 			for _, sin := range s.w.sins {
 				t.Errorf("law broken: %s", sin)
 			}
@@ -68,8 +65,9 @@ type script struct {
 	last string
 	gone bool
 
-	checked flink.Check
-	refused string // id of the change that was refused last
+	toldOwner string
+	checked   flink.Check
+	refused   string // id of the change that was refused last
 }
 
 func newScript() *script {
@@ -82,6 +80,15 @@ func newScript() *script {
 		}),
 	}
 	return s
+}
+
+func (s *script) play(t *testing.T, lines []string) {
+	t.Helper()
+	for n, line := range lines {
+		if err := s.do(line); err != nil {
+			t.Fatalf("line %d, %q: %v", n+1, line, err)
+		}
+	}
 }
 
 // do plays one line. An empty line and one that starts with # say nothing.
@@ -411,6 +418,7 @@ func (s *script) tell(p plan.Plan) {
 	}
 	s.last = head
 	fmt.Fprintf(&s.out, "%s %s\n    %s\n", s.w.now.Format("15:04:05.00"), head, p.Status.Message)
+	s.tellOwner(p.Status)
 }
 
 func target(a plan.Action) string {

@@ -16,7 +16,7 @@ func standBy(p *pass, _ *RunRecord) *Plan {
 		return nil
 	}
 	if t := p.m.Trial; t != nil && t.ID == r.ID && t.Done && !t.Passed {
-		return p.rest(SuspendedInSync, cannotTakeOver, t.Message)
+		return p.resting(ledBy(cannotTakeOver, naming(t.Message)))
 	}
 	n := p.m.Next
 	if why := p.forbidsArrival(r); why != "" {
@@ -65,7 +65,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))
 	case n.Graph.Refuses(n.Spec):
 		p.cannotTakeState(r, n)
-		return p.rest(SuspendedInSync, cannotTakeOver, p.m.Trial.Message)
+		return p.resting(ledBy(cannotTakeOver, naming(p.m.Trial.Message)))
 	}
 	p.standsBy(r, true, "")
 	return p.rest(Standby, standsReady, n.Run)
@@ -103,13 +103,13 @@ func (p *facts) toStandBy() *flink.Request {
 func (p *pass) cannotStandBy(r *flink.Request, why string) *Plan {
 	p.standsBy(r, false, why)
 	p.dropNext()
-	return p.rest(SuspendedInSync, cannotTakeOver, why)
+	return p.resting(ledBy(cannotTakeOver, naming(why)))
 }
 
 // cannotTakeState records that a run cannot take over because of the job's state, with all reasons.
 func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
 	p.standsBy(r, false, "")
-	p.m.Trial.Message, p.m.Trial.RefusedChange = lostText(n), n.Graph.Change
+	p.m.Trial.Message, p.m.Trial.RefusedChange = ofLostState(n).Detail, n.Graph.Change
 	p.dropNext()
 }
 

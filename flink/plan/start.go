@@ -14,11 +14,11 @@ func restUnmade(p *pass, _ *RunRecord) *Plan {
 	p.dropNext()
 	switch {
 	case p.namesStart():
-		return p.rest(SuspendedInSync, "Suspended"+resumesNamed, p.namedWords()+p.askedBy())
+		return p.resting(p.ofNamedResume())
 	case p.arrived():
-		return p.rest(SuspendedInSync, suspendedOnArrival)
+		return p.resting(flink.Explanation{Why: notRunHere, Detail: "Suspended. " + notRunHere})
 	}
-	return p.rest(SuspendedInSync, suspendedUnmade)
+	return p.resting(flink.Explanation{Why: neverRan, Detail: "Suspended. " + neverRan})
 }
 
 // tellImpossible says why nothing runs, if the order cannot start and no older spec goes on.
@@ -51,11 +51,11 @@ func (p *pass) room(need int64) *Plan {
 	switch {
 	case need == 0: // it shares a Flink, for which the runtime knows the room
 	case total > 0 && need > total:
-		p.refuse(nil, "NoRoom", runTooLarge, bytes(need), p.limit(), bytes(total))
+		p.refuse(nil, "NoRoom", ownWords(runTooLarge, bytes(need), p.limit(), bytes(total)))
 		return p.impossible()
 	case need > free:
-		return p.wait(NoRoom, flink.Pending, slow, waitsForMemory,
-			bytes(need), p.limit(), bytes(total), bytes(max(free, 0)))
+		about := ownWords(waitsForMemory, bytes(need), p.limit(), bytes(total), bytes(max(free, 0)))
+		return p.say(NoRoom, flink.Pending, about.Detail, said{requeue: slow, about: about})
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	case p.m.HadSnapshot && stateless:
 		return "", fromNothingLeft, nil
 	case p.m.HadSnapshot:
-		p.refuse(nil, "SnapshotMissing", noSnapshotLeft, p.anyOther())
+		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ownWords(noSnapshotLeft)))
 		return "", "", p.impossible()
 	case spec.StartFrom.Snapshot != "":
 		from := spec.StartFrom.Snapshot
@@ -102,20 +102,21 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 // impossible says why nothing runs and what would change that.
 func (p *pass) impossible() *Plan {
 	f := p.m.Refused
+	about := f.explained(p.order)
 	p.dropNext()
 	if c := p.m.Current; c != nil && p.look(c).Alive() {
 		st := flink.Failed
 		if c.End != nil && p.returns() {
 			st = flink.Upgrading // to the last good version
 		}
-		return p.endRun(StartImpossible, st, c.Run, cannotStart, f.Message)
+		return p.endRun(StartImpossible, st, c.Run, cannotStart, about.Detail)
 	}
 	if flink.RefusalKind(f.Reason) == flink.RefusedNoRoom {
-		return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStartForRoom, f.Message),
-			said{stalled: f.Reason, requeue: lookAgain})
+		about = followedBy(about, ownWords(startsOnceItFits))
+		return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStart, about.Detail), said{stalled: f.Reason, requeue: lookAgain, about: about})
 	}
 	if at := p.retryAt(); !at.IsZero() && !f.Beside {
-		return p.stoppedUntil(at, f.Reason, f.Message)
+		return p.stoppedUntil(at, f.Reason, about)
 	}
 	change := "the spec or"
 	switch flink.RefusalKind(f.Reason) {
@@ -123,8 +124,7 @@ func (p *pass) impossible() *Plan {
 		change = specOrAgent
 	default:
 	}
-	return p.say(StartImpossible, flink.Failed, fmt.Sprintf(cannotStartChange, f.Message, change),
-		said{stalled: f.Reason, requeue: lookAgain})
+	return p.stopped(f.Reason, about, change)
 }
 
 // remedy is a cause of which a job fails again and again, with what it means unless Flink's restart is the cure.
@@ -137,12 +137,5 @@ func (p *facts) remedy(c flink.Cause) string {
 }
 
 func (p *facts) sentence(c flink.Cause, where failure.Where) string {
-	text, v := failure.Context(c)+c.String(), failure.ClassifyCause(&c, where)
-	if v.Sentence == "" && where == failure.AtRestore {
-		v = failure.ClassifyCause(&c, failure.AtRunning) // tasks can fail before the agent sees them all run
-	}
-	if v.Sentence == "" {
-		return text
-	}
-	return v.For(p.order.Spec).Sentence + " (" + text + ")"
+	return ofCause(c, where, p.order.Spec).Detail
 }

@@ -13,17 +13,17 @@ const (
 	inFlightRefused = string(flink.RefusedInFlight)
 )
 
-// changeText says why the program of a spec cannot take the job's state.
-func changeText(spec flink.Spec, reasons string, change flink.RefusedChange) string {
+// ofChange says why the program of a spec cannot take the job's state.
+func ofChange(spec flink.Spec, reasons string, change flink.RefusedChange) flink.Explanation {
 	kind := "program"
 	if spec.SQL != "" {
 		kind = "SQL"
 	}
-	text := fmt.Sprintf(changeRefused, kind, reasons)
+	e := ledBy(fmt.Sprintf(changeRefused, kind), naming(reasons))
 	if len(change.Ways()) == 0 {
-		text += changeHasNoWay
+		return followedBy(e, ownWords(changeHasNoWay))
 	}
-	return text
+	return e
 }
 
 // offer adds to the refusal that was just recorded what spec.stateChange can allow in the spec of a generation.
@@ -51,25 +51,25 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	if !forState || !wanted || rest.Job != nil || !rest.JobsListed {
 		return nil
 	}
-	reason, why, text, change := stateRefused, d.Cause.Message, changeText(c.Spec, d.Cause.Message, d.Change), d.Change
+	reason, why, about, change := stateRefused, d.Cause.Message, ofChange(c.Spec, d.Cause.Message, d.Change), d.Change
 	if d.Kind == flink.RefusedInFlight {
-		reason, why, text, change = inFlightRefused, rowsInFlight, p.inFlightText(savepointNotTaken), inFlightChange(c.WrittenBy, c.Spec)
+		reason, why, about, change = inFlightRefused, rowsInFlight, ofRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, c.Spec)
 	}
 	p.end(c, EndAbandoned, &flink.Cause{Message: why})
 	if p.differs(c) { // it was to run in place of a refused version
 		p.refuseReturn(c, why, change)
 		return p.impossible()
 	}
-	p.refuse(c, reason, "%s", text+p.postponeNamed(c))
+	p.refuse(c, reason, followedBy(about, p.postponeNamed(c)))
 	p.offer(change, c.Generation)
 	return p.impossible()
 }
 
 // postponeNamed has a restart wait whose snapshot a run could not take, as it waits after a check. Until the change is allowed
 // the job continues from its own state.
-func (p *ledger) postponeNamed(c *RunRecord) string {
+func (p *ledger) postponeNamed(c *RunRecord) flink.Explanation {
 	own := p.backToOwn(c)
-	if own != "" {
+	if own.Why != "" {
 		p.m.StartedFrom = 0
 	}
 	return own
@@ -77,12 +77,20 @@ func (p *ledger) postponeNamed(c *RunRecord) string {
 
 // refuseReturn records that the version of a run cannot take the state that a failed one wrote.
 func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChange) {
-	without, name := "", p.order.Name
+	without := ""
 	if change.ID == "" {
 		without = returnWithoutState
 	}
-	failed := clipped(p.m.Refused.Message, failure.MaxMessage)
-	p.refuse(r, cannotReturn, returnLosesState, failed, r.Generation, why, without, name, orPath(p.m.Stable), name)
+	e, lost := p.m.Refused.explained(p.order), fmt.Sprintf(returnLosesState, r.Generation)
+	e.Remedies, e.Quote.Text = nil, joinWords(e.Quote.Text, "\n", "The state: "+why)
+	e.Why, e.Detail = joinWords(or(e.Why, "the last edit has failed"), ". ", lost), clipped(e.Detail, failure.MaxMessage)+". "+lost+": "+why
+	e = followedBy(e, ownWords(returnWays, without))
+	if s := p.m.Stable; s != nil && !s.Snapshot.IsZero() {
+		e = advisingSnapshot(e, s.Snapshot.Path)
+	} else {
+		e = advising(e, flink.RemedyRestartFromPath)
+	}
+	p.refuse(r, cannotReturn, e)
 	p.offer(change, r.Generation)
 }
 

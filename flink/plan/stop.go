@@ -75,9 +75,8 @@ func (p *facts) loses(c *RunRecord) bool {
 // outlive its processes. A JobManager without deletes them even when it is told to end: then only a savepoint helps.
 func (p *pass) withoutCancel(c *RunRecord) *Plan {
 	if !c.HA {
-		return p.say(NothingToSave, p.goingOn(), fmt.Sprintf(stopLosesState+
-			stopLosesStateAdvice, c.Run),
-			said{stalled: "CheckpointsDropped", requeue: slow})
+		return p.say(NothingToSave, p.goingOn(), fmt.Sprintf(stopLosesState+stopLosesStateAdvice, "Run "+c.Run.String()),
+			said{stalled: "CheckpointsDropped", requeue: slow, about: ownWords(stopLosesState+stopLosesStateAdvice, "it")})
 	}
 	p.end(c, EndCanceled, &flink.Cause{Message: endedToKeepState})
 	return p.act(OldRunNotEnded, p.stopState(), EndRun{Run: c.Run}, endsToKeepState, c.Run)
@@ -102,18 +101,17 @@ func waitForSavepoint(p *pass, c *RunRecord) *Plan {
 	case stuck && p.order.Deleted:
 		return p.say(DeleteBlocked, st, fmt.Sprintf(
 			deletingTasksEnded, c.Run),
-			said{stalled: "NoSavepointPossible", requeue: slow})
+			withoutSavepoint())
 	case stuck:
 		return p.cancel(c, cancelsStuck, c.Run)
 	case p.goesUnsaved(c) && !p.loses(c) && !p.editNeedsSavepoint(c):
 		return p.cancel(c, cancelsSlowSavepoint, c.Run)
 	case took > stopLimit:
-		without := ""
+		about := ownWords(savepointSlowWhy, age(stopLimit))
 		if !p.order.Deleted && !p.editNeedsSavepoint(c) {
-			without = "; " + fmt.Sprintf(withoutSavepoint, p.order.Name)
+			about = advising(about, flink.RemedyRestartUnsaved)
 		}
-		return p.say(TakingSavepoint, st, fmt.Sprintf(stopSlow, c.Run, age(took))+without,
-			said{stalled: "SavepointSlow", requeue: slow})
+		return p.say(TakingSavepoint, st, fmt.Sprintf(stopSlow, c.Run, age(took)), said{stalled: "SavepointSlow", requeue: slow, about: about})
 	}
 	return p.wait(TakingSavepoint, st, quick, stopping, c.Run, age(took))
 }
@@ -153,16 +151,17 @@ func (p *pass) savepointFailed(st flink.JobState) *Plan {
 	if st == flink.Upgrading {
 		st = p.goingOn()
 	}
-	without := fmt.Sprintf(withoutSavepoint, p.order.Name)
-	switch {
+	msg := fmt.Sprintf(savepointFailedWords, p.m.Current.Run, times(sp.Attempt), sp.LastErr, clock(sp.RetryAt))
+	about := ledBy(fmt.Sprintf(savepointFailedWhy, times(sp.Attempt)), quoting(sp.LastErr, failure.AtTrigger))
+	switch about.RetryAt = sp.RetryAt; {
 	case p.order.Deleted:
-		without = deleteWithoutSavepoint
+		about = advising(about, flink.RemedyDeleteUnsaved)
 	case p.ofBatch():
-		without = p.unsavable().Sentence
+		msg += "; " + p.unsavable().Sentence
+	default:
+		about = advising(about, flink.RemedyRestartUnsaved)
 	}
-	return p.say(SavepointFailed, st, fmt.Sprintf(savepointFailedWords,
-		p.m.Current.Run, times(sp.Attempt), sp.LastErr, clock(sp.RetryAt), without),
-		said{stalled: "SavepointFailed", requeue: sp.RetryAt.Sub(p.now)})
+	return p.say(SavepointFailed, st, msg, said{stalled: "SavepointFailed", requeue: sp.RetryAt.Sub(p.now), about: about})
 }
 
 // unsavable is why the last savepoint failed.

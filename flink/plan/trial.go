@@ -32,8 +32,8 @@ func tryOut(p *pass, c *RunRecord) *Plan {
 	if done || pl == nil || pl == again {
 		return nil
 	}
-	return p.say(Trying, flink.Running, fmt.Sprintf(triesSpec, p.worksSince(c), pl.Status.Message),
-		said{action: pl.Action, ready: true, requeue: pl.RequeueAt.Sub(p.now)})
+	return p.say(Trying, flink.Running, fmt.Sprintf(triesSpec, p.worksSince(c), pl.Status.Explained().Detail),
+		said{action: pl.Action, ready: true, requeue: pl.RequeueAt.Sub(p.now), about: followedBy(p.ofWorking(c), ownWords(checkedBeside))})
 }
 
 // toTry is the request for a trial that is open; nil: there is none.

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -133,7 +132,7 @@ func (p *ledger) newRun() *RunRecord {
 
 // refuse records that the order's generation cannot start. r is the run that told,
 // nil for none.
-func (p *ledger) refuse(r *RunRecord, reason, format string, args ...any) {
+func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 	var told flink.Run
 	if r != nil {
 		r.Good, told = false, r.Run
@@ -141,7 +140,8 @@ func (p *ledger) refuse(r *RunRecord, reason, format string, args ...any) {
 	p.m.Refused = &RefusedRecord{
 		Run:        told,
 		Generation: p.order.Generation, Restart: p.order.Restart, Tuned: p.m.Tuning.Version,
-		Reason: reason, Message: fmt.Sprintf(format, args...), At: p.now, Gives: p.seen.Room.Gives,
+		Reason: reason, Message: e.Detail, At: p.now, Gives: p.seen.Room.Gives,
+		Explanation: &flink.Explanation{Why: e.Why, Quote: e.Quote, Remedies: e.Remedies},
 	}
 }
 
@@ -204,4 +204,6 @@ type RefusedRecord struct {
 	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
 	// Change is set if it is refused because of the job's state.
 	Change flink.RefusedChange `json:",omitzero"`
+	// Explanation has the parts of Message; nil: a released agent recorded it. It is never changed.
+	Explanation *flink.Explanation `json:",omitzero"`
 }

@@ -85,6 +85,7 @@ func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 		since = p.now.Sub(r.Waiting)
 	}
 	msg += fmt.Sprintf(notWorking, who, age(since), bounded(strings.Join(words, "; ")))
+	s.about.Why, s.about.Quote = who+isNotUp, flink.Quote{Text: bounded(strings.Join(words, "; "))}
 	if since > waitingLong && s.stalled == "" && s.action == nil {
 		s.stalled = reasonOf(words[0])
 	}

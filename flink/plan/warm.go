@@ -38,13 +38,16 @@ func obeyRefusal(p *pass, r *RunRecord) *Plan {
 	case !r.final(d):
 		return p.giveUp(r, d.Cause.String())
 	}
-	msg := p.sentence(d.Cause, failure.AtStart)
-	p.refuse(r, string(d.Kind), "%s", msg)
+	why := ofCause(d.Cause, failure.AtStart, p.order.Spec)
+	if forbidden := p.seen.ForbidsSpec(r.Spec); d.Kind == flink.RefusedPlace && forbidden != "" {
+		why = ownWords("%s", forbidden)
+	}
+	p.refuse(r, string(d.Kind), why)
 	if r != p.m.Current {
 		p.dropNext()
 		return again
 	}
-	return p.abandon(r, msg)
+	return p.abandon(r, why.Detail)
 }
 
 // final reports whether a refusal stands until the spec or the place changes. A spec that ran before is not given up for a
@@ -216,7 +219,7 @@ func (p *facts) preflight(r *RunRecord, snapshot string) Preflight {
 func (p *pass) giveUp(r *RunRecord, why string) *Plan {
 	p.gaveUp(why)
 	if p.m.Failures >= maxStarts && !r.Good && (r != p.m.Current || !p.m.HadSnapshot) {
-		p.refuse(r, "StartFailed", startsFailed, p.m.Failures, why)
+		p.refuse(r, "StartFailed", afterStarts(p.m.Failures, quoting(why, failure.AtStart)))
 		if v := failure.ClassifyCause(&flink.Cause{Message: why}, failure.AtStart); v.Away() || r.Phase == PhaseSubmitted {
 			p.retryLater()
 		}

@@ -1,7 +1,7 @@
 package plan
 
-// All that the planner says stands here, so that it is read, and changed, in one go. A message says what happens, why, and
-// what to do; long paths stand in the status beside it, or in a command to be typed.
+// All that the planner says stands here, so that it is read, and changed, in one go. A message says what happens and why.
+// It has no command: those are remedies. No program reads these sentences, except released hubs that of editRefused.
 
 // Deleting a job.
 const (
@@ -11,12 +11,12 @@ const (
 	itsSavepointIs         = ". Its savepoint is "
 	deletedBeforeJob       = "deleted before the job started"
 	deletingWaitsForTasks  = "Deleting: waiting for the tasks of run %s to run, to take a savepoint"
-	deletingWithoutTasks   = "Cannot delete with a savepoint: the tasks of run %s are not running (Flink says %s). To delete without one, use --policy cancel"
-	deletingTasksEnded     = "Cannot delete with a savepoint: the tasks of run %s ended while it was taken. To delete without one, use --policy cancel"
+	deletingWithoutTasks   = "Cannot delete with a savepoint: the tasks of run %s are not running (Flink says %s)"
+	deletingTasksEnded     = "Cannot delete with a savepoint: the tasks of run %s ended while it was taken"
 	toDelete               = "to delete the job"
 	deletingProcesses      = "Deleting: run %s has ended (%s); stopping its remaining processes"
 	deletingFindsSavepoint = "Deleting: run %s has ended (%s); looking for its savepoint"
-	deletingNotSaved       = "Cannot delete with a savepoint: run %s has ended (%s). To delete the job anyway, use --policy cancel; its newest snapshot is %s"
+	deletingNotSaved       = "Cannot delete with a savepoint: run %s has ended (%s). Its newest snapshot is %s"
 	deletingRemains        = "Deleting: stopping the remaining processes of run %s"
 	deletingObjects        = "Deleting: the job has ended; not removed yet: %s"
 )
@@ -36,14 +36,15 @@ const (
 	mainAtWork           = "; its main() has run for "
 	notReadyWithin       = "it was not ready within "
 	taskManagersDown     = ": its TaskManagers do not stay up"
-	failedUnsettled      = "it failed %s within %s: %s"
+	failedUnsettled      = "it failed %s within %s"
 	endsFailing          = "Canceling run %s, which keeps failing, to return to generation %d"
 	endsTuned            = "Canceling run %s, which keeps failing since the agent changed settings, to return to the settings before"
 	endsHopeless         = "Canceling run %s, which would fail again and again; its newest snapshot is kept"
-	returnLosesState     = "%s. Generation %d cannot take the state that it wrote: %s. %sTo continue from before the change and process everything since then again, set the spec back and run `waterwheel restart %s --from %s`. To try the change again, run `waterwheel restart %s`"
+	returnLosesState     = "Generation %d cannot take the state that it wrote"
+	returnWays           = "%sTo continue from before the change, set the spec back and restart the job from the earlier snapshot. A plain restart tries the change again"
 	returnWithoutState   = "To continue without that state, set the spec back with allowNonRestoredState: true. "
 	returnLost           = "it cannot take the newest state: "
-	startsFailed         = "%d starts failed: %s"
+	startsFailed         = "%d starts failed"
 	gaveUpRun            = "Gave up run %s: %s"
 	specChangedMeanwhile = "the spec changed before it was ready"
 	mayNotStartEmpty     = "it was to start without state, and upgradeMode is no longer stateless"
@@ -54,55 +55,57 @@ const (
 
 // Where a run starts from.
 const (
-	fromNothingYet     = "without state, since there was no snapshot"
-	fromNothingByMode  = "without state, since upgradeMode is stateless"
-	fromNothingLeft    = "without state, since upgradeMode is stateless and no snapshot is left"
-	asRestartAsks      = ", as the restart asks"
-	fromSpec           = "from spec.startFrom.snapshot"
-	startedEmpty       = "started without state"
-	findingSnapshot    = "Looking for the snapshot of %s %s"
-	noSnapshotThere    = "%s %s: there is no complete snapshot at that path"
-	noSnapshotLeft     = "the job had state, and no snapshot of it is left. To start from another one: %s"
-	restartCommands    = "`waterwheel restart %s --from PATH`, without state: `waterwheel restart %s --empty`"
-	restartFromEarlier = ". To start from the %s before it: `waterwheel restart %s --from %s`"
-	restartFromOther   = ". To start from another one: "
-	restartFromAnother = "To start from another snapshot: "
-	restartFromOlder   = "To start from the older %s: `waterwheel restart %s --from %s`"
-	restartFromOwn     = ". A `restart` without --from continues from the job's own newest snapshot, %s"
-	savepointStays     = ", and the savepoint is kept"
-	nextStartsNamed    = "; the next one starts %s%s"
-	setFlinkBack       = ". Flink %s may be unable to read the state of Flink %s: set flinkVersion back to %q, then the job continues from %s"
+	fromNothingYet    = "without state, since there was no snapshot"
+	fromNothingByMode = "without state, since upgradeMode is stateless"
+	fromNothingLeft   = "without state, since upgradeMode is stateless and no snapshot is left"
+	asRestartAsks     = ", as the restart asks"
+	fromSpec          = "from spec.startFrom.snapshot"
+	startedEmpty      = "started without state"
+	findingSnapshot   = "Looking for the snapshot of %s %s"
+	noSnapshotThere   = "%s %s: there is no complete snapshot at that path"
+	noSnapshotLeft    = "the job had state, and no snapshot of it is left"
+	restartFromOwn    = "A restart without --from continues from the job's own newest snapshot, %s"
+	savepointStays    = ", and the savepoint is kept"
+	nextStartsNamed   = "; the next one starts %s%s"
+	setFlinkBack      = "Flink %s may be unable to read the state of Flink %s: set flinkVersion back to %q"
+	thenContinuesFrom = ", then the job continues from "
 )
 
 // Why a job cannot start, and memory.
 const (
 	cannotStart        = "Cannot start: %s"
-	cannotStartForRoom = "Cannot start: %s. It starts as soon as it fits: lower its memory, or raise the limit"
-	cannotStartChange  = "Cannot start: %s. The job is stopped. Change %s run `waterwheel restart`"
-	stoppedForNow      = "Stopped: %s. The agent tries again at %s. To try now, change the spec or run `waterwheel restart`"
+	startsOnceItFits   = "It starts as soon as it fits: lower its memory, or raise the limit"
+	cannotStartChange  = "Cannot start: %s. The job is stopped. Change %s restart it"
+	stoppedForNow      = "Stopped: %s. The agent tries again at %s"
+	stoppedByHealing   = "healing has stopped it, since "
 	specOrAgent        = "the spec or the agent's configuration, or"
 	agentCapacity      = "the agent's capacity.memory"
 	runTooLarge        = "one run needs %s of memory, more than %s of %s"
 	noRoomAfterThis    = "one run needs %s of memory, and without this one %s would be free"
 	waitsForMemory     = "Waiting for memory: one run needs %s, and of %s of %s only %s is free"
 	editWaitsForMemory = "Waiting for memory for generation %d: it needs %s, and without run %s only %s would be free; run %s keeps running"
+	editNeedsMemory    = "generation %d waits for memory: it needs %s, and only %s would be free"
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
-	noSecondTry        = "it could not start before, and another try would stop run %s first, since %s. To try it all the same, run `waterwheel restart`"
-	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or run `waterwheel restart %s --from PATH` with a snapshot of Flink %s"
-	stateTooNarrow     = "parallelism %d is too high for %q, whose state allows at most %d. Set spec.parallelism to %d or less. For more, start without state: set spec.upgradeMode to stateless"
-	stateLost          = "the new program has no operator for state of the job: %s. Restore the operator with its uid, or give up that state with spec.allowNonRestoredState"
-	queryStateLost     = "the new SQL cannot take all state of the job: %s. Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
-	programTooNarrow   = "parallelism %d is too high for %q, for which the program sets a max parallelism of %d. Set spec.parallelism to %d or less, or raise setMaxParallelism in the program"
-	recordLost         = "the agent lost its record of this job and found nothing running. To continue from a snapshot: `waterwheel restart %s --from PATH`, without state: `waterwheel restart %s --empty`"
+	noSecondTry        = "it could not start before, and another try would stop the job first"
+	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or restart the job from a snapshot of Flink %s"
+	stateTooNarrow     = "parallelism %d is too high for %s, whose state allows at most %d. Set spec.parallelism to %d or less. For more, start without state: set spec.upgradeMode to stateless"
+	anOperator         = "an operator"
+	stateLost          = "the new program has no operator for state of the job"
+	stateLostWays      = "Restore the operator with its uid, or give up that state with spec.allowNonRestoredState"
+	queryStateLost     = "the new SQL cannot take all state of the job"
+	queryStateLostWays = "Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
+	programTooNarrow   = "parallelism %d is too high for %s, for which the program sets a max parallelism of %d. Set spec.parallelism to %d or less, or raise setMaxParallelism in the program"
+	recordLost         = "the agent lost its record of this job and found nothing running"
 )
 
 // A change that is refused because of the job's state. The hub adds the ways to allow it, from Status.RefusedChange.
 const (
-	changeRefused         = "the new %s cannot take all state of the job: %s"
-	changeHasNoWay        = ". Run it as another job, or set spec.upgradeMode to stateless to start it without state"
+	changeRefused         = "the new %s cannot take all state of the job"
+	changeHasNoWay        = "Run it as another job, or set spec.upgradeMode to stateless to start it without state"
 	rowsInFlight          = "the newest checkpoint is unaligned and has rows in flight, which only the program that wrote them is sure to read"
-	rowsNeedSavepoint     = "%s. The change needs a savepoint, and %s. When the job works off its input in time, run `waterwheel restart %s`. If it never does, first give the old version more parallelism or a longer execution.checkpointing.timeout"
-	savepointFailedWith   = "that failed (%s)"
+	rowsNeedSavepoint     = "%s. The change needs a savepoint, and %s"
+	rowsInFlightWays      = "When the job works off its input in time, restart it. If it never does, first give the old version more parallelism or a longer execution.checkpointing.timeout"
+	savepointFailedWith   = "that failed"
 	savepointUnwanted     = "the restart asks for none"
 	savepointWithoutTasks = "the tasks are not running"
 	savepointNotTaken     = "the old run ended without one"
@@ -130,6 +133,7 @@ const (
 	lastFailure         = ". Last failure: "
 	earlierFailure      = ". Before that: "
 	runWasStopped       = "run %s was stopped: %s"
+	restoredWrong       = "it has started from another snapshot than it should"
 	stopsSince          = "Stopping run %s: %s"
 	startedFrom         = "started from "
 	lifeFromElsewhere   = "its JobManager restarted and the job %s, although checkpoint %d was completed"
@@ -141,6 +145,8 @@ const (
 // A job that runs.
 const (
 	runningSince         = "Running since %s, %s"
+	continuedFrom        = "it continued from "
+	restartedLately      = ". Flink restarted its tasks %s, the last time at %s"
 	sharesWith           = ". It shares its Flink with "
 	sharesAlone          = ". No other job shares its Flink yet"
 	sharesNone           = ". It shares its Flink with no other job that has shareWith %s: %s"
@@ -148,20 +154,24 @@ const (
 	recoveredAt          = ". Its JobManager restarted it at %s from %s"
 	tasksRestarted       = ". Flink restarted its tasks %s, the last time at %s: %s%s"
 	taskManagerRestarted = ". TaskManager %s was restarted %s, the last time at %s: it %s"
-	restartRefused       = "The requested restart is not possible: %s. Run %s keeps running"
-	tuningRefused        = "A change of settings by the agent failed: %s. Run %s keeps running without it"
+	restartRefused       = "The requested restart is not possible"
+	keepsRunning         = "%s. Run %s keeps running"
+	tuningRefused        = "A change of settings by the agent failed"
 	editRefused          = "Generation %d was refused: %s. Generation %d keeps running"
 	otherJobs            = "%s. Its JobManager runs %d more jobs, which its program did not start: cancel them, a run is for one job"
 	runsWithoutBroker    = "The tasks of run %s run, but %s. The job continues by itself"
 	runsAgain            = "The tasks of run %s run again, but the job failed %s since %s. It is ready after %s with checkpoints and no failure"
 	tasksNotRunning      = "Run %s: %d of %d tasks are running, Flink says %s"
-	parallelismInProgram = "%s. Its parallelism is %d instead of %d: the program sets %d itself, and spec.parallelism is %d. Set spec.parallelism to %d, or leave it out of the program"
-	possibleLoss         = "Possible loss of output: run %s could not commit %s of %s, in %q%s. The logs of its TaskManagers say why. If output is missing, write it again from an older snapshot: `waterwheel restart %s --from PATH`"
+	parallelismInProgram = "Its parallelism is %d instead of %d: the program sets %d itself, and spec.parallelism is %d. Set spec.parallelism to %d, or leave it out of the program"
+	possibleLoss         = "Possible loss of output: run %s could not commit %s of %s, in %q%s. The logs of its TaskManagers say why"
+	lossOfOutput         = ". Possible loss of output: a sink could not commit all that it had written. If output is missing, write it again from an older snapshot"
 	andOtherVertices     = " and %d more"
 	oneCommittable       = "1 committable"
 	manyCommittables     = "%d committables"
-	slotsMissing         = "%s. Its parallelism is %d instead of %d, since slots are missing"
-	noCheckpointSince    = "The job runs, but no checkpoint has completed since %s. %sA restart would repeat all work since then. Check the state storage and the logs of the TaskManagers"
+	slotsMissing         = "Its parallelism is %d instead of %d, since slots are missing"
+	noCheckpointSince    = "The job runs, but no checkpoint has completed since %s. %s"
+	noCheckpointsWhy     = "no checkpoint has completed since %s. "
+	noCheckpointsWays    = "A restart would repeat all work since then. Check the state storage and the logs of the TaskManagers"
 	jobsNotListedNow     = "The JobManager of run %s does not list its jobs at the moment"
 	jobsNotListed        = "The JobManager of run %s has been unable to list its jobs for %s; after %s a new run replaces it"
 	taskManagersMissing  = "%d of %d TaskManagers of run %s are running; starting the others%s"
@@ -215,21 +225,24 @@ const (
 
 // After the end of a run.
 const (
+	hasEnded             = "Run %s has ended (%s). %s%s"
 	endUnread            = "The job of run %s has ended; waiting for its JobManager to tell what it saved"
 	endsProcesses        = "Run %s has ended (%s); stopping its remaining processes"
 	readsStorage         = "Run %s has ended (%s); the JobManager of run %s looks for its newest checkpoint in the state storage"
 	findsNewest          = "Run %s has ended (%s); looking for its newest checkpoint"
-	storageUnread        = "Run %s has ended (%s), and its state storage cannot be read: %s; trying again. To name the snapshot yourself, run `waterwheel restart %s --from PATH`%s"
-	newestMissing        = "Run %s has ended (%s). Its newest snapshot, %s, is missing or damaged; newest found: %s. The job starts from it as soon as it is readable. %s%s"
-	nextStartsAt         = "Run %s has ended (%s); the next one starts at %s, try %d%s"
-	needsPerson          = "Run %s has ended (%s), and %s: %s. There may be a newer one: find it and run `waterwheel restart %s --from PATH`%s"
+	storageUnread        = "Run %s has ended (%s), and its state storage cannot be read: %s; trying again%s"
+	storageUnreadWhy     = "its state storage cannot be read, and the agent tries again"
+	newestMissing        = "Its newest snapshot, %s, is missing or damaged; newest found: %s. The job starts from it as soon as it is readable"
+	nextStartsAt         = "Run %s has ended (%s); the next one starts at %s, try %d"
+	needsPerson          = "Run %s has ended (%s), and %s: %s. %s%s"
+	findNewer            = "There may be a newer snapshot: find it, and restart the job from it"
 	newestUnknown        = "its newest checkpoint is not known for certain"
 	savepointUnknown     = "the path of its savepoint is not known"
-	snapshotUnknown      = "its newest snapshot is not known for certain ("
+	snapshotUnknown      = "its newest snapshot is not known for certain"
 	checkpointsElsewhere = "its JobManager never told where it wrote checkpoints, and there are none in the expected directory"
 	checkpointsDropped   = "its program had Flink delete its checkpoints when its JobManager, which did not answer, was stopped"
 	newestTooOld         = "the newest checkpoint found is older than the newest seen: "
-	noneSeen             = "no checkpoint of it was seen. If there is none, `waterwheel restart %s --empty` starts it without state"
+	noneSeen             = "no checkpoint of it was seen"
 	lastSeenIs           = "the last one seen is "
 	mayBeDamaged         = ", which may be damaged, and the one before it is "
 	wasBeingSaved        = ", and it was being stopped with a savepoint in "
@@ -238,19 +251,19 @@ const (
 
 // A job that is done or suspended.
 const (
-	suspendedUnmade    = "Suspended. The job never ran"
-	suspendedOnArrival = "Suspended. The job has not run since it came to this cluster"
-	resumesNamed       = "; it resumes %s"
-	resumesEmpty       = "; it resumes without state, since upgradeMode is stateless"
-	finishedAt         = "Finished at %s. An edit does not run it again, %s"
-	restartFromStop    = "`restart` continues from %s, with which it was stopped"
-	restartEmptyDoes   = "`waterwheel restart %s --empty` does, without state"
-	restartDoes        = "`restart` does"
-	programFailedAfter = "The program failed after its job had finished: %s. An edit does not run it again, %s"
+	neverRan           = "The job never ran"
+	notRunHere         = "The job has not run since it came to this cluster"
+	resumes            = "it resumes "
+	finishedAt         = "Finished at %s. %s"
+	restartFromStop    = "a restart continues from %s, with which it was stopped"
+	restartDoes        = "a restart does"
+	restartEmptyDoes   = "only a restart without state does"
+	editDoesNotRun     = "An edit does not run it again, "
+	programFailedAfter = "The program failed after its job had finished"
 	runsMainAgain      = "The job of run %s has finished. Its JobManager was restarted, so the agent runs main() again for what follows the job"
 	programUntold      = "The job of run %s has finished; its JobManager does not tell whether its program has"
 	programRunning     = "The job of run %s has finished, and its program is still running"
-	editAfterJob       = "; the new spec does not apply to it, `restart` ends it"
+	editAfterJob       = "; the new spec does not apply to it, a restart ends it"
 )
 
 // Stopping a run.
@@ -266,7 +279,7 @@ const (
 	cancelsAgain           = "Canceling run %s again: Flink says %s"
 	canceling              = "Canceling run %s"
 	endsUncanceled         = "Stopping the processes of run %s: its job did not end within %s of the cancel"
-	stopLosesState         = "Run %s cannot be stopped without losing its state: its tasks are not running, so no savepoint is possible, and its program has Flink delete the checkpoints when the job ends. "
+	stopLosesState         = "%s cannot be stopped without losing its state: its tasks are not running, so no savepoint is possible, and its program has Flink delete the checkpoints when the job ends. "
 	stopLosesStateAdvice   = "It is stopped with a savepoint as soon as its tasks run. To give up the state, set upgradeMode to stateless. Remove the retention of checkpoints from the program"
 	endsToKeepState        = "Stopping the processes of run %s, since its program has Flink delete the checkpoints of a canceled job; the job continues from the newest checkpoint"
 	asksStopAgain          = "Stopping run %s with a savepoint again: its JobManager does not know of the first request"
@@ -274,9 +287,9 @@ const (
 	cancelsStuck           = "Canceling run %s, whose tasks ended while a savepoint was taken; the job continues from its newest snapshot"
 	stopSlow               = "Stopping run %s with a savepoint has taken %s, and has neither succeeded nor failed"
 	stopping               = "Stopping run %s with a savepoint, for %s now"
-	withoutSavepoint       = "to go without one: `waterwheel restart %s --no-savepoint`"
-	deleteWithoutSavepoint = "to delete without one, use --policy cancel"
-	savepointFailedWords   = "Run %s keeps running, since its savepoint failed %s (%s); next try at %s; %s"
+	savepointFailedWords   = "Run %s keeps running, since its savepoint failed %s (%s); next try at %s"
+	savepointFailedWhy     = "it cannot be stopped, since its savepoint failed %s"
+	savepointSlowWhy       = "its savepoint has taken longer than %s, and has neither succeeded nor failed"
 )
 
 // Editing, replacing.
@@ -284,6 +297,7 @@ const (
 	editedAgain      = "The spec changed again; run %s is not needed any more"
 	switchIsCold     = "spec.switch is cold"
 	nextFailed       = "The next run failed to start %s%s; run %s keeps running; next try at %s"
+	nextFailedWhy    = "the new version has failed to start %s"
 	coldSince        = "before the next one starts, since "
 	nextIsReady      = "since run %s is ready to take over"
 	toSuspend        = "to suspend the job"
@@ -294,11 +308,13 @@ const (
 	replacesWithRoom = "Run %s is to be replaced, since %s. It keeps running until another one fits: %s"
 
 	replacesIfAllowed = "Run %s is to be replaced, since %s. It keeps running until another one is allowed: %s"
+	notReplaced       = "its Flink is to be replaced, and cannot be: %s"
 )
 
 // Processes and objects.
 const (
 	notWorking        = "; %s has not been working for %s: %s"
+	isNotUp           = " is not up"
 	startedAgain      = "it was restarted %s, since it %s"
 	aTaskManager      = "a TaskManager"
 	theLastOne        = "; the last one "
@@ -312,6 +328,7 @@ const (
 	driftFights       = ". Something changes them again and again: find out what, or hold the job"
 	andMore           = " and %d more"
 	endsRemains       = "Stopping the remaining processes of run %s"
+	remainsStayWhy    = "Processes of an earlier start do not end"
 	remainsStay       = "%s; the remaining processes of run %s do not end: %s"
 )
 
@@ -330,6 +347,7 @@ const (
 // A spec that is tried beside the run that works.
 const (
 	triesSpec          = "%s. A new spec is being checked beside it: %s"
+	checkedBeside      = "A new spec is being checked beside it"
 	trialPassed        = "The new version starts beside the old one, and can take the job's state"
 	trialWithoutState  = "The new version starts beside the old one. No state was compared, since it starts without state or the job has no snapshot yet"
 	trialOperatorsOnly = "The new version starts beside the old one, and has an operator for all state of the job. Whether it can read that state is not known"
@@ -348,7 +366,7 @@ const (
 const (
 	toTakeOver      = "to take the job over from another cluster"
 	standsReady     = "Run %s is ready to take the job over from another cluster"
-	cannotTakeOver  = "The job cannot come here: %s"
+	cannotTakeOver  = "The job cannot come here"
 	noRoomToStandBy = "one run needs %s, and %s leaves %s"
 	stateUnreadHere = "its %s cannot be read here: %s"
 )
@@ -356,11 +374,12 @@ const (
 // The fence.
 const (
 	takenOver      = "a failover has taken the job over"
-	stoppedByFence = "A failover to another cluster has stopped the job here. If it does not run there: `waterwheel restart %s`"
+	stoppedByFence = "A failover to another cluster has stopped the job here. Restart it only if it does not run there"
 )
 
 // State that a program seems not to read.
 const (
+	idleState      = ". Some of its state may be unread"
 	idleAbandoned  = "State may be unread: the code of %s no longer names its state %s"
 	idleReplacedBy = ", and %s started empty"
 	idleBesideNew  = "State may be unread: in %s, the new state %s started empty beside %s"

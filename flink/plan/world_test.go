@@ -25,6 +25,9 @@ const (
 // world is one job, the place where its runs live, and a Flink in which they
 // run: a model, advanced by asking it for a later time.
 type world struct {
+	suffix   string // of each text that others say of the job
+	statuses []flink.Status
+
 	now   time.Time
 	order flink.Order
 	mem   plan.Memory

@@ -128,5 +128,5 @@ func (b *book) followPlanner() {
 	if f == nil || d == nil || f.Tuned != b.c.Memory.Tuning.Version || f.Generation != b.c.Order.Generation || f.Restart != b.c.Order.Restart {
 		return
 	}
-	b.undo(d.ID, f.Message)
+	b.undo(d.ID, "the job did not run with it: "+f.Message)
 }

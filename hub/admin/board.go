@@ -10,7 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	summaries "github.com/waterwheel-io/waterwheel/internal/summary"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
@@ -102,6 +105,7 @@ type entry struct {
 	text    string // in lower case: what a search looks at
 	from    sources
 	figures time.Time // of its figures; zero: it has none
+	advises bool      // it has commands, so it is only for an admin of the hub
 	fickle  bool      // it depends on more than its sources, such as the time
 	changed instant
 	touched instant // as changed, or when it got new figures
@@ -120,7 +124,7 @@ type sources struct {
 // holder is what the status of a job has of its cluster.
 type holder struct {
 	uid, name, state, freshness, trouble string
-	awaited                              bool
+	awaited, lost                        bool
 }
 
 // restFor is how long a watch waits until it looks at so many jobs again.
@@ -185,8 +189,8 @@ func (s *service) entryOf(view *store.View, holders map[string]holder, job *stor
 	h, ok := holders[a.ClusterUID]
 	if !ok {
 		c, _ := view.Cluster(a.ClusterUID)
-		session, at := s.cfg.Session(a.ClusterUID), time.Now()
-		h = holder{a.ClusterUID, c.Name, c.State, Freshness(c, session, at), needsPerson(c, session, at), c.Awaited()}
+		f := s.factsOfCluster(c, time.Now())
+		h = holder{a.ClusterUID, c.Name, c.State, string(f.Freshness), f.Refusal, c.Awaited(), f.Lost}
 		holders[a.ClusterUID] = h
 	}
 	from := sources{job.Revision, s.cfg.Store.Reports(job.UID), a.Term, h}
@@ -197,9 +201,10 @@ func (s *service) entryOf(view *store.View, holders map[string]holder, job *stor
 	if was != nil && was.from == from && was.figures.Equal(figures) && !was.fickle {
 		return was
 	}
-	e := &entry{job: s.showAs(view, *job, true), from: from, figures: figures, changed: now, touched: now}
+	e := &entry{job: s.showAs(view, *job, report.AllRights(), true), from: from, figures: figures, changed: now, touched: now}
 	status := e.job.GetStatus()
-	e.fickle = job.Move != nil && !job.Move.Over() || job.Unclear != "" || status.HasNack() || status.HasDecisionsPausedUntil()
+	e.advises = len(status.GetSummary().GetRemedies()) > 0 || h.trouble != "" || summaries.Condition(status, flink.ConditionMajorUpgrade) != nil
+	e.fickle = job.Watched() || job.Move != nil && !job.Move.Over() || job.Unclear != "" || status.HasNack() || status.HasDecisionsPausedUntil()
 	if was != nil && was.from == from && saysTheSame(was.job.GetStatus(), status) {
 		e.changed, e.text = was.changed, was.text
 		if was.figures.Equal(figures) {

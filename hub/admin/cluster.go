@@ -183,12 +183,19 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 
 // needsPerson is why a cluster that joined does not work with this hub, where that does not pass by itself, and what to do.
 func needsPerson(c store.Cluster, s Session, now time.Time) string {
-	if !s.Up && !now.Before(c.CertNotAfter) && c.EnrolmentKey == "" && c.SPIFFEID == "" {
+	if certificateHasEnded(c, s, now) {
 		return fmt.Sprintf("Not connected, and the certificate of its agent ended on %s. Run `waterwheel cluster invite %s` and give the agent the new token",
 			c.CertNotAfter.UTC().Format(time.RFC3339), c.Name)
 	}
 
 	return s.Message
+}
+
+// certificateHasEnded reports whether a cluster's agent can neither connect nor get a new certificate.
+func certificateHasEnded(c store.Cluster, s Session, now time.Time) bool {
+	renewable := c.EnrolmentKey != "" || c.SPIFFEID != ""
+
+	return !s.Up && !now.Before(c.CertNotAfter) && !renewable
 }
 
 func clamp(n int) int32 { return int32(min(n, math.MaxInt32)) }

@@ -57,7 +57,7 @@ func (s *service) AnswerDecision(ctx context.Context, req *adminv1.AnswerDecisio
 	}
 	view := s.cfg.Store.View()
 	if job, ok := view.JobByName(tenant, name); ok {
-		resp.Job = s.showAt(&view, job)
+		resp.Job = s.showAt(ctx, &view, job)
 	}
 
 	return resp.Build(), nil

@@ -32,7 +32,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	resp := adminv1.ApplyJobResponse_builder{Job: s.show(job), Result: result}
+	resp := adminv1.ApplyJobResponse_builder{Job: s.show(ctx, job), Result: result}
 	if s.cfg.Notes != nil {
 		resp.Notes = s.cfg.Notes(job, want.Spec)
 	}
@@ -109,14 +109,14 @@ func summary(faults []flink.Fault) string {
 }
 
 // GetJob implements JobService.
-func (s *service) GetJob(_ context.Context, req *adminv1.GetJobRequest) (*adminv1.GetJobResponse, error) {
+func (s *service) GetJob(ctx context.Context, req *adminv1.GetJobRequest) (*adminv1.GetJobResponse, error) {
 	view := s.cfg.Store.View()
 	job, err := s.namedJob(&view, req.GetTenant(), req.GetName())
 	if err != nil {
 		return nil, err
 	}
 
-	return adminv1.GetJobResponse_builder{Job: s.showAt(&view, job)}.Build(), nil
+	return adminv1.GetJobResponse_builder{Job: s.showAt(ctx, &view, job)}.Build(), nil
 }
 
 // namedJob is the job that a request names.
@@ -173,7 +173,7 @@ func (s *service) DeleteJob(ctx context.Context, req *adminv1.DeleteJobRequest) 
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.DeleteJobResponse_builder{Job: s.show(job)}.Build(), nil
+	return adminv1.DeleteJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
 }
 
 // RestartJob implements JobService.
@@ -193,7 +193,7 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.RestartJobResponse_builder{Job: s.show(job)}.Build(), nil
+	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
 }
 
 // startOf is where a restart has its run start from; flink.FromNothing: without any state. Only clients that also work with

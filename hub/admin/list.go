@@ -11,8 +11,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
-	summaries "github.com/waterwheel-io/waterwheel/internal/summary"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -41,16 +41,16 @@ func (s *service) ListJobs(ctx context.Context, req *adminv1.ListJobsRequest) (*
 	page, last := by.page(picked, after, min(cmp.Or(int(req.GetPageSize()), defaultPage), maxPage))
 
 	return adminv1.ListJobsResponse_builder{
-		Items: one.showAll(page, req.GetLight()), NextPageToken: last.token(), Counts: counts, WatchToken: s.boards.token(at),
+		Items: one.showAll(ctx, page, req.GetLight()), NextPageToken: last.token(), Counts: counts, WatchToken: s.boards.token(at),
 	}.Build(), nil
 }
 
 // showAll gives entries in a view. The full one lacks jobs that were deleted since.
-func (s *service) showAll(entries []*entry, light bool) []*flinkv1.Job {
+func (s *service) showAll(ctx context.Context, entries []*entry, light bool) []*flinkv1.Job {
 	view := s.cfg.Store.View()
 	jobs := make([]*flinkv1.Job, 0, len(entries))
 	for _, e := range entries {
-		if j := s.showEntry(&view, e, light); j != nil {
+		if j := s.showEntry(ctx, &view, e, light); j != nil {
 			jobs = append(jobs, j)
 		}
 	}
@@ -58,21 +58,29 @@ func (s *service) showAll(entries []*entry, light bool) []*flinkv1.Job {
 	return jobs
 }
 
-func (s *service) showEntry(view *store.View, e *entry, light bool) *flinkv1.Job {
+func (s *service) showEntry(ctx context.Context, view *store.View, e *entry, light bool) *flinkv1.Job {
 	uid := e.job.GetMetadata().GetUid()
 	if !light {
 		if job, ok := view.Job(uid); ok {
-			return s.showAt(view, job)
+			return s.showAt(ctx, view, job)
 		}
 
 		return nil
 	}
+	shown := e.job
+	if caller := rightsOf(callerIn(ctx), shown.GetMetadata().GetTenant()); e.advises && caller != report.AllRights() {
+		job, ok := view.Job(uid)
+		if !ok {
+			return nil
+		}
+		shown = s.showAs(view, job, caller, true)
+	}
 	hour, _ := s.cfg.Past(uid)
 	points, unit := lagHistory(hour, time.Now())
 	if unit == "" {
-		return e.job
+		return shown
 	}
-	j := proto.CloneOf(e.job)
+	j := proto.CloneOf(shown)
 	j.GetStatus().GetSummary().SetLagHistory(points)
 	j.GetStatus().GetSummary().SetLagUnit(unit)
 
@@ -114,7 +122,7 @@ var orderKeys = map[string]func(*flinkv1.Job, *position){
 	},
 	"severity": func(j *flinkv1.Job, p *position) {
 		s := j.GetStatus().GetSummary()
-		rank := slices.Index([]bool{s.GetSeverity() == summaries.Critical, s.GetNeedsPerson(), !s.GetUpToDate(), true}, true)
+		rank := slices.Index([]bool{s.GetSeverity() == report.Critical, s.GetNeedsPerson(), !s.GetUpToDate(), true}, true)
 		p.Numbers = [2]float64{float64(rank), float64(cmp.Or(s.GetSince().GetSeconds(), math.MaxInt64))}
 	},
 }

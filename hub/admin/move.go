@@ -1,9 +1,7 @@
 package admin
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
@@ -36,7 +34,7 @@ func (s *service) MoveJob(ctx context.Context, req *adminv1.MoveJobRequest) (*ad
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.MoveJobResponse_builder{Job: s.show(job)}.Build(), nil
+	return adminv1.MoveJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
 }
 
 // tryMove has a cluster check whether it can take a job over, and says what the move would mean.
@@ -50,7 +48,7 @@ func (s *service) tryMove(ctx context.Context, tenant string, req *adminv1.MoveJ
 		return nil, err
 	}
 
-	return adminv1.MoveJobResponse_builder{Job: s.show(job), Preview: showPlanned(p)}.Build(), nil
+	return adminv1.MoveJobResponse_builder{Job: s.show(ctx, job), Preview: showPlanned(p)}.Build(), nil
 }
 
 // showMoves adds to a job's status what the hub knows of its way between clusters.
@@ -70,7 +68,8 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 				h.Why = failover.CopySentence
 			}
 			homes = append(homes, flinkv1.Home_builder{
-				Cluster: c.Name, CheckedAt: stamp(h.At), Ready: h.Ready, Message: h.Why, Took: durationpb.New(h.Took), StorageIsCopy: h.Copy,
+				Cluster: c.Name, CheckedAt: stamp(h.At), Ready: h.Ready, Message: flink.WithoutAdvice(h.Why),
+				Took: durationpb.New(h.Took), StorageIsCopy: h.Copy,
 			}.Build())
 		}
 	}
@@ -78,24 +77,11 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	if job.Move == nil {
 		return
 	}
-	now := showMove(view, *job.Move)
-	if !job.Move.Over() && job.Move.Why == "" {
-		now.SetMessage(s.waitsFor(job))
+	m := *job.Move
+	if !m.Over() && m.Why == "" {
+		m.Why = s.waitsFor(job)
 	}
-	p.SetMove(now)
-	cause := "Cluster " + now.GetFrom() + " is lost"
-	if job.Move.LostTerms && s.cfg.Session(job.Move.From).Up {
-		cause = "The job may have run elsewhere before the hub was restored"
-	}
-	switch m := job.Move; {
-	case job.AwaitsTarget() && cmp.Or(m.Why, m.UnusableWhy) != "":
-		p.SetMessage(fmt.Sprintf("%s, and %s cannot run the job yet: %s. The hub asks again",
-			cause, now.GetTo(), withoutRestarts(withName(cmp.Or(m.Why, m.UnusableWhy), job.Name))))
-	case m.IsFailover() && !m.Over() && m.Phase != move.Undoing:
-		p.SetMessage(fmt.Sprintf("%s; the job continues in %s (%s). %s", cause, now.GetTo(), m.Phase, p.GetMessage()))
-	case job.Moving():
-		p.SetMessage(fmt.Sprintf("Moving from %s to %s (%s). %s", now.GetFrom(), now.GetTo(), m.Phase, p.GetMessage()))
-	}
+	p.SetMove(showMove(view, m))
 }
 
 // waitsFor is what the cluster says whose turn it is in a move.
@@ -106,15 +92,15 @@ func (s *service) waitsFor(job store.Job) string {
 	}
 	row, _ := s.cfg.Store.StatusOf(cluster, job.UID)
 
-	return row.Status.Message
+	return row.Status.Explained().Detail
 }
 
 func showMove(view *store.View, m move.Move) *flinkv1.Move {
 	from, _ := view.Cluster(m.From)
 	to, _ := view.Cluster(m.To)
 	b := flinkv1.Move_builder{
-		From: from.Name, To: to.Name, Phase: string(m.Phase), BeganAt: stamp(m.Began), Since: stamp(m.Since), Message: m.Why,
-		Snapshot: m.Snapshot, SnapshotAt: stamp(m.SnapshotAt), By: m.By,
+		From: from.Name, To: to.Name, Phase: string(m.Phase), BeganAt: stamp(m.Began), Since: stamp(m.Since), Message: flink.WithoutAdvice(m.Why),
+		Snapshot: m.Snapshot, SnapshotAt: stamp(m.SnapshotAt), By: m.By, Failover: m.IsFailover(),
 	}
 	if m.Chosen != "" {
 		b.Snapshot, b.SnapshotAt = m.Chosen, nil

@@ -37,7 +37,7 @@ func (s *service) GetOverview(ctx context.Context, req *adminv1.GetOverviewReque
 		}
 	}
 	resp := adminv1.GetOverviewResponse_builder{
-		Jobs: one.showAll(worst, true), JobCounts: counts, ClusterCounts: countClusters(clusters), Tenants: clamp(len(sheets)),
+		Jobs: one.showAll(ctx, worst, true), JobCounts: counts, ClusterCounts: countClusters(clusters), Tenants: clamp(len(sheets)),
 		WatchToken: s.boards.token(at),
 	}
 	clusters = slices.DeleteFunc(clusters, func(c *adminv1.Cluster) bool { return c.GetState() != store.ClusterJoined || c.GetMessage() == "" })

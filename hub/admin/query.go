@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/choose"
@@ -127,7 +128,7 @@ func (q *query) pick(sheets []sheet) ([]*entry, *adminv1.JobCounts) {
 			counts.Total++
 			count(&counts.Ready, status.GetSummary().GetReady())
 			count(&counts.NeedsPerson, status.GetSummary().GetNeedsPerson())
-			count(&counts.Critical, status.GetSummary().GetSeverity() == summaries.Critical)
+			count(&counts.Critical, status.GetSummary().GetSeverity() == report.Critical)
 			count(&counts.Stale, status.GetFreshness() != Live)
 			count(&counts.Moving, summaries.Moving(status))
 		}

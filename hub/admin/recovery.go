@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
-	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 // Recovery is what people see and settle after a restore: see jobs.Service.
@@ -91,29 +89,4 @@ func (s *service) SkipCluster(ctx context.Context, req *adminv1.SkipClusterReque
 	}
 
 	return new(adminv1.SkipClusterResponse), nil
-}
-
-// blocked says why a job cannot be changed after a restore, and what to do; empty: it can.
-func (s *service) blocked(view *store.View, job store.Job) string {
-	if s.cfg.Recovery == nil {
-		return ""
-	}
-
-	return s.cfg.Recovery.Blocked(view, job)
-}
-
-// showBlocked makes that the message of a job's status. The last report of a job that its cluster does not have is of the backup.
-func showBlocked(job store.Job, why string, p *flinkv1.JobStatus) {
-	p.SetMessage(why)
-	if job.Unclear == "" {
-		return
-	}
-	p.SetSituation(string(job.Unclear))
-	if job.Unclear == recovery.Missing {
-		p.SetState(string(flink.Unknown))
-	}
-	p.SetConditions([]*flinkv1.Condition{
-		flinkv1.Condition_builder{Type: flink.ConditionReady, Status: flink.False, Reason: string(job.Unclear), Message: why}.Build(),
-		flinkv1.Condition_builder{Type: flink.ConditionStalled, Status: flink.True, Reason: string(job.Unclear), Message: why}.Build(),
-	})
 }

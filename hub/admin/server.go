@@ -101,6 +101,9 @@ type Config struct {
 	// Explain says what kind of refusal an error of the funcs above is.
 	Explain func(error) Refusal
 
+	// Started is when the hub began to serve agents. They get some seconds to connect until their jobs warn.
+	Started time.Time
+
 	// Stopping is closed when the server shuts down. That ends the watches. nil: they end with their connections.
 	Stopping <-chan struct{}
 

@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/plan"
-	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -57,31 +55,4 @@ func whyNotAllowed(j *flinkv1.Job, way flink.StateChange) string {
 	}
 
 	return ""
-}
-
-// awaitsDecision reports whether the refusal in a status is about the job's newest order, and the job can be changed now.
-func awaitsDecision(job store.Job, p *flinkv1.JobStatus) bool {
-	current := p.GetRecordedGeneration() == job.Generation && p.GetRecordedRestart() >= job.Restart
-
-	return current && !job.Moving() && !job.Deleting && p.GetFreshness() != Frozen
-}
-
-// waysOfChange are the sentences that say what a person can do about a change that is refused because of the job's state.
-func waysOfChange(job store.Job, p *flinkv1.JobStatus) (ways []string) {
-	refused := wire.RefusedChangeFromProto(p.GetRefusedChange())
-	if refused.ID != "" && refused.Generation == job.Generation && canUndo(job, p) {
-		ways = append(ways, fmt.Sprintf("To undo the change: `waterwheel rollback %s`", job.Name))
-	}
-
-	return append(ways, refused.Advice(job.Name, job.Generation)...)
-}
-
-// canUndo reports whether a rollback finds a version that ran before the refused one.
-func canUndo(job store.Job, p *flinkv1.JobStatus) bool {
-	if p.GetSituation() == string(plan.PreflightRefused) {
-		return p.GetObservedGeneration() < job.Generation
-	}
-	differs := func(v *flink.Version) bool { return v != nil && !flink.SameRun(v.Spec, job.Spec) }
-
-	return differs(job.Fallback.Running) || differs(job.Fallback.Good)
 }

@@ -70,7 +70,7 @@ func (s *service) WatchJobs(ctx context.Context, req *adminv1.WatchJobsRequest, 
 		one := s.once()
 		sheets, at := one.sheets(q, !sent.IsZero())
 		if news := w.next(sheets, at); news.any() || time.Since(sent) >= watchHeartbeat {
-			if err := one.sendNews(news, req.GetLight(), s.boards.token(at), send); err != nil {
+			if err := one.sendNews(ctx, news, req.GetLight(), s.boards.token(at), send); err != nil {
 				return err
 			}
 			sent = time.Now()
@@ -90,7 +90,7 @@ func (s *service) WatchJobs(ctx context.Context, req *adminv1.WatchJobsRequest, 
 }
 
 // sendNews sends one message, or several if that would be large. The last has the token.
-func (s *service) sendNews(n news, light bool, token string, send func(adminv1.WatchJobsResponse_builder) error) error {
+func (s *service) sendNews(ctx context.Context, n news, light bool, token string, send func(adminv1.WatchJobsResponse_builder) error) error {
 	m, size := adminv1.WatchJobsResponse_builder{Snapshot: n.snapshot}, 0
 	for _, name := range n.removed {
 		m.Removed = append(m.Removed, adminv1.JobName_builder{Tenant: name.tenant, Name: name.name}.Build())
@@ -103,7 +103,7 @@ func (s *service) sendNews(n news, light bool, token string, send func(adminv1.W
 			m, size = adminv1.WatchJobsResponse_builder{}, 0
 		}
 		view := s.cfg.Store.View()
-		if j := s.showEntry(&view, e, light); j != nil {
+		if j := s.showEntry(ctx, &view, e, light); j != nil {
 			m.Jobs, size = append(m.Jobs, j), size+proto.Size(j)
 		}
 	}

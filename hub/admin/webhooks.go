@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
-	summaries "github.com/waterwheel-io/waterwheel/internal/summary"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
@@ -97,25 +97,32 @@ type JobSummary struct {
 	Recorded        int32
 }
 
-// Summaries returns a func for one look at the jobs of a view. It leaves out the warnings about a job that is ready.
+// Reports returns a func for one look at the jobs of a view. They are told as to an operator of their tenant.
+func Reports(cfg Config, view *store.View) func(store.Job) (report.Report, report.Freshness) {
+	s := (&service{cfg: cfg}).once()
+
+	return func(job store.Job) (report.Report, report.Freshness) {
+		known := s.gather(view, job, report.Rights{Operator: true})
+		known.Status.Transitions = nil
+
+		return report.Of(known.Facts), known.Cluster.Freshness
+	}
+}
+
+// Summaries is Reports for webhooks. A stop that may pass by itself is not critical yet.
 func Summaries(cfg Config, view *store.View) func(store.Job) JobSummary {
-	s, live := (&service{cfg: cfg}).once(), map[string]bool{}
+	reportOf := Reports(cfg, view)
 
 	return func(job store.Job) JobSummary {
-		a, _ := view.Assignment(job.UID)
-		row, _ := cfg.Store.Status(job.UID)
-		if live[a.ClusterUID] && row.Term == a.Term && job.Unclear == "" && !job.Moving() && row.Status.Condition(flink.ConditionReady).Status == flink.True {
-			return JobSummary{Live: true, Works: true} // most jobs are, and showing one takes much longer
+		r, freshness := reportOf(job)
+		sum := JobSummary{
+			Reason: r.Reason, Critical: r.Severity == report.Critical && !r.MayPass, Live: freshness == report.Live, Stale: freshness == report.Stale,
+			Works: r.UpToDate || r.Current && r.Status.State == flink.Running, Recorded: r.Status.RecordedGeneration + r.Status.RecordedRestart,
 		}
-		status := s.showAs(view, job, true).GetStatus()
-		sum := status.GetSummary()
-		live[a.ClusterUID] = status.GetFreshness() == Live
+		if r.Reason != "" {
+			sum.Message = r.Message()
+		}
 
-		return JobSummary{
-			Reason: sum.GetReason(), Message: sum.GetMessage(), Critical: sum.GetSeverity() == summaries.Critical,
-			Live: status.GetFreshness() == Live, Stale: status.GetFreshness() == Stale,
-			Works:    sum.GetUpToDate() || sum.GetCurrent() && status.GetState() == string(flink.Running),
-			Recorded: status.GetRecordedGeneration() + status.GetRecordedRestart(),
-		}
+		return sum
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -29,13 +30,34 @@ func changeable(r clusterReader, j store.Job, to string) error {
 	if j.Unclear != "" {
 		return recovery.Refusal(unclearJob(r, j).Message())
 	}
+	if c, ok := awaitedFor(r, j, to); ok {
+		return recovery.Refusal(recovery.Awaited(c.Name))
+	}
+	return nil
+}
+
+// awaitedFor is the first cluster that a change of a job concerns, and that the hub waits for.
+func awaitedFor(r clusterReader, j store.Job, to string) (store.Cluster, bool) {
 	a, _ := r.Assignment(j.UID)
 	concerned := []string{a.ClusterUID, to}
 	if j.Moving() {
 		concerned = append(concerned, j.Move.From, j.Move.To)
 	}
-	if c, ok := firstAwaited(r, concerned...); ok {
-		return recovery.Refusal(recovery.Awaited(c.Name))
+	return firstAwaited(r, concerned...)
+}
+
+// RestoreFacts is Blocked as data; nil: the job can be changed.
+func RestoreFacts(view *store.View, j store.Job) *report.Restore {
+	if j.Unclear != "" {
+		u := unclearJob(view, j)
+		why := u.Why()
+		if u.Awaited != "" {
+			why += ". It may run in cluster " + u.Awaited + ", which has not reconnected yet"
+		}
+		return &report.Restore{Unclear: string(u.Reason), Missing: u.Reason == recovery.Missing, Why: why, Remedies: u.Remedies()}
+	}
+	if c, ok := awaitedFor(view, j, ""); ok {
+		return &report.Restore{Why: recovery.WaitsFor(c.Name), Remedies: []flink.Remedy{{Kind: flink.RemedySkipCluster, Target: c.Name}}}
 	}
 	return nil
 }
@@ -99,7 +121,7 @@ func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) rec
 			continue
 		}
 		if c.Awaited() {
-			u.Obstacle = recovery.MayRunIn(c.Name)
+			u.Obstacle, u.Awaited = recovery.MayRunIn(c.Name), c.Name
 			break
 		}
 		if has {

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -37,7 +39,7 @@ const (
 )
 
 // stopReasons are the reasons of a summary that mean a stopped job, if it is critical. The others pass, or have their own event.
-var stopReasons = []string{"Failed", "Failing", "Stalled", "Refused", "NotApplied", "ClusterRemoved"}
+var stopReasons = []string{report.Failed, report.Failing, report.Stalled, report.Refused, report.NotApplied, report.ClusterRemoved}
 
 // Summary is what a job's viewers see of it.
 type Summary struct {
@@ -84,7 +86,7 @@ func failoverEvents(told *store.Notice, j jobFacts, at moment) (events []store.E
 	}
 	// After the hub's start, each target is disconnected for a moment.
 	certain := cmp.Or(m.Why, m.UnusableWhy) != "" || at.now.Sub(at.hubStart) >= lostAfter
-	if j.AwaitsTarget() && j.Reason == "MoveBlocked" && certain && !told.Blocked {
+	if j.AwaitsTarget() && j.Reason == report.MoveBlocked && certain && !told.Blocked {
 		told.Blocked = true
 		add(failoverBlocked, at.now, j.Message)
 	}
@@ -93,10 +95,10 @@ func failoverEvents(told *store.Notice, j jobFacts, at moment) (events []store.E
 		add(failoverCompleted, m.Since, "")
 	}
 	switch {
-	case j.Reason == "FailoverWaits" && !told.Waiting:
+	case j.Reason == flink.ConditionFailoverWaits && !told.Waiting:
 		told.Waiting = true
 		events = append(events, store.Event{Type: failoverWaiting, At: at.now, Message: j.Message})
-	case j.Reason != "FailoverWaits" && j.Live: // the reason alone also goes while the hub starts
+	case j.Reason != flink.ConditionFailoverWaits && j.Live: // the reason alone also goes while the hub starts
 		told.Waiting = false
 	}
 

@@ -302,8 +302,9 @@ func trim(st *flink.Status) {
 	}
 	for i := range st.Transitions {
 		t := &st.Transitions[i]
-		shorten(&t.Situation, (*string)(&t.State), &t.Message)
+		shorten(&t.Situation, (*string)(&t.State), &t.Message, &t.Headline)
 	}
+	trimExplanation(st.Explanation)
 	for i := range st.Links.Logs {
 		shorten(&st.Links.Logs[i])
 	}
@@ -323,6 +324,16 @@ func trim(st *flink.Status) {
 		for k := range d.Changes {
 			shorten(&d.Changes[k].Field, &d.Changes[k].Before, &d.Changes[k].After)
 		}
+	}
+}
+
+func trimExplanation(e *flink.Explanation) {
+	if e == nil {
+		return
+	}
+	shorten(&e.Why, &e.Detail, &e.OlderSnapshot, &e.OlderFlink, &e.Quote.ID, &e.Quote.Exception, &e.Quote.Text, &e.Quote.Task)
+	for i := range e.Remedies {
+		shorten((*string)(&e.Remedies[i].Kind), &e.Remedies[i].Target)
 	}
 }
 

@@ -87,7 +87,10 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		kept = &StatusRow{}
 	} else if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
 		r.Before = new(kept.LastWords())
-		if kept.Status.OldState() != nil && r.Status.OldState() == nil {
+		if old := kept.Status.OldState(); old != nil && r.Status.OldState() == nil {
+			if e := r.Status.Explanation; e != nil {
+				e.OlderSnapshot, e.OlderFlink = old.Path, old.Version
+			}
 			r.Status.Conditions = append([]flink.Condition{kept.Status.Condition(flink.ConditionMajorUpgrade)}, r.Status.Conditions...)
 		}
 		r.Status.Overrides = kept.Status.RunningOverrides()

@@ -21,6 +21,7 @@ func Rules() []Rule {
 		{"ledger", "what is remembered changes in one place", books},
 		{"moves", "one pure function decides a move, and the hub saves its answer", moves},
 		{"admin config", "the admin API imports what it calls; a function field hides who is called", adminFunctionFields},
+		{"sentences", "a status is data until it is shown, so its wording is free to change", sentences},
 		{"package doc", "each package says once, in doc.go, what it is for and what it promises", packageDoc},
 		{"generated", "generated code stands in proto/gen alone", generatedCode},
 		{"main", "main wires and nothing else", mains},

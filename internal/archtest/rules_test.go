@@ -85,6 +85,13 @@ var examples = map[string][]example{
 		{"hub/x.go", "package x\nfunc f() { j.Move.Canceled = true }", "only move.Decide changes a move"},
 		{"hub/x.go", "package x\nfunc f() { j.Move = w.Move }", ""},
 	},
+	"sentences": {
+		{"flink/move/x.go", "package x\nvar x = strings.Contains(st.Message, \"lost\")", "only flink/released.go reads a sentence"},
+		{"internal/cli/x.go", "package x\nfunc f() { why := s.GetMessage(); command.FindAllString(why, 1) }", "only flink/released.go reads a sentence"},
+		{"hub/admin/x.go", "package x\nfunc f() { p.SetMessage(why) }", "only flink/report words a status"},
+		{"flink/released.go", "package x\nvar x = strings.Contains(st.Message, \"lost\")", ""},
+		{"flink/plan/x.go", "package x\nvar x = strings.Contains(j.Cause.Message, id)", ""},
+	},
 	"purity": {
 		{"flink/x.go", "package x\nimport _ \"os/exec\"", "may not import os/exec"},
 		{"flink/x.go", "package x\nimport _ \"sync/atomic\"", "may not import sync/atomic"},

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -175,7 +176,10 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 func (p *sheet) status(s *flinkv1.JobStatus) {
 	p.field("State", "%s", stateCell(s).text)
 	p.field("Situation", "%s", s.GetSituation())
-	p.field("Message", "%s", sentence(s))
+	if headline := s.GetSummary().GetHeadline(); headline != "" {
+		p.field("Summary", "%s", headline)
+	}
+	p.field("Message", "%s", summary.Sentence(s))
 	p.hold(s)
 	if at := s.GetDecisionsPausedUntil(); at != nil {
 		p.field("Decisions", "paused until %s", moment(p.now, at))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	reports "github.com/waterwheel-io/waterwheel/flink/report"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -139,7 +140,7 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			case notFound(err):
 			case err != nil && passing(err), err == nil && (m.GetBeganAt().AsTime().Before(began) || !arrived(j)):
 				still = append(still, p)
-				if why := sentence(j.GetStatus()); summaryOf(j).GetReason() == "MoveBlocked" && waits[p] != why {
+				if why := sentence(j.GetStatus()); summaryOf(j).GetReason() == reports.MoveBlocked && waits[p] != why {
 					waits[p] = why
 					cmd.PrintErrf("job/%s: %s\n", p.GetName(), withFlag(oneLine(why), "--tenant", p.GetTenant()))
 				}

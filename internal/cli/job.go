@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -9,29 +8,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
-
-func (a *app) whyCmd() *cobra.Command {
-	return &cobra.Command{
-		Use: "why JOB", Short: "Say in one sentence what a job does or waits for", Args: args(1, 1),
-		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
-			name, err := jobName(args[0])
-			if err != nil {
-				return err
-			}
-			j, err := h.job(cmd.Context(), name)
-			if err != nil {
-				return err
-			}
-			s := j.GetStatus()
-			text := orElse(sentence(s), "No report from its cluster yet")
-			if s.GetFreshness() != freshnessLive {
-				text += " (" + freshness(a.now(), s) + ")"
-			}
-			say(cmd, "%s", a.scoped(oneLine(strings.Join(append([]string{text}, clusterNotes(j)...), ". "))))
-			return nil
-		}),
-	}
-}
 
 func (a *app) restartCmd() *cobra.Command {
 	var from string

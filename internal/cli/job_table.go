@@ -32,7 +32,7 @@ func (a *app) jobRow(j *flinkv1.Job, wide bool) []cell {
 	}
 	if wide {
 		row = append(row, plain(situation(s)), plain(orElse(s.GetFlink().GetVersion(), j.GetSpec().GetFlinkVersion())),
-			aging(age(a.now(), s.GetAsOf())), plain(sentence(s)))
+			aging(age(a.now(), s.GetAsOf())), plain(headline(s)))
 	}
 	return row
 }
@@ -84,7 +84,7 @@ func summaryOf(j *flinkv1.Job) *flinkv1.Summary {
 	if s := j.GetStatus(); s.HasSummary() {
 		return s.GetSummary()
 	}
-	return summary.Of(j, false)
+	return summary.Of(j)
 }
 
 func isReady(j *flinkv1.Job) bool { return summaryOf(j).GetReady() }

@@ -5,19 +5,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // Word is a text as one word of a command line.
-func Word(s string) string {
-	unsafe := func(r rune) bool {
-		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && !strings.ContainsRune("-_./:=@%+,", r)
-	}
-	if s != "" && !strings.ContainsFunc(s, unsafe) {
-		return s
-	}
-
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func Word(s string) string { return flink.ShellWord(s) }
 
 // Line is a command with its arguments.
 func Line(words ...string) string {

@@ -54,6 +54,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	for _, t := range s.Transitions {
 		p.Transitions = append(p.Transitions, flinkv1.Transition_builder{
 			At: stamp(t.At), Situation: t.Situation, State: string(t.State), Message: t.Message, Run: t.Run,
+			Headline: t.Headline, Generation: t.Generation,
 		}.Build())
 	}
 	if l := s.Links; l.FlinkUI != "" || l.CheckpointsDir != "" || l.SavepointsDir != "" || len(l.Logs) > 0 {
@@ -73,7 +74,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 		p.Decisions = append(p.Decisions, decisionToProto(d))
 	}
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
-	p.RefusedChange = RefusedChangeToProto(s.RefusedChange)
+	p.RefusedChange, p.Explanation = RefusedChangeToProto(s.RefusedChange), explanationToProto(s.Explanation)
 	p.SettledGenerations = slices.Clone(s.Settled)
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
@@ -107,7 +108,8 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
 		},
-		Outage: p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
+		Explanation: explanationFromProto(p.GetExplanation()),
+		Outage:      p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
 	}
 	f := p.GetFlink()
 	s.Flink = flink.FlinkStatus{
@@ -130,6 +132,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	for _, t := range p.GetTransitions() {
 		s.Transitions = append(s.Transitions, flink.Transition{
 			At: moment(t.GetAt()), Situation: t.GetSituation(), State: flink.JobState(t.GetState()), Message: t.GetMessage(), Run: t.GetRun(),
+			Headline: t.GetHeadline(), Generation: t.GetGeneration(),
 		})
 	}
 	for _, d := range p.GetDecisions() {

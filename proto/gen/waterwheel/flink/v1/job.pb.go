@@ -4072,14 +4072,14 @@ type Explanation_builder struct {
 	// In the agent's own words, for the job's owner. It quotes nothing. Empty: the situation says all.
 	Why   string
 	Cause *Cause
-	// Only action, input, from, empty and no_savepoint are set.
+	// Only kind and from are set.
 	Remedies []*Remedy
-	// The message without its advice.
+	// The message without its advice. Empty: it has none.
 	Detail string
 	// The job's failures in a row, and the time of the first. 0: it does not fail.
 	Failures     int32
 	FailingSince *timestamppb.Timestamp
-	// The version that fails is an edit that has not settled.
+	// What fails, or what the job returns from, is an edit that has not settled.
 	AfterEdit bool
 	// When the agent tries again by itself. Absent: it does not, or at once.
 	RetryAt *timestamppb.Timestamp
@@ -4949,6 +4949,8 @@ type Remedy struct {
 	xxx_hidden_Replace     bool                   `protobuf:"varint,11,opt,name=replace"`
 	xxx_hidden_StateChange *StateChange           `protobuf:"bytes,12,opt,name=state_change,json=stateChange"`
 	xxx_hidden_Warning     string                 `protobuf:"bytes,13,opt,name=warning"`
+	xxx_hidden_Kind        string                 `protobuf:"bytes,14,opt,name=kind"`
+	xxx_hidden_Note        string                 `protobuf:"bytes,15,opt,name=note"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -5069,6 +5071,20 @@ func (x *Remedy) GetWarning() string {
 	return ""
 }
 
+func (x *Remedy) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *Remedy) GetNote() string {
+	if x != nil {
+		return x.xxx_hidden_Note
+	}
+	return ""
+}
+
 func (x *Remedy) SetTitle(v string) {
 	x.xxx_hidden_Title = v
 }
@@ -5121,6 +5137,14 @@ func (x *Remedy) SetWarning(v string) {
 	x.xxx_hidden_Warning = v
 }
 
+func (x *Remedy) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *Remedy) SetNote(v string) {
+	x.xxx_hidden_Note = v
+}
+
 func (x *Remedy) HasStateChange() bool {
 	if x == nil {
 		return false
@@ -5160,6 +5184,10 @@ type Remedy_builder struct {
 	StateChange *StateChange
 	// With confirm: what the person agrees to. Empty: the title says it.
 	Warning string
+	// Names the remedy, such as restart-empty. A name never changes.
+	Kind string
+	// Another way to do the same. Empty: there is none.
+	Note string
 }
 
 func (b0 Remedy_builder) Build() *Remedy {
@@ -5179,6 +5207,8 @@ func (b0 Remedy_builder) Build() *Remedy {
 	x.xxx_hidden_Replace = b.Replace
 	x.xxx_hidden_StateChange = b.StateChange
 	x.xxx_hidden_Warning = b.Warning
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Note = b.Note
 	return m0
 }
 
@@ -8643,7 +8673,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\blag_unit\x18\r \x01(\tR\alagUnit\x12\x1a\n" +
 	"\bheadline\x18\x0e \x01(\tR\bheadline\x120\n" +
 	"\x05cause\x18\x0f \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x12\x1a\n" +
-	"\breferral\x18\x10 \x01(\tR\breferral\"\x80\x03\n" +
+	"\breferral\x18\x10 \x01(\tR\breferral\"\xa8\x03\n" +
 	"\x06Remedy\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
@@ -8660,7 +8690,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	" \x01(\tR\acluster\x12\x18\n" +
 	"\areplace\x18\v \x01(\bR\areplace\x12C\n" +
 	"\fstate_change\x18\f \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x12\x18\n" +
-	"\awarning\x18\r \x01(\tR\awarning\"\xc5\x03\n" +
+	"\awarning\x18\r \x01(\tR\awarning\x12\x12\n" +
+	"\x04kind\x18\x0e \x01(\tR\x04kind\x12\x12\n" +
+	"\x04note\x18\x0f \x01(\tR\x04note\"\xc5\x03\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x05R\x02id\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x0e\n" +

@@ -1,0 +1,48 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+)
+
+// ofWorking explains a run that works: where it came from, and what its owner should know all the same.
+func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
+	var e flink.Explanation
+	switch {
+	case c.Intended != "":
+		e.Why = continuedFrom + kindOfSnapshot(c.Intended)
+	case c.StartReason == adopted:
+		e.Why = "it was " + adopted
+	default:
+		e.Why = "it started " + or(c.StartReason, "without state")
+	}
+	if !c.Recovered.IsZero() {
+		e.Why += fmt.Sprintf(recoveredAt, when(c.Recovered), kindOfSnapshot(c.Restored))
+	}
+	e.Why += p.sharing(c)
+	if j := p.look(c).REST.Job; j != nil && j.Cause != nil && j.Restarts > 0 && p.recent(j.Cause.At) {
+		e.Why += fmt.Sprintf(restartedLately, times(int(j.Restarts)), clock(j.Cause.At))
+		e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)
+	}
+	if idle := c.Idle.words(); idle != "" {
+		e.Why += idleState + idleAdvice
+		e.Quote = flink.Quote{Text: strings.TrimSuffix(strings.TrimPrefix(idle, ". "), idleAdvice)}
+	}
+	if p.m.Loss != nil {
+		e.Why += lossOfOutput
+		e.Quote = flink.Quote{Text: p.lossWords()}
+		e = advising(e, flink.RemedyRestartFromPath)
+	}
+	return e
+}
+
+// kindOfSnapshot names a snapshot to the job's owner.
+func kindOfSnapshot(path string) string {
+	if _, isCheckpoint := flink.CheckpointID(path); isCheckpoint || path == "" {
+		return brief(path)
+	}
+	return "a savepoint"
+}

@@ -1,0 +1,140 @@
+package report
+
+import (
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Facts are all that a report follows from.
+type Facts struct {
+	Job     Job
+	Status  flink.Status // the last report of its agent; without a State: there is none
+	Cluster Cluster
+	Nack    *Nack // nil: the agent has accepted the newest order
+	Move    *Move // the one under way, or else the last one; nil: none
+	Restore *Restore
+	Auto    AutoFailover
+	Lag     Lag
+	Caller  Rights
+	Now     time.Time
+
+	reported flink.Status // Status before the hub's conditions
+}
+
+// Job is what the hub has saved of a job.
+type Job struct {
+	Name, Tenant        string
+	Generation, Restart int32
+	CreatedAt           time.Time
+	Suspended, Deleting bool
+	HasOtherVersion     bool // one that ran differs from the spec
+}
+
+// Freshness is how much the last report of a cluster is worth.
+type Freshness string
+
+// The freshnesses.
+const (
+	Live   Freshness = "live"
+	Stale  Freshness = "stale"  // it may have changed since
+	Frozen Freshness = "frozen" // the cluster was removed
+)
+
+// Cluster is the one that has the job.
+type Cluster struct {
+	Name      string
+	Freshness Freshness
+	Invited   bool      // its agent has not joined yet
+	Lost      bool      // it is stale, and the hub has run long enough for its agent to connect
+	LastSeen  time.Time // zero: not since the hub started
+	// Refusal is why the hub does not let its agent in, for an admin of the hub; empty: it does.
+	Refusal  string
+	Remedies []flink.Remedy // for Refusal
+}
+
+// Nack is an agent's refusal of an order.
+type Nack struct {
+	Code, Text string
+	Permanent  bool
+	At         time.Time
+}
+
+// Move is a move or a failover.
+type Move struct {
+	From, To, Phase string
+	Since           time.Time // in this phase
+	Failover        bool
+	AfterRestore    bool // the failover is for terms that a restored hub has lost, and not for a lost cluster
+	Undecided       bool // it is not certain yet in which cluster the job stays
+	Cancelable      bool
+	TargetIsLive    bool
+	TargetHasJob    bool
+	Obstacle        string // why the target cannot run the job; it can quote the job
+}
+
+// The phases of a move that a report tells apart.
+const (
+	preparing = "Preparing"
+	releasing = "Releasing"
+	starting  = "Starting"
+	returning = "Returning"
+)
+
+// UnderWay reports whether a job in this phase of a move does not work in its final cluster yet.
+func UnderWay(phase string) bool {
+	return phase == preparing || phase == releasing || phase == starting || phase == returning
+}
+
+func (m *Move) isUnderWay() bool   { return m != nil && UnderWay(m.Phase) }
+func (m *Move) isUndecided() bool  { return m != nil && m.Undecided }
+func (m *Move) awaitsTarget() bool { return m.isUndecided() && m.Failover }
+
+// Restore is why a job cannot be changed after the hub was restored.
+type Restore struct {
+	Unclear  string // a reason of flink/recovery; empty: the job only waits for a cluster
+	Missing  bool   // its cluster does not have it, so the last report is that of the backup
+	Why      string
+	Remedies []flink.Remedy
+}
+
+// AutoFailover is what stands against the automatic failover that a spec asks for, and what a witness sees.
+type AutoFailover struct {
+	Waits  string   // why it waits for a person; empty: it does not
+	Limits []string // sentences that say why it is refused; they can name sinks
+	Sign   string   // what the state storage shows of the job; empty: nobody looks
+}
+
+// Lag is how far a job is behind its sources.
+type Lag struct {
+	Seconds float64
+	AtLeast bool
+	Limit   time.Duration // 0: the spec has none
+}
+
+// Rights are the roles of the caller, as far as remedies need them.
+type Rights struct{ Operator, HubViewer, HubOperator, HubAdmin bool }
+
+// AllRights are those of an admin of the hub.
+func AllRights() Rights {
+	return Rights{Operator: true, HubViewer: true, HubOperator: true, HubAdmin: true}
+}
+
+// isChangeable reports whether the hub accepts an edit or a rollback now, and that can help.
+func (f *Facts) isChangeable() bool {
+	hasPlace := !f.Move.isUnderWay() && f.Cluster.Freshness != Frozen
+	return hasPlace && !f.Job.Deleting && f.Restore == nil
+}
+
+// isRestartable reports whether the hub accepts a restart now.
+func (f *Facts) isRestartable() bool {
+	staysHere := !f.Move.isUndecided() && !f.Job.Deleting && f.Cluster.Freshness != Frozen
+	return f.Restore == nil && (staysHere || f.Move.awaitsTarget())
+}
+
+// knowsNewestOrder reports whether the agent has recorded the newest spec and the last restart.
+func (f *Facts) knowsNewestOrder() bool {
+	return f.Status.RecordedGeneration >= f.Job.Generation && f.Status.RecordedRestart >= f.Job.Restart
+}
+
+func holds(s flink.Status, condition string) bool { return s.Condition(condition).Status == flink.True }

@@ -1,0 +1,162 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Advice is a remedy for one job.
+type Advice struct {
+	flink.Remedy
+	Form
+
+	Note string // another way to do the same; empty: none
+}
+
+// Form is how a remedy is offered. The API describes Action and Input at its message Remedy.
+type Form struct {
+	Title   string // an imperative
+	Command string // in the table JOB, HOME and TARGET stand for the job, its cluster and the remedy's target
+	Action  string
+	Input   string
+	Confirm bool
+	Warning string
+	Needs   Role
+}
+
+// Role is who may carry a remedy out.
+type Role int
+
+// The roles.
+const (
+	Operator Role = iota // of the job's tenant
+	HubViewer
+	HubOperator
+	HubAdmin
+)
+
+// String is the role in a sentence.
+func (r Role) String() string {
+	return [...]string{"an operator of the tenant", "a viewer of the hub", "an operator of the hub", "an admin of the hub"}[r]
+}
+
+func (c Rights) holds(r Role) bool {
+	return [...]bool{c.Operator, c.HubViewer, c.HubOperator, c.HubAdmin}[r]
+}
+
+const repeatsOutput = "The job processes everything after that snapshot again."
+
+var forms = map[flink.RemedyKind]Form{
+	flink.RemedyEdit:           {Title: "Change the spec", Command: "edit JOB", Action: "edit"},
+	flink.RemedyRestart:        {Title: "Restart", Command: "restart JOB", Action: "restart"},
+	flink.RemedyRestartUnsaved: {Title: "Restart without a savepoint", Command: "restart JOB --no-savepoint", Action: "restart", Confirm: true},
+	flink.RemedyRestartFromSnapshot: {
+		Title: "Restart from the earlier snapshot", Command: "restart JOB --from TARGET", Action: "restart", Confirm: true, Warning: repeatsOutput,
+	},
+	flink.RemedyRestartFromPath: {Title: "Restart from a snapshot", Command: "restart JOB --from PATH", Action: "restart", Input: "from", Confirm: true},
+	flink.RemedyRestartEmpty:    {Title: "Restart without state", Command: "restart JOB --empty", Action: "restart", Confirm: true},
+	flink.RemedyDeleteUnsaved:   {Title: "Delete without a savepoint", Command: "delete job JOB --policy cancel", Confirm: true},
+	flink.RemedyRollBack:        {Title: "Roll back", Command: "rollback JOB", Action: "rollback"},
+	flink.RemedyRollBackTo:      {Title: "Roll back to a version", Command: "rollback JOB --to GENERATION", Action: "rollback", Input: "generation"},
+	flink.RemedyAllowChange: {
+		Title: "Keep the state anyway", Command: "allow-change JOB --id ID --state STATE", Action: "allow-change", Confirm: true,
+		Warning: "It is not proven that the state fits the changed program. Results can be wrong, without any error.",
+	},
+	flink.RemedyResume:       {Title: "Resume", Command: "resume JOB", Action: "resume"},
+	flink.RemedyMove:         {Title: "Move to another cluster", Command: "move JOB --to CLUSTER", Action: "move", Input: "cluster"},
+	flink.RemedyCancelMove:   {Title: "Cancel the move", Command: "move JOB --cancel", Action: "cancel-move"},
+	flink.RemedyDelete:       {Title: "Delete the job", Command: "delete job JOB", Action: "delete", Confirm: true},
+	flink.RemedyPlanFailover: {Title: "Plan a failover", Command: "failover HOME", Action: "failover", Input: "cluster", Confirm: true, Needs: HubOperator},
+	flink.RemedyFailOver: {
+		Title: "Fail the cluster over", Command: "failover HOME --to CLUSTER --confirm-it-is-down", Action: "failover", Input: "cluster",
+		Confirm: true, Warning: "Only if the cluster is down.", Needs: HubOperator,
+	},
+	flink.RemedyAccept:       {Title: "Accept the job", Command: "recover accept JOB", Action: "accept", Confirm: true, Needs: HubAdmin},
+	flink.RemedyDiscard:      {Title: "Discard the job", Command: "recover discard TARGET", Action: "discard", Confirm: true, Needs: HubAdmin},
+	flink.RemedySkipCluster:  {Title: "Stop waiting for the cluster", Command: "recover skip TARGET", Confirm: true, Warning: "Only if the cluster is down.", Needs: HubAdmin},
+	flink.RemedyListUnclear:  {Title: "List what is open after the restore", Command: "recover", Needs: HubViewer},
+	flink.RemedyInvite:       {Title: "Invite the cluster again", Command: "cluster invite HOME", Action: "invite", Needs: HubAdmin},
+	flink.RemedyReplaceAgent: {Title: "Replace the agent", Command: "cluster invite HOME --replace", Action: "invite", Confirm: true, Needs: HubAdmin},
+}
+
+const maxRemedies = 10
+
+// allowed are the remedies of an agent that the hub accepts now. An agent does not know that its job moves, or that its cluster was
+// removed. What only the hub may advise is dropped.
+func (f *Facts) allowed(remedies []flink.Remedy) []flink.Remedy {
+	return slices.DeleteFunc(slices.Clone(remedies), func(r flink.Remedy) bool {
+		switch {
+		case r.Kind == flink.RemedyEdit:
+			return !f.isChangeable()
+		case r.Kind == flink.RemedyDeleteUnsaved:
+			return !f.Job.Deleting || f.Cluster.Freshness == Frozen
+		case forms[r.Kind].Action == "restart":
+			return !f.isRestartable()
+		}
+		return true
+	})
+}
+
+// advise is what the caller may do of some remedies, and who may do the others.
+func advise(f *Facts, remedies []flink.Remedy) (all []Advice, referral string) {
+	var referred []Role
+	for i, r := range remedies {
+		form := forms[r.Kind]
+		switch {
+		case slices.Contains(remedies[:i], r), len(all) == maxRemedies:
+		case f.Caller.holds(form.Needs):
+			all = append(all, f.adviceOf(r))
+		case r.Kind != flink.RemedyResume && !slices.Contains(referred, form.Needs):
+			referred = append(referred, form.Needs)
+			referral = sentences(referral, capitalized(form.Needs.String())+" can "+form.infinitive())
+		}
+	}
+	return all, referral
+}
+
+func (f *Facts) adviceOf(r flink.Remedy) Advice {
+	a := Advice{Remedy: r, Form: forms[r.Kind]}
+	names := map[string]string{"JOB": f.Job.Name, "HOME": f.Cluster.Name, "TARGET": r.Target, "ID": r.Change.ID, "STATE": r.Change.State}
+	words := strings.Fields(a.Command)
+	for i, word := range words {
+		if name, isBlank := names[word]; isBlank {
+			words[i] = flink.ShellWord(name)
+		}
+	}
+	a.Command = "waterwheel " + strings.Join(words, " ")
+	if r.Kind != flink.RemedyAllowChange {
+		return a
+	}
+	refused, spec := f.Status.RefusedChange, "the spec"
+	if refused.Generation != f.Job.Generation {
+		spec = fmt.Sprintf("the spec of generation %d", refused.Generation)
+	}
+	a.Note = fmt.Sprintf("Or add `stateChange: %s` to %s", r.Change, spec)
+	if r.Change.State == flink.StateEmpty {
+		a.Title = "Let operators start empty"
+		a.Warning = "These operators lose their state and start empty: " + cmp.Or(refused.Operators, "those that the refusal names") + "."
+	}
+	return a
+}
+
+func (f Form) infinitive() string { return strings.ToLower(f.Title[:1]) + f.Title[1:] }
+
+// sentence has no backticks but our own: a warning can name the job's operators.
+func (a Advice) sentence() string {
+	warning := strings.TrimSuffix(strings.ReplaceAll(a.Warning, "`", "'"), ".")
+	return sentences(fmt.Sprintf("To %s: `%s`", a.infinitive(), a.Command), a.Note, warning)
+}
+
+// Advised is a text with the commands of an agent's remedies, for readers of Status.Message who have no hub that explains it.
+func Advised(text, job string, remedies []flink.Remedy) string {
+	f := Facts{Job: Job{Name: job}}
+	for _, r := range remedies {
+		a := f.adviceOf(r)
+		text = sentences(text, fmt.Sprintf("To %s: `%s`", a.infinitive(), a.Command))
+	}
+	return text
+}

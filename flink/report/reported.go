@@ -1,0 +1,190 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// agentReported is what follows from the agent's own report.
+func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
+	ready := f.Status.Condition(flink.ConditionReady)
+	if ready.Reason == notReportedReason {
+		return finding{says: ready.Message}, true
+	}
+	found := finding{says: headline(f.reported, e), detail: e.Detail, quote: e.Quote}
+	found.reason, found.since = reasonOfReport(f, e)
+	found.remedies = f.allowed(e.Remedies)
+	if slices.Contains([]string{Failed, Failing, NotApplied}, found.reason) {
+		found.remedies = withChangesOfSpec(f, found.remedies)
+	}
+	found.remedies = append(waysOfChange(f), found.remedies...)
+
+	var frame string
+	switch {
+	case f.Job.Deleting && f.reported.State != flink.Deleting:
+		frame = fmt.Sprintf("Waiting for cluster %s to delete the job. Last report: ", f.Cluster.Name)
+	case f.Cluster.Freshness != Live:
+		frame = "Last report: "
+	case f.Move.awaitsTarget(), f.Move.isUndecided() && f.reported.State == flink.Suspended:
+		found.says = "" // the hub has suspended the job for the move, and its owner has not
+	case !f.knowsNewestOrder() && f.Nack == nil:
+		found.says = sentences(found.says, "The agent has not confirmed the last change yet")
+	}
+	found.says, found.detail = frame+found.says, frame+found.detail
+	return found, true
+}
+
+// reasonOfReport is why the agent's report calls for a person, and since when. One failure of a version that has settled does not.
+func reasonOfReport(f *Facts, e *flink.Explanation) (reason string, since time.Time) {
+	s := f.Status
+	stalled := s.Condition(flink.ConditionStalled)
+	meantToRun := !f.Job.Suspended && !f.Job.Deleting
+	switch {
+	case s.State == flink.Failed:
+		return Failed, stalled.LastTransitionTime
+	case s.State == flink.Failing && stalled.Status == flink.True:
+		return Failing, stalled.LastTransitionTime
+	case s.Situation == preflightRefused:
+		return NotApplied, stalled.LastTransitionTime
+	case stalled.Status == flink.True:
+		return Stalled, stalled.LastTransitionTime
+	case progress(f).Stuck:
+		return NotApplied, time.Time{}
+	case !meantToRun:
+	case e.Failures > 1, e.Failures > 0 && e.AfterEdit:
+		return Failing, e.FailingSince
+	case e.AfterEdit:
+		return NotApplied, time.Time{}
+	}
+	return "", time.Time{}
+}
+
+// withChangesOfSpec adds the remedies that go without saying for a version that does not work.
+func withChangesOfSpec(f *Facts, others []flink.Remedy) []flink.Remedy {
+	if !f.isChangeable() {
+		return others
+	}
+	var all []flink.Remedy
+	if f.Status.RefusedChange.ID == "" && hasBetterVersion(f) {
+		all = flink.Remedies(flink.RemedyRollBack)
+	}
+	return slices.Concat(all, others, flink.Remedies(flink.RemedyEdit))
+}
+
+// hasBetterVersion reports whether an earlier generation worked, and the newest has not.
+func hasBetterVersion(f *Facts) bool {
+	s, newest := f.Status, f.Job.Generation
+	if earlierRuns := s.ObservedGeneration > 0 && s.ObservedGeneration < newest; earlierRuns && s.State == flink.Running {
+		return true
+	}
+	return len(s.Settled) > 0 && !slices.Contains(s.Settled, newest) && s.State != flink.Finished
+}
+
+// waysOfChange decide about a change that is refused because of the job's state: to undo it, and then each way to allow it.
+func waysOfChange(f *Facts) (ways []flink.Remedy) {
+	refused := f.Status.RefusedChange
+	if refused.ID == "" {
+		return nil
+	}
+	canUndo := f.Job.HasOtherVersion
+	if f.Status.Situation == preflightRefused {
+		canUndo = f.Status.ObservedGeneration < f.Job.Generation
+	}
+	if canUndo && refused.Generation == f.Job.Generation {
+		ways = flink.Remedies(flink.RemedyRollBack)
+	}
+	for _, way := range refused.Ways() {
+		ways = append(ways, flink.Remedy{Kind: flink.RemedyAllowChange, Change: way})
+	}
+	return ways
+}
+
+// Headline says to a job's owner what an agent's status means for the stream, and why.
+func Headline(s flink.Status) string { return headline(s, new(s.Explained())) }
+
+func headline(s flink.Status, e *flink.Explanation) string {
+	row := situationNamed(s.Situation)
+	why := cmp.Or(e.Why, row.Says)
+	if s.State == flink.Running {
+		why = cmp.Or(e.Why, row.SaysWhileRunning, row.Says)
+	}
+	editIsRefused := s.Situation == preflightRefused && s.ObservedGeneration < s.RecordedGeneration
+	switch {
+	case editIsRefused:
+		why = refusedEditWords(s, e.Why)
+	case e.AfterEdit && e.Failures == 0:
+		why = sentences("The last edit has failed, and the version before it takes its place", capitalized(e.Why))
+	}
+	retry := ""
+	if !e.RetryAt.IsZero() {
+		retry = "The agent tries again at " + moment(e.RetryAt)
+	}
+	return sentences(effect(s, e), capitalized(why), retry)
+}
+
+// effect is what a status means for the stream.
+func effect(s flink.Status, e *flink.Explanation) string {
+	ready := s.Condition(flink.ConditionReady)
+	switch {
+	case e.Failures > 0 && e.AfterEdit:
+		return "Failing since the last edit, " + Times(int(e.Failures))
+	case e.Failures > 0 && e.FailingSince.IsZero():
+		return "Failing, " + Times(int(e.Failures))
+	case e.Failures > 0:
+		return fmt.Sprintf("Failing since %s, %s", moment(e.FailingSince), Times(int(e.Failures)))
+	case s.State == flink.Running && ready.Status == flink.True && !ready.LastTransitionTime.IsZero():
+		return "Running since " + moment(ready.LastTransitionTime)
+	case s.State == flink.Running && s.Situation == preflightRefused:
+		return "Running, but without the last change"
+	}
+	return cmp.Or(effects[s.State], string(s.State))
+}
+
+var effects = map[flink.JobState]string{
+	flink.Pending:   "Not running yet",
+	flink.Upgrading: "Restarting",
+	flink.Failed:    "Stopped",
+	flink.Unknown:   "Whether the job runs is not known",
+}
+
+func refusedEditWords(s flink.Status, why string) string {
+	outcome := "refused"
+	if s.Condition(flink.ConditionStalled).Reason == "RolledBack" {
+		outcome = "rolled back"
+	}
+	words := fmt.Sprintf("Generation %d was %s", s.RecordedGeneration, outcome)
+	if why != "" {
+		words += ": " + why
+	}
+	return sentences(words, fmt.Sprintf("Generation %d keeps running", s.ObservedGeneration))
+}
+
+// Times is a count for people.
+func Times(n int) string {
+	switch n {
+	case 1:
+		return "once"
+	case 2:
+		return "twice"
+	}
+	return fmt.Sprintf("%d times", n)
+}
+
+func moment(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
+
+// capitalized leaves the name of a field as it is.
+func capitalized(words string) string {
+	word, _, _ := strings.Cut(words, " ")
+	letter, size := utf8.DecodeRuneInString(word)
+	if size == 0 || strings.ContainsAny(word, ".(") || strings.ContainsFunc(word, unicode.IsUpper) {
+		return words
+	}
+	return string(unicode.ToUpper(letter)) + words[size:]
+}

@@ -1,0 +1,290 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// The reasons for which a job needs a person. Four more are the types of conditions: FailoverWaits, PossibleLoss, AgentRefused and
+// AutoFailoverRefused.
+const (
+	MoveBlocked    = "MoveBlocked"
+	ClusterRemoved = "ClusterRemoved"
+	Refused        = "Refused"
+	Failed         = "Failed"
+	Failing        = "Failing"
+	NotApplied     = "NotApplied"
+	Stalled        = "Stalled"
+	Disconnected   = "Disconnected"
+	ClusterLost    = "ClusterLost"
+	Lagging        = "Lagging"
+)
+
+// rules are asked in this order. The first reason is that of the report, and the remedies of all follow each other.
+var rules = []func(*Facts, *flink.Explanation) (finding, bool){
+	restoreBlocks,
+	failoverIsBlocked,
+	clusterWasRemoved,
+	failoverWaits,
+	agentRefusedOrder,
+	agentReported,
+	outputMayBeLost,
+	hubRefusesAgent,
+	jobMoves,
+	clusterIsSilent,
+	storageShowsSign,
+	failoverIsRefused,
+	jobLags,
+	jobIsSuspended,
+}
+
+// finding is what one rule adds to a report.
+type finding struct {
+	reason   string // empty: it needs no person
+	since    time.Time
+	says     string // in the headline
+	detail   string // in its place in the detailed message; empty: the same
+	place    place
+	quote    flink.Quote
+	remedies []flink.Remedy
+	final    bool // later rules would only mislead
+}
+
+// place is where the words of a finding stand.
+type place int
+
+const (
+	first place = iota - 2
+	beforeReport
+	asListed
+)
+
+func restoreBlocks(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Restore == nil {
+		return finding{}, false
+	}
+	found := finding{reason: Disconnected, says: f.Restore.Why, remedies: f.Restore.Remedies, final: true}
+	if f.Restore.Unclear != "" {
+		found.reason = Stalled
+	}
+	return found, true
+}
+
+func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
+	m := f.Move
+	if !m.awaitsTarget() || m.Obstacle == "" && m.TargetIsLive {
+		return finding{}, false
+	}
+	found := finding{says: fmt.Sprintf("The failover is blocked: %s, and %s", failoverCause(m), m.To), final: true}
+	switch {
+	case m.TargetIsLive:
+		found.says += " cannot run the job yet"
+	default:
+		found.says += " is not connected"
+	}
+	if m.Obstacle != "" {
+		found.quote.Text, found.detail = m.Obstacle, fmt.Sprintf("%s: %s. The hub asks again", found.says, m.Obstacle)
+	}
+	switch {
+	case f.Job.Deleting:
+		found.reason = Disconnected
+	case m.TargetHasJob && f.Cluster.Freshness == Stale:
+		found.reason, found.remedies = Disconnected, flink.Remedies(flink.RemedyFailOver)
+	case !m.TargetIsLive:
+		found.reason, found.since, found.remedies = MoveBlocked, m.Since, flink.Remedies(flink.RemedyMove)
+	default:
+		found.reason, found.since, found.remedies = MoveBlocked, m.Since, waysToUnblock(f)
+	}
+	return found, true
+}
+
+func waysToUnblock(f *Facts) []flink.Remedy {
+	ways := []flink.RemedyKind{flink.RemedyEdit}
+	if f.Job.Generation > 1 {
+		ways = append(ways, flink.RemedyRollBackTo)
+	}
+	ways = append(ways, flink.RemedyRestart, flink.RemedyRestartFromPath, flink.RemedyRestartEmpty, flink.RemedyMove)
+	if f.Move.Cancelable {
+		ways = append(ways, flink.RemedyCancelMove)
+	}
+	return flink.Remedies(append(ways, flink.RemedyDelete)...)
+}
+
+func failoverCause(m *Move) string {
+	if m.AfterRestore {
+		return "the job may have run elsewhere before the hub was restored"
+	}
+	return "cluster " + m.From + " is lost"
+}
+
+func clusterWasRemoved(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Cluster.Freshness != Frozen || f.Move.awaitsTarget() {
+		return finding{}, false
+	}
+	found := finding{reason: ClusterRemoved, says: fmt.Sprintf("Nothing manages the job: cluster %s was removed", f.Cluster.Name), place: first}
+	if f.Move.isUnderWay() {
+		found.reason, found.since = MoveBlocked, f.Move.Since
+	}
+	if !f.Job.Deleting {
+		found.remedies = flink.Remedies(flink.RemedyMove)
+	}
+	return found, true
+}
+
+func (f *Facts) mayFailOver() bool { return !f.Job.Deleting && !f.Move.awaitsTarget() }
+
+func (f *Facts) failoverWaits() bool {
+	return f.mayFailOver() && f.Auto.Waits != "" && f.Cluster.Freshness == Stale
+}
+
+func failoverWaitsWords(f *Facts) string {
+	return fmt.Sprintf("Cluster %s is silent, and the automatic failover waits for a person. %s", f.Cluster.Name, f.Auto.Waits)
+}
+
+func failoverWaits(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if !f.failoverWaits() {
+		return finding{}, false
+	}
+	return finding{
+		reason: flink.ConditionFailoverWaits, says: failoverWaitsWords(f), place: first, remedies: flink.Remedies(flink.RemedyPlanFailover),
+	}, true
+}
+
+func agentRefusedOrder(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Nack == nil {
+		return finding{}, false
+	}
+	found := finding{
+		says: fmt.Sprintf("The agent refused the newest version of the job (%s)", f.Nack.Code), quote: flink.Quote{Text: f.Nack.Text}, place: beforeReport,
+	}
+	if f.Nack.Permanent {
+		found.reason, found.since = Refused, f.Nack.At
+		found.remedies = withChangesOfSpec(f, nil)
+	}
+	return found, true
+}
+
+func outputMayBeLost(f *Facts, _ *flink.Explanation) (finding, bool) {
+	c := f.Status.Condition(flink.ConditionPossibleLoss)
+	return finding{reason: c.Type, since: c.LastTransitionTime, remedies: f.allowed(flink.Remedies(flink.RemedyRestartFromPath))}, c.Status == flink.True
+}
+
+func agentRefusedWords(f *Facts) string {
+	return fmt.Sprintf("The agent of cluster %s needs an admin of the hub", f.Cluster.Name)
+}
+
+func hubRefusesAgent(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Cluster.Refusal == "" {
+		return finding{}, false
+	}
+	return finding{reason: flink.ConditionAgentRefused, says: agentRefusedWords(f), remedies: f.Cluster.Remedies}, true
+}
+
+func jobMoves(f *Facts, _ *flink.Explanation) (finding, bool) {
+	m := f.Move
+	if !m.isUnderWay() {
+		return finding{}, false
+	}
+	found := finding{says: fmt.Sprintf("Moving from %s to %s (%s)", m.From, m.To, m.Phase), place: first}
+	if m.Failover {
+		found.says = fmt.Sprintf("Failover: %s; the job continues in %s (%s)", failoverCause(m), m.To, m.Phase)
+	}
+	if f.Job.Deleting || f.Cluster.Freshness == Frozen {
+		return found, true
+	}
+	if m.Undecided && !m.Failover && m.Phase != returning {
+		found.remedies = flink.Remedies(flink.RemedyCancelMove)
+	}
+	if f.Cluster.Freshness == Stale && (m.TargetHasJob || !m.awaitsTarget()) {
+		found.remedies = append(found.remedies, flink.Remedy{Kind: flink.RemedyFailOver})
+	}
+	return found, true
+}
+
+// clusterIsSilent says that the last report is of the past. A suspended job loses nothing by that, unless a change waits.
+func clusterIsSilent(f *Facts, _ *flink.Explanation) (finding, bool) {
+	c := f.Cluster
+	if c.Freshness == Live {
+		return finding{}, false
+	}
+	found := finding{place: beforeReport}
+	changeWaits := !f.knowsNewestOrder() || f.Job.Deleting || f.Move.isUnderWay()
+	rests := f.Status.State == flink.Suspended || f.Status.State == flink.Finished
+	switch {
+	case changeWaits:
+		found.reason = Disconnected
+	case c.Lost && !rests:
+		found.reason, found.since = ClusterLost, c.LastSeen
+	}
+	saidElsewhere := c.Freshness == Frozen || f.Move.awaitsTarget() || f.failoverWaits()
+	if saidElsewhere || c.Invited {
+		return found, true
+	}
+	found.says = silenceWords(c, rests)
+	if c.Lost && found.reason != "" && !f.Move.isUnderWay() && !f.Job.Deleting {
+		found.remedies = flink.Remedies(flink.RemedyPlanFailover)
+	}
+	return found, true
+}
+
+func silenceWords(c Cluster, rests bool) string {
+	silence := fmt.Sprintf("cluster %s is not connected", c.Name)
+	if c.Lost && !c.LastSeen.IsZero() {
+		silence = fmt.Sprintf("cluster %s is lost, and was last heard at %s", c.Name, moment(c.LastSeen))
+	}
+	if rests {
+		return capitalized(silence)
+	}
+	return "Whether the job runs is not known: " + silence + ". If it is only cut off, its agent keeps the job running"
+}
+
+func storageShowsSign(f *Facts, _ *flink.Explanation) (finding, bool) {
+	return finding{says: "The state storage shows: " + f.Auto.Sign}, f.Auto.Sign != ""
+}
+
+func (f *Facts) failoverIsRefused() bool {
+	return f.mayFailOver() && len(f.Auto.Limits) > 0 && !f.failoverWaits()
+}
+
+func failoverRefusedWords(f *Facts) string {
+	return "Automatic failover is refused. " + strings.Join(f.Auto.Limits, " ")
+}
+
+func failoverIsRefused(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if !f.failoverIsRefused() {
+		return finding{}, false
+	}
+	return finding{
+		reason: flink.ConditionAutoFailoverRefused, says: "Automatic failover is refused, since it is not proven to be safe for this job",
+		detail: failoverRefusedWords(f), quote: flink.Quote{Text: strings.Join(f.Auto.Limits, "\n")},
+	}, true
+}
+
+func jobLags(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Lag.Limit == 0 || !(f.Lag.Seconds > f.Lag.Limit.Seconds()) { // NaN too
+		return finding{}, false
+	}
+	lag := (time.Duration(min(math.Ceil(f.Lag.Seconds), math.MaxInt32)) * time.Second).String()
+	if f.Lag.AtLeast {
+		lag = "at least " + lag
+	}
+	found := finding{
+		reason: Lagging, says: fmt.Sprintf("The job is %s behind its sources: maxLag of %s is exceeded", lag, f.Lag.Limit), place: beforeReport,
+		remedies: f.allowed(flink.Remedies(flink.RemedyEdit)),
+	}
+	for _, d := range f.Status.Decisions {
+		if unheeded := d.Outcome == flink.Advised && d.EndedAt.IsZero(); unheeded && d.By == flink.ByAutoscale && d.Why != "" {
+			found.detail, found.quote.Text = sentences(found.says, d.Why), d.Why // it can name the job's operators
+			break
+		}
+	}
+	return found, true
+}
+
+func jobIsSuspended(f *Facts, _ *flink.Explanation) (finding, bool) {
+	return finding{remedies: flink.Remedies(flink.RemedyResume)}, f.Job.Suspended && f.isChangeable()
+}

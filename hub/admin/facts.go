@@ -1,0 +1,134 @@
+package admin
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failover"
+	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/jobs"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
+)
+
+// lostAfter is how long a cluster may be without a connection until its jobs warn. A healthy agent connects again sooner.
+const lostAfter = 10 * time.Second
+
+// jobFacts are the facts of a job's report, and what else its status shows.
+type jobFacts struct {
+	report.Facts
+
+	term     int32
+	row      store.StatusRow // zero: the job's cluster has not reported it
+	measured *flink.Figures  // nil: not known
+}
+
+// gather collects what the hub knows of a job.
+func (s *service) gather(view *store.View, job store.Job, caller report.Rights) *jobFacts {
+	a, _ := view.Assignment(job.UID)
+	c, _ := view.Cluster(a.ClusterUID)
+	known := &jobFacts{term: a.Term}
+	known.Now, known.Caller = time.Now(), caller
+	known.Job, known.Cluster = factsOfJob(job), s.factsOfCluster(c, known.Now)
+	known.Move, known.Restore = s.factsOfMove(view, job, c, known.Now), s.factsOfRestore(view, job)
+	if row, said := s.cfg.Store.Status(job.UID); said && row.Term >= a.Term { // the last holder's word is not this one's
+		known.row = row
+	}
+	if st := known.row.Status; st.State != "" {
+		st.Inventory = flink.Inventory{} // ListSnapshots has it
+		st.Check.Message = st.Check.Explanation()
+		known.Status = fallback.Shown(job.Job, st)
+	}
+	if n := known.row.Nack; n != nil {
+		known.Nack = &report.Nack{Code: n.Code, Text: n.Text, Permanent: n.Class == feed.ClassPermanent, At: n.At}
+	}
+	known.Auto = s.factsOfFailover(job, known.row, known.Now)
+	if now, ok := s.cfg.Now(job.UID); ok && known.Cluster.Freshness == report.Live {
+		known.measured = &now
+		known.Lag = report.Lag{Seconds: now.LagSeconds, AtLeast: now.LagAtLeast, Limit: job.Spec.Autoscale.LagLimit()}
+	}
+
+	return known
+}
+
+func rightsOf(p access.Principal, tenant string) report.Rights {
+	return report.Rights{
+		Operator: p.Holds(access.Operator, tenant), HubViewer: p.Holds(access.Viewer, access.Hub),
+		HubOperator: p.Holds(access.Operator, access.Hub), HubAdmin: p.Holds(access.Admin, access.Hub),
+	}
+}
+
+func factsOfJob(job store.Job) report.Job {
+	differs := func(v *flink.Version) bool {
+		return v != nil && v.Generation != job.Generation && !flink.SameRun(v.Spec, job.Spec)
+	}
+
+	return report.Job{
+		Name: job.Name, Tenant: job.Tenant, Generation: job.Generation, Restart: job.Restart, CreatedAt: job.CreatedAt,
+		Suspended: job.Spec.State == flink.StateSuspended, Deleting: job.Deleting,
+		HasOtherVersion: differs(job.Fallback.Running) || differs(job.Fallback.Good),
+	}
+}
+
+func (s *service) factsOfCluster(c store.Cluster, now time.Time) report.Cluster {
+	session := s.cfg.Session(c.UID)
+	f := report.Cluster{Name: c.Name, Freshness: report.Freshness(Freshness(c, session, now)), Invited: c.State == store.ClusterInvited}
+	if c.State != store.ClusterJoined {
+		return f
+	}
+	if silence := min(now.Sub(session.LastSeen), now.Sub(s.cfg.Started), now.Sub(c.JoinedAt)); f.Freshness == report.Stale && silence >= lostAfter {
+		f.Lost, f.LastSeen = true, session.LastSeen
+	}
+	switch f.Refusal = needsPerson(c, session, now); {
+	case certificateHasEnded(c, session, now):
+		f.Remedies = flink.Remedies(flink.RemedyInvite)
+	case f.Refusal != "" && !session.Up && c.SPIFFEID == "":
+		f.Remedies = flink.Remedies(flink.RemedyReplaceAgent)
+	}
+
+	return f
+}
+
+func (s *service) factsOfMove(view *store.View, job store.Job, holder store.Cluster, now time.Time) *report.Move {
+	m := job.Move
+	if m == nil {
+		return nil
+	}
+	from, _ := view.Cluster(m.From)
+	to, _ := view.Cluster(m.To)
+
+	return &report.Move{
+		From: from.Name, To: to.Name, Phase: string(m.Phase), Since: m.Since,
+		Failover: m.IsFailover(), AfterRestore: m.LostTerms && s.cfg.Session(m.From).Up,
+		Undecided: job.Moving(), Cancelable: m.CanBeCanceled(),
+		TargetIsLive: Freshness(to, s.cfg.Session(m.To), now) == Live, TargetHasJob: holder.UID == m.To,
+		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)),
+	}
+}
+
+func (s *service) factsOfRestore(view *store.View, job store.Job) *report.Restore {
+	if s.cfg.Recovery == nil || s.cfg.Recovery.Blocked(view, job) == "" {
+		return nil
+	}
+
+	return jobs.RestoreFacts(view, job)
+}
+
+func (s *service) factsOfFailover(job store.Job, row store.StatusRow, now time.Time) (f report.AutoFailover) {
+	if sign := s.cfg.Store.Sign(job, now); sign.Request != "" {
+		f.Sign = failover.Words(sign)
+	}
+	if !job.Spec.Failover.Auto() {
+		return f
+	}
+	f.Waits = job.FailoverWaits
+	agentHasNoFence := row.Status.State == flink.Running && row.Features&feed.Fences == 0
+	if row.Status.Fence.Known() || agentHasNoFence {
+		f.Limits = row.Status.Fence.Sentences()
+	}
+
+	return f
+}

@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/waterwheel-io/waterwheel/internal/shell"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+func (a *app) whyCmd() *cobra.Command {
+	return &cobra.Command{
+		Use: "why JOB", Short: "Say what a job does or waits for, why, and what to do", Args: args(1, 1),
+		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
+			name, err := jobName(args[0])
+			if err != nil {
+				return err
+			}
+			j, err := h.job(cmd.Context(), name)
+			if err != nil {
+				return err
+			}
+			for _, line := range a.explain(j) {
+				say(cmd, "%s", line)
+			}
+			return nil
+		}),
+	}
+}
+
+// explain is the lines of `why`: the headline, what others said, and the remedies.
+func (a *app) explain(j *flinkv1.Job) []string {
+	s := j.GetStatus()
+	age := ""
+	if s.GetFreshness() != freshnessLive {
+		age = " (" + freshness(a.now(), s) + ")"
+	}
+	summary := s.GetSummary()
+	if summary.GetHeadline() == "" { // such a hub has all in one sentence
+		text := orElse(sentence(s), "No report from its cluster yet") + age
+		return []string{a.scoped(oneLine(strings.Join(append([]string{text}, clusterNotes(j)...), ". ")))}
+	}
+	lines := []string{oneLine(summary.GetHeadline()) + age}
+	for _, note := range clusterNotes(j) {
+		lines = append(lines, a.scoped(note))
+	}
+	for _, block := range [][]string{causeLines(summary.GetCause()), a.remedyLines(j)} {
+		if len(block) > 0 {
+			lines = append(append(lines, ""), block...)
+		}
+	}
+	return lines
+}
+
+// causeLines mark each line of a quote, so that none passes for the product's own.
+func causeLines(c *flinkv1.Cause) []string {
+	if c == nil {
+		return nil
+	}
+	head, text := "Cause", c.GetText()
+	if c.GetTask() != "" {
+		head += ", in " + oneLine(c.GetTask())
+	}
+	if c.GetException() != "" {
+		text = strings.TrimSuffix(c.GetException()+": "+text, ": ")
+	}
+	lines := []string{head + ":"}
+	for line := range strings.Lines(text) {
+		lines = append(lines, "  | "+oneLine(line))
+	}
+	return lines
+}
+
+func (a *app) remedyLines(j *flinkv1.Job) (lines []string) {
+	summary := j.GetStatus().GetSummary()
+	for _, r := range summary.GetRemedies() {
+		command := r.GetCommand()
+		if a.tenant == "" { // then the command finds the same tenant as this one
+			command = strings.TrimSuffix(command, " --tenant "+shell.Word(j.GetMetadata().GetTenant()))
+		}
+		if a.context != "" {
+			command += " --context " + shell.Word(a.context)
+		}
+		lines = append(lines, fmt.Sprintf("%s: `%s`", oneLine(r.GetTitle()), oneLine(command)))
+		for _, more := range []string{r.GetNote(), r.GetWarning()} {
+			if more != "" {
+				lines = append(lines, "  "+oneLine(more))
+			}
+		}
+	}
+	if summary.GetReferral() != "" {
+		lines = append(lines, oneLine(summary.GetReferral()))
+	}
+	return lines
+}
+
+// headline is what a table shows of a job: our own words, and then the start of what they quote.
+func headline(s *flinkv1.JobStatus) string {
+	summary := s.GetSummary()
+	c := summary.GetCause()
+	if summary.GetHeadline() == "" || c == nil {
+		return orElse(summary.GetHeadline(), sentence(s))
+	}
+	return fmt.Sprintf("%s. Cause: %.200q", summary.GetHeadline(), strings.Trim(c.GetException()+": "+c.GetText(), ": "))
+}
