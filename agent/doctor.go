@@ -16,6 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/kube/checks"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
 	"github.com/waterwheel-io/waterwheel/agent/render"
+	"github.com/waterwheel-io/waterwheel/agent/session"
 )
 
 // Doctor looks at all that an agent with this file needs of its place, and changes nothing.
@@ -31,15 +32,38 @@ func Doctor(ctx context.Context, cfg Config) ([]doctor.Finding, error) {
 			return nil, fmt.Errorf("hub.caFile: no certificate in %s", cfg.Hub.CAFile)
 		}
 	}
-	look := []doctor.Check{doctor.HubCheck(hub), identityCheck(cfg)}
+	var look []doctor.Check
 	if cfg.SPIFFE.Enabled() {
 		look = workloadChecks(ctx, cfg)
+	} else {
+		hub.Member = memberOf(cfg)
+		look = []doctor.Check{doctor.HubCheck(hub), identityCheck(cfg)}
 	}
+	look = append(look, doctor.StreamCheck(func(ctx context.Context) (doctor.Stream, bool) {
+		view, ok := askRunningAgent(ctx, cfg)
+
+		return doctor.Stream{Connected: view.Hub.State == session.Connected, Error: view.Hub.Error}, ok
+	}))
 	if cfg.Runtime.Kind == kindKubernetes {
 		return doctor.Run(ctx, append(look, kubernetesChecks(cfg)...)), nil
 	}
 
 	return doctor.Run(ctx, append(look, doctor.HostChecks(doctor.Host{Dir: cfg.Dir, Java: cfg.Runtime.Java, Flink: cfg.Runtime.Flink})...)), nil
+}
+
+// memberOf is what the agent connects with; nil if it has not joined, or identityCheck says why its identity cannot be read.
+func memberOf(cfg Config) *doctor.Member {
+	kept, err := membership(cfg)
+	if err != nil {
+		return nil
+	}
+	kept.BundleFile = cfg.Hub.CAFile
+	source, retired, err := enrol.LookAtCredentials(kept)
+	if err != nil {
+		return nil
+	}
+
+	return &doctor.Member{Source: source, Retired: retired}
 }
 
 // identityCheck looks at the agent's own certificate, or how it will come by one.
@@ -58,6 +82,9 @@ func identityCheck(cfg Config) doctor.Check {
 		k, err := enrol.Look(kept)
 		if err != nil || k.NotAfter.IsZero() {
 			return doctor.Membership{Returns: k.Returns, Token: k.Token}, err
+		}
+		if _, _, err := enrol.LookAtCredentials(kept); err != nil {
+			return doctor.Membership{}, err
 		}
 
 		return doctor.Membership{Cluster: k.Cluster, ID: k.ID.String(), NotAfter: k.NotAfter, Returns: k.Returns, Token: k.Token}, nil
@@ -78,27 +105,33 @@ func membership(cfg Config) (enrol.Config, error) {
 // runningSays is what an agent that runs here with this file says is wrong with its membership: "" if all is well, or if
 // none answers, as in another pod.
 func runningSays(ctx context.Context, cfg Config) string {
+	view, _ := askRunningAgent(ctx, cfg)
+
+	return view.Membership
+}
+
+// askRunningAgent reads the status of the agent that runs here with this file.
+func askRunningAgent(ctx context.Context, cfg Config) (view viewJSON, ok bool) {
 	if cfg.Listen == "" || cfg.Listen == NoListener {
-		return ""
+		return viewJSON{}, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+cfg.Listen+"/status", http.NoBody)
 	if err != nil {
-		return ""
+		return viewJSON{}, false
 	}
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // straight to loopback
 	resp, err := client.Do(req)
 	if err != nil {
-		return ""
+		return viewJSON{}, false
 	}
 	defer resp.Body.Close()
-	var says viewJSON
-	if json.NewDecoder(resp.Body).Decode(&says) != nil || says.Hub.Address != cfg.Hub.Address {
-		return "" // another replica acts, or that is another agent
+	if json.NewDecoder(resp.Body).Decode(&view) != nil || view.Hub.Address != cfg.Hub.Address {
+		return viewJSON{}, false // another replica acts, or that is another agent
 	}
 
-	return says.Membership
+	return view, true
 }
 
 // kubernetesChecks look at the cluster that the file names, or that this is a pod of.

@@ -17,6 +17,9 @@ const issuedBefore = 5 * time.Minute
 func (h Hub) judge(state tls.ConnectionState) (f Finding, ours bool) {
 	leaf := state.PeerCertificates[0]
 	roots := h.Roots
+	if h.Member != nil {
+		roots = h.Member.Source.Roots()
+	}
 	if roots == nil {
 		root, err := identity.VerifyPin(h.Pin, state.PeerCertificates)
 		if err != nil {
@@ -27,6 +30,10 @@ func (h Hub) judge(state tls.ConnectionState) (f Finding, ours bool) {
 	err := verify(state.PeerCertificates, roots, h.Now())
 	invalid, ok := errors.AsType[x509.CertificateInvalidError](err)
 	if outOfTime := ok && invalid.Reason == x509.Expired; err != nil && !outOfTime {
+		if h.Member != nil && verify(state.PeerCertificates, h.Member.Retired, h.Now()) == nil {
+			return retiredRoot(), false
+		}
+
 		return h.stranger(leaf, err.Error()), false
 	}
 	id, err := identity.IDOf(leaf)

@@ -23,6 +23,7 @@ type Hub struct {
 	Pin         string         // sha256:<hex> of its root
 	Roots       *x509.CertPool // nil: by pin
 	Workload    *Workload      // nil: the agent has certificates of the hub
+	Member      *Member        // nil: it has not joined. Otherwise Pin and Roots do not count
 	// The world; nil: the real one.
 	Resolve func(ctx context.Context, host string) ([]string, error)
 	Dial    func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -59,7 +60,7 @@ func HubCheck(h Hub) Check {
 		h.Now = time.Now
 	}
 
-	return Check{What: "hub", Limit: dnsLimit + tcpLimit + tlsLimit, Look: h.look}
+	return Check{What: "hub", Limit: dnsLimit + 2*(tcpLimit+tlsLimit), Look: h.look}
 }
 
 func (h Hub) look(ctx context.Context) []Finding {
@@ -78,17 +79,17 @@ func (h Hub) look(ctx context.Context) []Finding {
 		return append(found, unknown(whatTLS, "no connection"), unknown(whatClock, "the hub's certificate is needed to compare"))
 	}
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, tlsLimit)
+	first, cancel := context.WithTimeout(ctx, tlsLimit)
 	defer cancel()
 	if h.Workload != nil {
-		return append(found, h.Workload.look(ctx, conn, host))
+		return append(found, h.Workload.look(first, conn, host))
 	}
 	// It looks at whatever is shown, and says afterwards what that is worth: nothing is sent over this connection.
 	client := tls.Client(conn, &tls.Config{
 		ServerName: host, NextProtos: []string{"h2"}, MinVersion: tls.VersionTLS12,
 		InsecureSkipVerify: true, //nolint:gosec // judge says what is shown there; nothing is sent
 	})
-	if err := client.HandshakeContext(ctx); err != nil {
+	if err := client.HandshakeContext(first); err != nil {
 		return append(found, handshake(err, h.Address), unknown(whatClock, "the hub's certificate is needed to compare"))
 	}
 	state := client.ConnectionState()
@@ -96,14 +97,18 @@ func (h Hub) look(ctx context.Context) []Finding {
 	if !ours {
 		return append(found, shown, unknown(whatClock, "the hub's certificate is needed to compare"))
 	}
-	if err := welcome(ctx, client); shown.Level == OK && err != nil {
+	if err := welcome(first, client); shown.Level == OK && err != nil {
 		shown = Finding{
 			Fail, whatTLS, "the hub answers, but refuses agents at this port: " + err.Error(),
 			"this is the port for admins: copy hub.address from the output of waterwheel cluster invite",
 		}
 	}
+	onTime := clock(state.PeerCertificates[0], h.Now())
+	if shown.Level == OK && onTime.Level != Fail && h.Member.hasValidCertificate(h.Now()) {
+		shown = h.handshakeAsMember(ctx, host, port, proxy, shown)
+	}
 
-	return append(found, shown, clock(state.PeerCertificates[0], h.Now()))
+	return append(found, shown, onTime)
 }
 
 // welcome waits for the first byte, which a server of HTTP/2 sends unasked: in TLS 1.3 it looks at its client's

@@ -1,8 +1,12 @@
 package enrol
 
 import (
+	"crypto/ecdsa"
+	"crypto/x509"
 	"errors"
+	"fmt"
 	"io/fs"
+	"log/slog"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/internal/identity"
@@ -45,4 +49,31 @@ func Look(cfg Config) (Kept, error) {
 	k.Cluster, k.ID, k.NotAfter = s.cluster, s.id, s.notAfter()
 
 	return k, nil
+}
+
+// LookAtCredentials returns what an agent that has joined connects with, and the retired roots of its hub. Like Look it changes nothing.
+func LookAtCredentials(cfg Config) (src identity.Source, retired *x509.CertPool, err error) {
+	if cfg.Keeper == nil {
+		cfg.Keeper = directory(cfg.Dir)
+	}
+	var key *ecdsa.PrivateKey // only an SVID of an older agent needs it
+	if text, err := cfg.Keeper.Load(keyFile); err == nil {
+		if key, err = identity.DecodeKey(text); err != nil {
+			return nil, nil, fmt.Errorf("reading the key in %s: %w", cfg.Keeper, err)
+		}
+	}
+	s, err := loadSVID(cfg.Keeper, key)
+	if err != nil {
+		return nil, nil, err
+	}
+	if s.key == nil {
+		return nil, nil, fmt.Errorf("the key of the SVID in %s is missing", cfg.Keeper)
+	}
+	cert, err := identity.TLSCertificate(s.key, s.chain...)
+	if err != nil {
+		return nil, nil, err
+	}
+	cfg.Logger = slog.New(slog.DiscardHandler)
+
+	return &source{cfg: cfg, svid: s, cert: cert}, identity.Pool(s.chain[1:]...), nil
 }

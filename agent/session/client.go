@@ -8,7 +8,9 @@ import (
 	"log/slog"
 	mathrand "math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -51,6 +53,8 @@ type Client struct {
 	instance string
 	takeover takeover
 	hurry    bool // the next try looks for the successor of a leader; belongs to Run
+
+	refusedHub atomic.Bool // in the last handshake of this try
 
 	kick  chan struct{} // size 1: the sender should look again
 	local chan struct{} // size 1: something was not put on record that may be soon
@@ -112,6 +116,7 @@ func (c *Client) once(ctx context.Context, failures int) int {
 	case <-c.cfg.Rotated: // the next handshake shows the new certificate anyway
 	default:
 	}
+	c.refusedHub.Store(false)
 	s, err := c.open(ctx, c.hurry)
 	if err == nil {
 		welcomed := time.Now()
@@ -130,6 +135,9 @@ func (c *Client) once(ctx context.Context, failures int) int {
 		wait = time.Duration(c.cfg.Jitter() * float64(hurrySpread))
 	}
 	failures++
+	if e.reason == reasonUnavailable && s == nil && c.refusedHub.Load() {
+		e.reason = reasonUntrusted
+	}
 	c.ended(err, e, failures, wait)
 	if e.reason == ReasonClone && c.cfg.Copied != nil {
 		c.cfg.Copied()
@@ -202,6 +210,7 @@ func (c *Client) connected(s *stream) {
 	c.state.LastHeard = time.Now()
 	c.mu.Unlock()
 	c.become(Connected)
+	c.exportReason("")
 	if !again {
 		c.log.Info("stream to the hub is up", "session", s.session, telemetry.KeyEpoch, s.epoch.Number)
 	}
@@ -210,16 +219,28 @@ func (c *Client) connected(s *stream) {
 // ended writes down why there is no stream. Only a change is worth a line: a hub can be gone for days.
 func (c *Client) ended(err error, e ending, attempts int, wait time.Duration) {
 	c.mu.Lock()
-	fresh := c.state.Reason != e.reason || c.state.Err == ""
+	fresh := c.state.Reason != e.reason || !isSameCause(c.state.Err, text(err))
 	c.state.Err, c.state.Reason = text(err), e.reason
 	c.state.Attempts, c.state.RetryAt = attempts, time.Now().Add(wait)
 	c.mu.Unlock()
 	c.become(Waiting)
-	level := slog.LevelDebug
-	if fresh {
-		level = slog.LevelInfo
+	c.exportReason(e.reason)
+	level, attrs := slog.LevelInfo, []any{"reason", e.reason, telemetry.KeyError, text(err), telemetry.KeyWait, wait}
+	switch {
+	case !fresh:
+		level = slog.LevelDebug
+	case e.reason == reasonUntrusted:
+		level = slog.LevelWarn
+		attrs = append(attrs, "remedy", "this agent does not trust the server's certificate: `waterwheel-agent doctor` says why, and what to do")
 	}
-	c.log.Log(context.Background(), level, "no stream to the hub", "reason", e.reason, telemetry.KeyError, text(err), telemetry.KeyWait, wait)
+	c.log.Log(context.Background(), level, "no stream to the hub", attrs...)
+}
+
+// exportReason says why there is no stream; empty: there is one.
+func (c *Client) exportReason(reason string) {
+	if c.cfg.Metrics != nil {
+		c.cfg.Metrics.SessionError.Set(strings.ToLower(reason))
+	}
 }
 
 func (c *Client) become(state string) {

@@ -74,7 +74,7 @@ func (c *Client) open(ctx context.Context, hurry bool) (_ *stream, err error) {
 func (c *Client) dial() (*grpc.ClientConn, error) {
 	target := "dns:///" + c.cfg.Address
 	opts := []grpc.DialOption{
-		grpc.WithTransportCredentials(c.cfg.Credentials),
+		grpc.WithTransportCredentials(trustRecorder{c.cfg.Credentials, &c.refusedHub}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{
 			Time: feed.PingEvery, Timeout: feed.PingTimeout, PermitWithoutStream: true,
 		}),

@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -26,16 +27,17 @@ func NewRegistry(version string) *prometheus.Registry {
 
 // Hub is the hub's metrics.
 type Hub struct {
-	Sessions        prometheus.Gauge     // streams open now
-	RowsSent        prometheus.Counter   // rows put on streams, tombstones included
-	DeltasSent      prometheus.Counter   // frames that carried them
-	Acks            prometheus.Counter   // acks received
-	Nacks           *Counter             // rows refused by agents, by reason
-	Decisions       *Counter             // what agents decided by themselves, by rule and outcome
-	DispatchSeconds prometheus.Histogram // from a commit to its rows on a stream
-	Divergence      prometheus.Counter   // digests of hub and agent that differed though they should not
-	AdminRequests   *Counter             // calls of the admin API, by method and code
-	Reattests       *Counter             // agents that asked to be let in after their certificate ended, by outcome
+	Sessions         prometheus.Gauge     // streams open now
+	RowsSent         prometheus.Counter   // rows put on streams, tombstones included
+	DeltasSent       prometheus.Counter   // frames that carried them
+	Acks             prometheus.Counter   // acks received
+	Nacks            *Counter             // rows refused by agents, by reason
+	Decisions        *Counter             // what agents decided by themselves, by rule and outcome
+	DispatchSeconds  prometheus.Histogram // from a commit to its rows on a stream
+	Divergence       prometheus.Counter   // digests of hub and agent that differed though they should not
+	AdminRequests    *Counter             // calls of the admin API, by method and code
+	Reattests        *Counter             // agents that asked to be let in after their certificate ended, by outcome
+	FailedHandshakes *Counter             // on the agents' port, by cause
 }
 
 // NewHub makes and registers the hub's metrics. It panics if the registry has them already.
@@ -43,16 +45,17 @@ func NewHub(reg prometheus.Registerer) *Hub {
 	m := maker{reg}
 
 	return &Hub{
-		Sessions:        m.gauge("hub_sessions", "Open streams of agents."),
-		RowsSent:        m.counter("hub_rows_sent_total", "Rows sent to agents, tombstones included."),
-		DeltasSent:      m.counter("hub_deltas_sent_total", "Frames of rows sent to agents."),
-		Acks:            m.counter("hub_acks_total", "Acks received from agents."),
-		Nacks:           newCounter(reg, "hub_nacks_total", "Rows refused by agents, by reason.", "reason"),
-		Decisions:       newCounter(reg, "hub_decisions_total", "Decisions of agents about jobs that came to an outcome, by rule and outcome.", "rule", "outcome"),
-		DispatchSeconds: m.seconds("hub_dispatch_seconds", "Seconds from a commit to its rows on a stream."),
-		Divergence:      m.counter("hub_divergence_total", "Streams in which all rows were sent again because the records of hub and agent differed."),
-		AdminRequests:   newCounter(reg, "hub_admin_requests_total", "Calls of the admin API, by method and code.", "method", "code"),
-		Reattests:       newCounter(reg, "hub_reattests_total", "Requests for a certificate after the old one expired, by outcome.", "outcome"),
+		Sessions:         m.gauge("hub_sessions", "Open streams of agents."),
+		RowsSent:         m.counter("hub_rows_sent_total", "Rows sent to agents, tombstones included."),
+		DeltasSent:       m.counter("hub_deltas_sent_total", "Frames of rows sent to agents."),
+		Acks:             m.counter("hub_acks_total", "Acks received from agents."),
+		Nacks:            newCounter(reg, "hub_nacks_total", "Rows refused by agents, by reason.", "reason"),
+		Decisions:        newCounter(reg, "hub_decisions_total", "Decisions of agents about jobs that came to an outcome, by rule and outcome.", "rule", "outcome"),
+		DispatchSeconds:  m.seconds("hub_dispatch_seconds", "Seconds from a commit to its rows on a stream."),
+		Divergence:       m.counter("hub_divergence_total", "Streams in which all rows were sent again because the records of hub and agent differed."),
+		AdminRequests:    newCounter(reg, "hub_admin_requests_total", "Calls of the admin API, by method and code.", "method", "code"),
+		Reattests:        newCounter(reg, "hub_reattests_total", "Requests for a certificate after the old one expired, by outcome.", "outcome"),
+		FailedHandshakes: newCounter(reg, "hub_failed_handshakes_total", "TLS handshakes that failed on the port for agents, by cause.", "cause"),
 	}
 }
 
@@ -61,6 +64,7 @@ type Agent struct {
 	Passes       *Counter         // passes of the reconciler, by the situation found
 	Acts         *Counter         // actions carried out, by kind and outcome
 	Session      *State           // of the stream to the hub
+	SessionError *Cause           // why there is no stream
 	RecordedRows prometheus.Gauge // orders on record
 }
 
@@ -73,6 +77,7 @@ func NewAgent(reg prometheus.Registerer, states ...string) *Agent {
 		Passes:       newCounter(reg, "agent_passes_total", "Passes of the reconciler, by situation.", "situation"),
 		Acts:         newCounter(reg, "agent_acts_total", "Actions, by kind and outcome.", "kind", "outcome"),
 		Session:      newState(reg, "agent_session_state", "1 for the current state of the session with the hub, else 0.", states),
+		SessionError: NewCause(reg, "agent_session_error", "1 for the cause while the agent has no stream to the hub."),
 		RecordedRows: m.gauge("agent_recorded_rows", "Recorded rows of the hub, tombstones included."),
 	}
 }
@@ -120,6 +125,34 @@ func (s *State) Set(name string) {
 		g.Set(1)
 	}
 	s.now = name
+}
+
+// Cause is a gauge with the label "cause". It has one series while something is wrong, and none otherwise. It may be used from
+// any goroutine.
+type Cause struct {
+	desc *prometheus.Desc
+	now  atomic.Value // a string
+}
+
+// NewCause makes and registers one. It panics if the registry has it already.
+func NewCause(reg prometheus.Registerer, name, help string) *Cause {
+	c := &Cause{desc: prometheus.NewDesc(prefix+name, help, []string{"cause"}, nil)}
+	reg.MustRegister(c)
+
+	return c
+}
+
+// Set replaces the cause; empty: nothing is wrong.
+func (c *Cause) Set(cause string) { c.now.Store(cause) }
+
+// Describe implements prometheus.Collector.
+func (c *Cause) Describe(out chan<- *prometheus.Desc) { out <- c.desc }
+
+// Collect implements prometheus.Collector.
+func (c *Cause) Collect(out chan<- prometheus.Metric) {
+	if cause, _ := c.now.Load().(string); cause != "" {
+		out <- prometheus.MustNewConstMetric(c.desc, prometheus.GaugeValue, 1, cause)
+	}
 }
 
 // maker registers what it makes.
