@@ -36,9 +36,9 @@ func roleAgent(check func(identity.Peer) error) func(identity.Peer) error {
 }
 
 // newAgentServer makes the gRPC server for agents. No handshake outlives ctx; streams do.
-func newAgentServer(ctx context.Context, cfg *tls.Config, streamCaller callerFunc, log *slog.Logger) *grpc.Server {
+func newAgentServer(ctx context.Context, cfg *tls.Config, streamCaller callerFunc, failedHandshakes *telemetry.Counter, log *slog.Logger) *grpc.Server {
 	return grpc.NewServer(append(session.ServerOptions(),
-		grpc.Creds(newTurnstile(ctx, credentials.NewTLS(cfg), log)),
+		grpc.Creds(newTurnstile(ctx, credentials.NewTLS(cfg), reportHandshakes(failedHandshakes, log))),
 		grpc.UnaryInterceptor(func(ctx context.Context, req any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 			if err := authorize(ctx, info.FullMethod, grpcCaller, log); err != nil {
 				return nil, err

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/waterwheel-io/waterwheel/hub/ca"
+	"github.com/waterwheel-io/waterwheel/internal/identity"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -35,14 +36,14 @@ type turnstile struct {
 	ctx    context.Context // ends what has not come through yet
 	places chan struct{}
 	crowd  *crowd
-	log    *slog.Logger
+	failed func(remote net.Addr, err error)
 }
 
 // newTurnstile lets through until ctx ends; it then closes the connections whose handshake is not over, on which a server
 // that stops would wait.
-func newTurnstile(ctx context.Context, creds credentials.TransportCredentials, log *slog.Logger) turnstile {
+func newTurnstile(ctx context.Context, creds credentials.TransportCredentials, failed func(net.Addr, error)) turnstile {
 	return turnstile{
-		TransportCredentials: creds, log: log, ctx: ctx, crowd: &crowd{from: map[string]int{}},
+		TransportCredentials: creds, failed: failed, ctx: ctx, crowd: &crowd{from: map[string]int{}},
 		places: make(chan struct{}, handshakesPerCore*runtime.GOMAXPROCS(0)),
 	}
 }
@@ -64,10 +65,45 @@ func (t turnstile) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo
 	<-t.places
 	c.places = nil
 	if err != nil {
-		t.log.Info("handshake refused", telemetry.KeyAddr, raw.RemoteAddr().String(), telemetry.Err(err))
+		t.failed(raw.RemoteAddr(), err)
 	}
 
 	return conn, info, err
+}
+
+// The causes of a failed handshake. Who it was is not known: an agent that refuses the hub shows no certificate.
+const (
+	hubNotTrusted   = "hub_not_trusted"
+	agentNotTrusted = "agent_not_trusted"
+	otherHandshake  = "other" // also probes of load balancers
+)
+
+func causeOfHandshake(err error) string {
+	if alert, ok := errors.AsType[*net.OpError](err); ok && alert.Op == "remote error" { // how crypto/tls reports an alert
+		return hubNotTrusted
+	}
+	if errors.Is(err, identity.ErrUntrusted) {
+		return agentNotTrusted
+	}
+
+	return otherHandshake
+}
+
+// reportHandshakes counts and logs those that fail.
+func reportHandshakes(failed *telemetry.Counter, log *slog.Logger) func(net.Addr, error) {
+	for _, cause := range []string{hubNotTrusted, agentNotTrusted} {
+		failed.Add(0, cause) // so that a rate sees the first one
+	}
+
+	return func(remote net.Addr, err error) {
+		cause := causeOfHandshake(err)
+		failed.Inc(cause)
+		attrs := []any{telemetry.KeyAddr, remote.String(), "cause", cause, telemetry.Err(err)}
+		if cause != otherHandshake {
+			attrs = append(attrs, "remedy", "if this is an agent, run `waterwheel-agent doctor` there")
+		}
+		log.Info("handshake refused", attrs...)
+	}
 }
 
 // Clone implements credentials.TransportCredentials; the places are shared.

@@ -2,14 +2,18 @@ package hub
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
-	"log/slog"
 	"net"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/credentials"
+
+	"github.com/waterwheel-io/waterwheel/internal/identity"
+	"github.com/waterwheel-io/waterwheel/internal/identity/identitytest"
+	"github.com/waterwheel-io/waterwheel/internal/nettest"
 )
 
 // greeting is a handshake that reads two bytes, one by one.
@@ -60,7 +64,7 @@ func come(gate turnstile, addr string, sends ...byte) caller {
 func TestConnectionsThatHaltTakeNoPlaceAndEndWithTheServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
-		gate := newTurnstile(ctx, greeting{}, slog.New(slog.DiscardHandler))
+		gate := newTurnstile(ctx, greeting{}, func(net.Addr, error) {})
 		began := time.Now()
 		halting := make([]caller, 0, 4*cap(gate.places))
 		for range 2 * cap(gate.places) {
@@ -85,7 +89,7 @@ func TestConnectionsThatHaltTakeNoPlaceAndEndWithTheServer(t *testing.T) {
 
 func TestOneAddressDoesNotKeepOthersOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		gate := newTurnstile(t.Context(), greeting{}, slog.New(slog.DiscardHandler))
+		gate := newTurnstile(t.Context(), greeting{}, func(net.Addr, error) {})
 		strangers := make([]caller, 0, 2*maxHandshakes)
 		for range cap(strangers) {
 			strangers = append(strangers, come(gate, "stranger", 1))
@@ -106,6 +110,40 @@ func TestOneAddressDoesNotKeepOthersOut(t *testing.T) {
 		}
 		if err := <-come(gate, "stranger", 1, 2).through; err != nil || gate.crowd.all != 0 || len(gate.crowd.from) != 0 {
 			t.Errorf("afterwards: %v, %v", err, gate.crowd.from)
+		}
+	})
+}
+
+func TestAFailedHandshakeSaysWhoRefusedWhom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const uid = "0123456789abcdef0123456789abcdef"
+		ours, other := identitytest.New(t, "td"), identitytest.New(t, "td")
+		server := identity.ServerTLS(identity.Server{Source: ours.Source(ours.Hub(time.Hour)), TrustDomain: "td"})
+		port := nettest.Listen(1 << 20)
+		defer port.Close()
+		for want, agent := range map[string]identity.Source{
+			hubNotTrusted: other.Source(nil), agentNotTrusted: ours.Source(other.Cluster(uid, time.Hour)), otherHandshake: nil,
+		} {
+			go func() {
+				conn, err := port.DialContext(t.Context())
+				if err != nil {
+					t.Error(err)
+
+					return
+				}
+				defer conn.Close()
+				if agent != nil {
+					_, _ = tls.Client(conn, identity.ClientTLS(identity.Client{Source: agent, TrustDomain: "td"})).Read(make([]byte, 1))
+				}
+			}()
+			conn, err := port.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := tls.Server(conn, server).Handshake(); err == nil || causeOfHandshake(err) != want {
+				t.Errorf("%v: want the cause %s", err, want)
+			}
+			conn.Close()
 		}
 	})
 }

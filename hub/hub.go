@@ -157,7 +157,7 @@ func (h *Hub) wire(deps Deps) error {
 	h.members = ca.NewMembers(h.authority, h.store, h.cfg.CertificateLife,
 		func(outcome string) { metrics.Reattests.Inc(outcome) }, h.log)
 	measured := h.newFigures(registry)
-	h.exportLoss(registry)
+	h.exportLoss(registry, desired)
 	h.sessions, err = session.New(session.Config{
 		Figures: measured.Put, Recovery: h.recovery(desired),
 		Heard: func(uid string) {
@@ -185,7 +185,7 @@ func (h *Hub) wire(deps Deps) error {
 		noMore()
 		h.sessions.Drain()
 	}
-	h.agents = newAgentServer(handshakes, h.agentsTLS(source), h.streamCaller, h.log)
+	h.agents = newAgentServer(handshakes, h.agentsTLS(source), h.streamCaller, metrics.FailedHandshakes, h.log)
 	h.members.Register(h.agents)
 	h.sessions.Register(h.agents)
 

@@ -9,10 +9,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
-// withoutDatabaseText leaves out which database and why: callers have not been checked.
-const withoutDatabaseText = "the hub cannot reach its database, so it answers no calls. Jobs keep running. " +
-	"Try again when the database is back; the hub's log has the cause"
-
 // startRefusing answers each call of the admin API with the reason. Agents need none: they try again.
 func (r *Replica) startRefusing(ctx context.Context) {
 	r.agents.Refuse()
@@ -45,8 +41,10 @@ func (r *Replica) refusingServer() (*http.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-
-	srv := newAdminServer(source, authority.TrustDomain(), admin.Unavailable(withoutDatabaseText), r.deps.Logger)
+	refuse := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		admin.Unavailable(r.outage.Load().Message()).ServeHTTP(w, req)
+	})
+	srv := newAdminServer(source, authority.TrustDomain(), refuse, r.deps.Logger)
 
 	return srv, r.cfg.Access.ShowPublicCertificate(srv.TLSConfig, r.deps.Logger)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -77,7 +78,7 @@ func (h *Hub) cursorIsAhead(ctx context.Context, clusterUID string) error {
 }
 
 // exportLoss adds the metrics of a hub that has lost changes.
-func (h *Hub) exportLoss(registry prometheus.Registerer) {
+func (h *Hub) exportLoss(registry prometheus.Registerer, desired *jobs.Service) {
 	foundAt := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "waterwheel_hub_lost_changes_timestamp_seconds", Help: "When the hub last found that it has lost changes, or was restored; 0: never.",
 	}, func() float64 {
@@ -98,5 +99,8 @@ func (h *Hub) exportLoss(registry prometheus.Registerer) {
 
 		return n
 	})
-	registry.MustRegister(foundAt, awaited)
+	unclear := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "waterwheel_hub_unclear_jobs", Help: "Jobs that a person has to settle, because the hub has lost changes.",
+	}, func() float64 { return float64(len(desired.Unclear())) })
+	registry.MustRegister(foundAt, awaited, unclear)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/session"
 	"github.com/waterwheel-io/waterwheel/internal/identity"
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 )
 
@@ -22,8 +23,29 @@ func (h *Hub) recovery(desired *jobs.Service) *session.Recovery {
 		},
 		Offered: desired.Offered, Receipt: h.members.Receipt, CursorIsAhead: h.cursorIsAhead,
 		Confirm: func(ctx context.Context, clusterUID string, offered func(string) bool, maxEpoch int64, cursor string) error {
-			return desired.Confirm(ctx, clusterUID, jobs.Confirmation{Offered: offered, MaxEpoch: maxEpoch, Cursor: cursor})
+			err := desired.Confirm(ctx, clusterUID, jobs.Confirmation{Offered: offered, MaxEpoch: maxEpoch, Cursor: cursor})
+			if err == nil {
+				h.logUnclearJobs(clusterUID)
+			}
+
+			return err
 		},
+	}
+}
+
+// logUnclearJobs tells of the jobs that a cluster which has just confirmed did not have as the hub has them.
+func (h *Hub) logUnclearJobs(clusterUID string) {
+	view := h.store.View()
+	cluster, _ := view.Cluster(clusterUID)
+	unclear := len(cluster.Recovery.Unverified)
+	for _, uid := range view.JobsOf(clusterUID) {
+		if job, _ := view.Job(uid); job.Unclear != "" {
+			unclear++
+		}
+	}
+	if unclear > 0 {
+		h.log.Warn("jobs are unclear after a loss of changes, and get no orders until a person settles them: run `waterwheel recover`",
+			telemetry.KeyCluster, cluster.Name, "jobs", unclear)
 	}
 }
 

@@ -40,9 +40,11 @@ type Replica struct {
 	metrics        *replicaMetrics
 	ready          atomic.Bool
 
-	failingSince time.Time // zero: the last look at the database worked
-	refusing     func()    // ends the answers of a replica without a leader; nil: it gives none
-	said         string    // the last message about its role
+	failingSince time.Time                    // zero: the last look at the database worked
+	writeFailed  bool                         // as a leader or a candidate. Reads then do not prove that the database works
+	outage       atomic.Pointer[store.Outage] // what callers are told while it refuses
+	refusing     func()                       // ends the answers of a replica without a leader; nil: it gives none
+	said         string                       // the last message about its role
 }
 
 // NewReplica reads the keys in cfg.Dir and binds the ports. It does not need the database yet.
@@ -170,9 +172,17 @@ func (r *Replica) follow(ctx context.Context) (vacant bool, err error) {
 
 		return false, err
 	}
-	r.failingSince = time.Time{}
-	r.metrics.databaseUp.Set(1)
-	r.stopRefusing()
+	if r.writeFailed && err == nil {
+		if err := r.db.CheckCommit(ctx, r.cfg.Database.lease()); err != nil {
+			r.withoutDatabase(ctx, began, err)
+
+			return false, err
+		}
+		if !state.Leased {
+			return true, nil // only a leader's first commit proves that rows can be saved too
+		}
+	}
+	r.withDatabase()
 	if state.Leased && state.Addresses != r.self {
 		r.agents.Forward(state.Leader, state.Agents)
 		r.people.Forward(state.Leader, state.Admin)
@@ -189,16 +199,26 @@ func (r *Replica) follow(ctx context.Context) (vacant bool, err error) {
 	return !state.Leased && err == nil, err
 }
 
+func (r *Replica) withDatabase() {
+	r.failingSince, r.writeFailed = time.Time{}, false
+	r.metrics.databaseUp.Set(1)
+	r.metrics.databaseError.Set("")
+	r.stopRefusing()
+}
+
 // withoutDatabase leaves the ports as they are for a moment, because most errors pass, and then tells callers what is wrong.
 func (r *Replica) withoutDatabase(ctx context.Context, since time.Time, err error) {
+	if ctx.Err() != nil {
+		return
+	}
 	if r.failingSince.IsZero() {
 		r.failingSince = since
 	}
+	outage := store.OutageOf(err)
+	r.outage.Store(&outage)
 	r.metrics.databaseUp.Set(0)
-	if errors.Is(err, postgres.ErrEmpty) {
-		err = fmt.Errorf("%w: create one with `waterwheel-hub database init`, or move one there with `waterwheel-hub database import`", err)
-	}
-	r.say("cannot use the database", err)
+	r.metrics.databaseError.Set(outage.Cause)
+	r.say("cannot use the database", err, "cause", outage.Cause, "remedy", outage.Remedy)
 	if r.refusing == nil && time.Since(r.failingSince) >= time.Second {
 		r.startRefusing(ctx)
 	}
@@ -231,6 +251,8 @@ func (r *Replica) lead(ctx context.Context) error {
 
 		return r.people.Local(), nil
 	}
+	r.stopRefusing() // the hub takes the ports
+	began := time.Now()
 	var notClaimed error
 	h, err := newHub(ctx, cfg, deps, func(ctx context.Context, o store.Options) (s *store.Store, _ error) {
 		s, notClaimed = r.rows.Lead(ctx, o, store.Candidacy{Addresses: r.self, Lease: cfg.Database.lease(), Repair: markRestored})
@@ -238,8 +260,9 @@ func (r *Replica) lead(ctx context.Context) error {
 		return s, notClaimed
 	})
 	if notClaimed != nil {
-		if !errors.Is(notClaimed, postgres.ErrFenced) && ctx.Err() == nil {
-			r.say("cannot take the lease", notClaimed)
+		if !errors.Is(notClaimed, postgres.ErrFenced) {
+			r.writeFailed = true
+			r.withoutDatabase(ctx, began, r.explainClaim(ctx, notClaimed))
 		}
 
 		return nil
@@ -247,11 +270,23 @@ func (r *Replica) lead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	r.withDatabase()
 	r.say("leading", nil, telemetry.KeyEpoch, h.store.View().Epoch().Number)
 	h.people.Handler = admin.While(h.store.Leading, h.people.Handler)
 	r.metrics.ofLeader.Store(deps.Registry)
 	defer r.metrics.ofLeader.Store(nil)
-	r.say("no longer leading", h.Run(ctx))
+	err = h.Run(ctx)
+	r.writeFailed = err != nil
+	r.say("no longer leading", err)
 
 	return nil
+}
+
+// explainClaim says why a replica that has just read the database could not lead. A claim that ran out of time does not know.
+func (r *Replica) explainClaim(ctx context.Context, notClaimed error) error {
+	if err := r.db.CheckCommit(ctx, r.cfg.Database.lease()); err != nil {
+		return err
+	}
+
+	return fmt.Errorf("cannot take the lease: %w: %w", postgres.ErrNoCommit, notClaimed)
 }

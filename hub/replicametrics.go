@@ -4,18 +4,22 @@ import (
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
 // replicaMetrics are those of the process. Each time that it leads, its hub has new metrics, which are shown only meanwhile.
 type replicaMetrics struct {
-	databaseUp prometheus.Gauge
-	ofLeader   atomic.Pointer[prometheus.Registry]
+	databaseUp    prometheus.Gauge
+	databaseError *telemetry.Cause
+	ofLeader      atomic.Pointer[prometheus.Registry]
 }
 
 func newReplicaMetrics(registry prometheus.Registerer) *replicaMetrics {
 	m := &replicaMetrics{databaseUp: prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "waterwheel_hub_database_up", Help: "1 while this replica can use the database.",
 	})}
+	m.databaseError = telemetry.NewCause(registry, "hub_database_error", "1 for the cause while this replica cannot use the database.")
 	leader := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "waterwheel_hub_leader", Help: "1 while this replica leads."}, func() float64 {
 		if m.ofLeader.Load() == nil {
 			return 0

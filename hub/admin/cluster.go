@@ -156,6 +156,7 @@ func (s *service) showCluster(view *store.View, c store.Cluster) *adminv1.Cluste
 
 // explainCluster is the one sentence on a cluster; "" when all is well.
 func explainCluster(c store.Cluster, s Session, now time.Time) string {
+	const askDoctor = ". To see why, run `waterwheel-agent doctor` in the cluster"
 	switch {
 	case c.State == store.ClusterRemoved || c.Banned:
 		return fmt.Sprintf("Removed on %s; the hub refuses its agent", c.RemovedAt.UTC().Format(time.DateOnly))
@@ -171,9 +172,9 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 		return fmt.Sprintf("Not connected; its certificate expired %s. The agent gets a new one when it reaches the hub; "+
 			"invite the cluster again only if the agent's identity is lost", c.CertNotAfter.UTC().Format(time.RFC3339))
 	case !s.Up && s.LastSeen.IsZero():
-		return "Not connected since the hub started"
+		return "Not connected since the hub started" + askDoctor
 	case !s.Up:
-		return fmt.Sprintf("Not connected since %s", s.LastSeen.UTC().Format(time.RFC3339))
+		return "Not connected since " + s.LastSeen.UTC().Format(time.RFC3339) + askDoctor
 	case now.Sub(s.LastSeen) > LiveFor:
 		return fmt.Sprintf("No message since %s", s.LastSeen.UTC().Format(time.RFC3339))
 	default:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/hub/store/postgres"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -53,13 +54,15 @@ func (s *service) wireError(err error) *connect.Error {
 	case errors.Is(err, access.ErrTooManyCalls):
 		return connect.NewError(connect.CodeResourceExhausted, err.Error())
 	case errors.Is(err, store.ErrUnknown) && errors.Is(err, store.ErrNoDatabase):
-		return connect.NewError(connect.CodeUnknown, "the hub cannot reach its database, and the change may or may not have been saved. Jobs keep running. Check when the database is back")
+		return connect.NewError(connect.CodeUnknown, "the hub's database did not confirm the change, so it may or may not have been saved. Jobs keep running. Check when the database is back")
 	case errors.Is(err, store.ErrUnknown):
 		return connect.NewError(connect.CodeUnknown, "the change may or may not have been saved: check before you repeat it")
 	case errors.Is(err, store.ErrNoSpace):
 		return connect.NewError(connect.CodeResourceExhausted, err.Error())
 	case errors.Is(err, store.ErrTooLarge):
 		return connect.NewError(connect.CodeInvalidArgument, err.Error())
+	case errors.Is(err, postgres.ErrReadOnly):
+		return connect.NewError(connect.CodeUnavailable, store.OutageOf(err).Message())
 	case errors.Is(err, store.ErrClosed):
 		return connect.NewError(connect.CodeUnavailable, "the hub is shutting down: try again")
 	case errors.Is(err, store.ErrNoDatabase):

@@ -54,6 +54,7 @@ func (s *service) guard(next connect.ServerFunc) connect.ServerFunc {
 	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
 		caller, err := s.admit(ctx, spec.Procedure)
 		if err == nil {
+			s.addWarning(ctx, spec.Procedure, caller)
 			err = s.serve(context.WithValue(ctx, callerKey{}, caller), next, spec, stream)
 		}
 		if err == nil {

@@ -2,9 +2,12 @@ package admin
 
 import (
 	"net/http"
+	"strings"
 
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
+
+	"github.com/waterwheel-io/waterwheel/internal/access"
 )
 
 // Unavailable refuses every call, in the caller's protocol, and ends the connection: the next one may reach a leader.
@@ -13,6 +16,12 @@ func Unavailable(text string) http.Handler {
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Connection", "close")
+		w.Header().Set(access.UnavailableHeader, text)
+		if strings.Contains(r.Header.Get("Accept"), "text/html") { // a person opens the console
+			http.Error(w, text, http.StatusServiceUnavailable)
+
+			return
+		}
 		_ = writer.Write(w, r, connect.NewError(connect.CodeUnavailable, text)) // the caller is gone
 	})
 }

@@ -228,7 +228,7 @@ func (s *Store) roomLeft() error {
 		return fmt.Errorf("%w: %w", ErrNoSpace, err)
 	}
 	if free < s.minFree {
-		return fmt.Errorf("%w: %d MiB free in %s, %d MiB needed", ErrNoSpace, free>>20, s.dir, s.minFree>>20)
+		return fmt.Errorf("%w: %d MiB free in %s, %d MiB needed. %s", ErrNoSpace, free>>20, s.dir, s.minFree>>20, diskRemedy)
 	}
 	return nil
 }

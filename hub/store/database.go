@@ -122,7 +122,7 @@ func (d *database) commit(changes []change) error {
 	ctx, cancel := context.WithTimeout(l.ctx, statementLimit)
 	defer cancel()
 	switch err := d.db.Commit(ctx, at, steps); {
-	case errors.Is(err, postgres.ErrFenced):
+	case errors.Is(err, postgres.ErrFenced), errors.Is(err, postgres.ErrReadOnly):
 		return fmt.Errorf("%w: %w", ErrClosed, err)
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrNoDatabase, errors.Join(err, context.Cause(l.ctx)))

@@ -101,6 +101,11 @@ func read(ctx context.Context, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.Registerer != nil {
+		if err := s.exportDisk(o.Registerer); err != nil {
+			return nil, err
+		}
+	}
 	if o.Init {
 		if err := create(o.Dir); err != nil {
 			return nil, err
@@ -126,6 +131,7 @@ func (s *Store) Run(ctx context.Context) error {
 		run.Task{Name: "committer", Run: s.commits},
 		run.Task{Name: "statuses", Run: s.writes},
 		run.Task{Name: "stubs", Run: s.expireStubsDaily},
+		run.Task{Name: "disk", Run: s.logDiskChanges},
 		run.Task{Name: "lease", Run: s.watchLease},
 	)
 	if err == nil {

@@ -32,6 +32,7 @@ type app struct {
 // New is the waterwheel command, with the verbs of other rooms added.
 func New(version string, extra ...*cobra.Command) *cobra.Command {
 	a := &app{version: version, os: runtime.GOOS, now: time.Now, colour: terminal, attended: atTerminal}
+	var root *cobra.Command
 	a.dial = func(name string) (*hub, error) {
 		cfg, err := loadConfig()
 		if err != nil {
@@ -41,9 +42,14 @@ func New(version string, extra ...*cobra.Command) *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		return dial(cfg, c, a.now())
+		h, err := dial(cfg, c, a.now())
+		if err == nil {
+			h.warning.to = root.ErrOrStderr()
+		}
+		return h, err
 	}
-	return newRoot(a, extra...)
+	root = newRoot(a, extra...)
+	return root
 }
 
 // Main runs the command with arguments and returns the exit code of the process.

@@ -47,6 +47,7 @@ type hub struct {
 	name     string                               // of the context
 	server   string
 	tenant   string
+	warning  *hubWarning
 	knock    func(context.Context) error // connects, says nothing, and tells why that failed
 }
 
@@ -64,14 +65,14 @@ func dial(cfg *Config, c Context, now time.Time) (*hub, error) {
 
 func connectTo(c Context, proof credentials) *hub {
 	config := proof.tls
-	transport := withBearer{host: c.Hub, bearer: proof.bearer, next: &http.Transport{
+	transport := &hubWarning{next: withBearer{host: c.Hub, bearer: proof.bearer, next: &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: dialLimit}).DialContext,
 		TLSClientConfig:       config,
 		TLSHandshakeTimeout:   dialLimit,
 		ResponseHeaderTimeout: answerLimit,
 		ForceAttemptHTTP2:     true,
 		Proxy:                 http.ProxyFromEnvironment,
-	}}
+	}}}
 	client := connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: retrying{transport}, Timeout: answerLimit}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)), writes)
 	h := newHub(client)
@@ -80,6 +81,7 @@ func connectTo(c Context, proof credentials) *hub {
 	h.backups, h.inspect = adminv1connect.NewRecoveryServiceClient(patient), adminv1connect.NewInspectServiceClient(patient)
 	h.watches = adminv1connect.NewFleetServiceClient(patient)
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
+	h.warning = transport
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
 	return h
 }

@@ -110,6 +110,9 @@ func (db *DB) failed(err error) error {
 	if !errors.Is(err, context.Canceled) {
 		db.pool.Reset()
 	}
+	if refusal := commitRefusal(err); refusal != nil {
+		return fmt.Errorf("%s: %w: %w", db, refusal, err)
+	}
 	if tries, ok := errors.AsType[*pgconn.ConnectError](err); ok { // a line for each try, with and without TLS
 		lines := slices.Compact(strings.Split(tries.Unwrap().Error(), "\n"))
 		return fmt.Errorf("%s: cannot connect: %s", db, strings.Join(lines, "; "))

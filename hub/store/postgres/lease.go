@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -54,7 +55,7 @@ func readState(ctx context.Context, q querier) (s State, err error) {
 		pg_is_in_recovery() FROM waterwheel_hub`).Scan(
 		&s.Leader, &s.Commits, &s.Agents, &s.Admin, &s.Keys, &s.Schema, &s.Leased, &s.Lost, &s.Previous.Leader, &s.Previous.Commits, &s.Pruned, &readOnly)
 	if err == nil && readOnly {
-		err = errors.New("the server is a read-only standby; the URL must lead to the primary")
+		err = fmt.Errorf("%w: it is a standby, and the URL must lead to the primary", ErrReadOnly)
 	}
 	return s, err
 }

@@ -17,6 +17,9 @@ export const session = new Store<Session>({ state: "unknown" });
 /** Since when the hub has not answered; undefined: it answers. */
 export const awaySince = new Store<Date | undefined>(undefined);
 
+/** Why the hub answers no calls, or what is wrong with a hub that does. */
+export const hubWarning = new Store("");
+
 const keyItem = "waterwheel-key";
 
 /** Sends the page's half of the session's secret, and notes whether the hub answers. */
@@ -30,7 +33,10 @@ const send: typeof fetch = async (input, init) => {
     awaySince.set(awaySince.value ?? new Date());
     throw new ConnectError("The hub does not answer. If you asked for a change, check whether it was made.", Code.Unavailable);
   }
-  awaySince.set(undefined);
+  const unavailable = response.headers.get("Waterwheel-Unavailable");
+  awaySince.set(unavailable ? (awaySince.value ?? new Date()) : undefined);
+  if (unavailable) hubWarning.set(messageOf(unavailable));
+  else if (response.ok) hubWarning.set(response.headers.get("Waterwheel-Warning") ?? "");
   if (response.status === 401 && session.value.state === "in") session.set({ state: "out", why: "Your session has ended." });
   return response;
 };

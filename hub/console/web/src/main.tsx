@@ -1,6 +1,6 @@
 import { render } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
-import { api, awaySince, may, messageOf, session, signIn, signOut } from "./api";
+import { api, awaySince, hubWarning, may, messageOf, session, signIn, signOut } from "./api";
 import { caller } from "./format";
 import type { WhoAmIResponse } from "./gen/waterwheel/admin/v1/access_pb";
 import { useLoad } from "./live";
@@ -58,6 +58,7 @@ function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
 function Shell({ me }: { me: WhoAmIResponse }) {
   const { pathname } = useAddress();
   const away = useStore(awaySince);
+  const warning = useStore(hubWarning);
   const dark = useStore(theme) === "dark";
   const [moreShown, setMoreShown] = useState(false); // on a phone
   useEffect(() => {
@@ -113,6 +114,11 @@ function Shell({ me }: { me: WhoAmIResponse }) {
           <Notice tone="warn">
             <strong>The hub has not answered since {away.toLocaleTimeString()}.</strong> This page may be out of date, and tries again. Jobs
             do not need the hub to run.
+          </Notice>
+        )}
+        {warning && (
+          <Notice tone="bad">
+            <Sentence text={warning} />
           </Notice>
         )}
         <Page key={pathname.replace(/\/(logs|versions|snapshots)$/, "")} path={pathname} me={me} />
