@@ -150,6 +150,10 @@ metrics:
     enabled: false
     interval: 30s
     labels: {}
+  # A PrometheusRule with an alert for an agent that is not connected.
+  alerts:
+    enabled: false
+    labels: {}
 
 resources:
   requests: {cpu: 50m, memory: 128Mi}

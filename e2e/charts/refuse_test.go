@@ -92,6 +92,7 @@ func TestRefusals(t *testing.T) {
 			"adminAddress=hub:0":            `adminAddress: "hub:0": the port must be 1 to 65535`,
 			"persistence.size=big":          `persistence.size: "big": must be a size such as 5Gi`,
 		}},
+		{"agent", map[string]string{"metrics.alerts.enabled=true": "metrics.alerts.enabled: needs metrics.enabled"}},
 		{"hub", map[string]string{ // what the hub would refuse at its start, and then be away; or what would do nothing
 			"certificateLife=30s":                                   "certificateLife: 30s: must be 1m to 720h",
 			"extraNames[0]=hub.example.org:7443":                    `extraNames[0]: "hub.example.org:7443": must be a DNS name or an IP address`,

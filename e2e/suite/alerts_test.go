@@ -23,15 +23,21 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/source"
 )
 
-const hubChart = "../../charts/waterwheel-hub"
+const (
+	hubChart    = "../../charts/waterwheel-hub"
+	agentChart  = "../../charts/waterwheel-agent"
+	chartValues = "../charts/testdata/"
+)
 
-// renderSpec reads the spec of an object of the hub's chart.
-func renderSpec(t *testing.T, template string, spec any) {
+// renderSpec reads the spec of an object of a chart.
+func renderSpec(t *testing.T, chart, template string, spec any, flags ...string) {
 	t.Helper()
 	helm, err := source.Tool(t.Context(), "../..", "helm", "helm")
 	framework.Must(t, err)
-	cmd := exec.CommandContext(t.Context(), helm, "template", "hub", hubChart, "--show-only", "templates/"+template,
-		"--api-versions", "monitoring.coreos.com/v1", "--set", "metrics.enabled=true,metrics.alerts.enabled=true,metrics.serviceMonitor.enabled=true")
+	cmd := exec.CommandContext(t.Context(), helm, append([]string{
+		"template", "hub", chart, "--show-only", "templates/" + template, "--api-versions", "monitoring.coreos.com/v1",
+		"--set", "metrics.enabled=true,metrics.alerts.enabled=true,metrics.serviceMonitor.enabled=true",
+	}, flags...)...)
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
 	framework.Must(t, err)
@@ -40,30 +46,49 @@ func renderSpec(t *testing.T, template string, spec any) {
 	framework.Must(t, yaml.UnmarshalStrict(object.Spec, spec))
 }
 
-// startPrometheus scrapes the hub as the chart's ServiceMonitor says, and returns the URL of its API. The chart's alerts fire at
-// once here; TestAlertsOverTime has their durations.
+func hubRules(t *testing.T, flags ...string) (rules json.RawMessage) {
+	t.Helper()
+	renderSpec(t, hubChart, "alerts.yaml", &rules, flags...)
+	return rules
+}
+
+func agentRules(t *testing.T) (rules json.RawMessage) {
+	t.Helper()
+	renderSpec(t, agentChart, "alerts.yaml", &rules, "-f", chartValues+"agent/minimal.yaml", "--namespace", "waterwheel-agent")
+	return rules
+}
+
+// startPrometheus scrapes the hub as the chart's ServiceMonitor says, and returns the URL of its API.
 func startPrometheus(t *testing.T, env *framework.Env) string {
 	t.Helper()
 	var dev struct{ Hub struct{ Metrics string } }
 	framework.Must(t, env.Client.JSON(t.Context(), &dev, "dev", "status", "--dir", filepath.Dir(env.Client.Config)))
-	var rules json.RawMessage
-	renderSpec(t, "alerts.yaml", &rules)
-	var monitor struct { // any other field, such as honorLabels, fails the test until the configuration below has it
+	var monitor struct { // any other field, such as honorLabels, fails the test until the configuration of scrape has it
 		Endpoints []struct{ Port, Interval string }
 		Selector  any
 	}
-	renderSpec(t, "servicemonitor.yaml", &monitor)
-	dir, address := t.TempDir(), framework.FreeAddress(t, "127.0.0.1")
-	framework.Must(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), regexp.MustCompile(`"for":"\w+",`).ReplaceAll(rules, nil), 0o600))
-	framework.Must(t, os.WriteFile(filepath.Join(dir, "prometheus.yml"), fmt.Appendf(nil, `
+	renderSpec(t, hubChart, "servicemonitor.yaml", &monitor)
+	return scrape(t, hubRules(t), "hub", dev.Hub.Metrics)
+}
+
+// scrape starts a Prometheus for the pods of a Service, and returns the URL of its API. Alerts fire at once here;
+// TestAlertsOverTime has their durations.
+func scrape(t *testing.T, rules json.RawMessage, service string, targets ...string) string {
+	t.Helper()
+	config := `
 global: {scrape_interval: 3s, evaluation_interval: 3s}
 rule_files: [rules.yaml]
 scrape_configs:
-- job_name: serviceMonitor/waterwheel/hub/0
-  static_configs:
+- job_name: serviceMonitor/waterwheel/` + service + `/0
+  static_configs:`
+	for i, target := range targets {
+		config += fmt.Sprintf(`
   - targets: [%q]
-    labels: {job: hub, service: hub, namespace: waterwheel, pod: hub-0, container: hub, endpoint: %q}
-`, dev.Hub.Metrics, monitor.Endpoints[0].Port), 0o600))
+    labels: {job: %s, service: %[2]s, namespace: waterwheel, pod: %[2]s-%d, container: %[2]s, endpoint: metrics}`, target, service, i)
+	}
+	dir, address := t.TempDir(), framework.FreeAddress(t, "127.0.0.1")
+	framework.Must(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), regexp.MustCompile(`"for":"\w+",`).ReplaceAll(rules, nil), 0o600))
+	framework.Must(t, os.WriteFile(filepath.Join(dir, "prometheus.yml"), []byte(config), 0o600))
 	cmd := exec.CommandContext(t.Context(), "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data", "--log.level=warn", "--web.listen-address="+address)
 	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = dir, t.Output(), &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	framework.Must(t, cmd.Start())
@@ -153,14 +178,18 @@ func checkDashboard(t *testing.T, api string, job *framework.Job) {
 
 func TestAlertsOverTime(t *testing.T) {
 	t.Parallel()
-	var rules json.RawMessage
-	renderSpec(t, "alerts.yaml", &rules)
-	cases, err := os.ReadFile("testdata/alerts.yaml")
-	framework.Must(t, err)
 	dir := t.TempDir()
-	framework.Must(t, os.WriteFile(filepath.Join(dir, "rules.yaml"), rules, 0o600))
-	framework.Must(t, os.WriteFile(filepath.Join(dir, "cases.yaml"), cases, 0o600))
-	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", filepath.Join(dir, "cases.yaml")).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
+	for name, rules := range map[string]json.RawMessage{
+		"hub.yaml": hubRules(t), "replicas.yaml": hubRules(t, "-f", chartValues+"hub/replicas.yaml"), "agent.yaml": agentRules(t),
+	} {
+		framework.Must(t, os.WriteFile(filepath.Join(dir, name), rules, 0o600))
+	}
+	for _, name := range []string{"alerts.yaml", "alerts-replicas.yaml"} {
+		cases, err := os.ReadFile(filepath.Join("testdata", name))
+		framework.Must(t, err)
+		framework.Must(t, os.WriteFile(filepath.Join(dir, name), cases, 0o600))
+		if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", filepath.Join(dir, name)).CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", name, err, out)
+		}
 	}
 }

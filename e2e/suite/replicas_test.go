@@ -193,17 +193,18 @@ func waitRecover(t *testing.T, env *framework.Env, words ...string) {
 	})
 }
 
+func suspendedJob(name, cluster string) string {
+	return fmt.Sprintf(`{"apiVersion":"waterwheel.dev/v1","kind":"Job","metadata":{"name":%q},
+			"spec":{"cluster":%q,"flinkVersion":"2.3","state":"suspended","jar":{"uri":"local:///opt/flink/usrlib/never-started.jar"}}}`, name, cluster)
+}
+
 func TestReplicasSayThatTheDatabaseLostCommits(t *testing.T) {
 	env, server := setup(t), postgres.Start(t)
 	url, away, present := newDatabase(t, server), env.Clusters[0], env.Clusters[1]
 	replicas := host.MoveHubToDatabase(t, env, url)
 	leaderOf(t, replicas)
-	suspended := func(name, cluster string) string {
-		return fmt.Sprintf(`{"apiVersion":"waterwheel.dev/v1","kind":"Job","metadata":{"name":%q},
-			"spec":{"cluster":%q,"flinkVersion":"2.3","state":"suspended","jar":{"uri":"local:///opt/flink/usrlib/never-started.jar"}}}`, name, cluster)
-	}
 	deliver := func(name, cluster string) {
-		env.RunWith(t, suspended(name, cluster), "apply", "-f", "-", "--wait")
+		env.RunWith(t, suspendedJob(name, cluster), "apply", "-f", "-", "--wait")
 	}
 
 	// No replica survives, so only an agent can tell.
@@ -220,7 +221,7 @@ func TestReplicasSayThatTheDatabaseLostCommits(t *testing.T) {
 		r.Start(t)
 	}
 	waitRecover(t, env, "cluster/"+away+": unconfirmed", "an agent had newer ones", "revoked tokens and admins work again")
-	env.RunFails(t, "recover skip "+away, suspended("twice", present), "apply", "-f", "-")
+	env.RunFails(t, "recover skip "+away, suspendedJob("twice", present), "apply", "-f", "-")
 	thaw()
 	waitRecover(t, env, "Nothing to settle")
 	env.Run(t, "get", "job", "twice")

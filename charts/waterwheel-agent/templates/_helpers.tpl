@@ -191,6 +191,9 @@ flink.images: 1.20 without quotes is the number 1.2; write "1.20"
 {{- if and (dig "serviceMonitor" "enabled" false .Values.metrics) (not .Values.metrics.enabled) }}
 metrics.serviceMonitor.enabled: needs metrics.enabled
 {{- end }}
+{{- if and (dig "alerts" "enabled" false .Values.metrics) (not .Values.metrics.enabled) }}
+metrics.alerts.enabled: needs metrics.enabled
+{{- end }}
 {{- range $key := list "hubCIDRs" "apiServerCIDRs" }}
 {{- range $i, $value := index $.Values.networkPolicy $key }}
 {{- if not (regexMatch "^[0-9a-fA-F.:]+/[0-9]{1,3}$" $value) }}

@@ -79,7 +79,44 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: The hub was restored or has lost changes; see waterwheel recover
-        {{- if ($.Values.database).secret }}
+        - alert: WaterwheelUnclearJobs
+          expr: waterwheel_hub_unclear_jobs > 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ "The hub has lost changes, and a person must settle {{ $value }} of its jobs; see waterwheel recover" | quote }}
+        - alert: WaterwheelAgentHandshakesFail
+          # Strangers fail too, so it needs a cluster that is missing.
+          expr: |-
+            increase(waterwheel_hub_failed_handshakes_total{cause!="other"}[5m]) > 0
+              and on (namespace, job) waterwheel_cluster_connected == 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ `A cluster is not connected, and {{ if eq $labels.cause "hub_not_trusted" }}a caller refuses the hub's certificate{{ else }}the hub refuses a caller's certificate{{ end }}; run waterwheel-agent doctor in that cluster` | quote }}
+        {{- if not ($.Values.database).secret }}
+        - alert: WaterwheelDiskAlmostFull
+          expr: waterwheel_hub_store_free_bytes < waterwheel_hub_store_low_free_bytes
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ "The hub's disk is almost full ({{ $value | humanize1024 }}B free); enlarge its volume before it refuses changes" | quote }}
+        - alert: WaterwheelDiskFull
+          # The disk can be full between two scrapes, as during a backup.
+          expr: |-
+            waterwheel_hub_store_free_bytes < waterwheel_hub_store_min_free_bytes
+              or increase(waterwheel_hub_store_writes_refused_total[5m]) > 0
+          labels: {severity: critical}
+          annotations:
+            summary: The hub refuses changes because its disk is full; enlarge its volume, or delete other files on it
+        {{- else }}
+        - alert: WaterwheelDatabaseDown
+          # The cause is no label, so that its change does not begin the wait again.
+          expr: waterwheel_hub_database_up == 0
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: {{ include "hub.databaseAlert" $ | quote }}
         - alert: WaterwheelNoLeader
           expr: max by (namespace) (waterwheel_hub_leader) == 0
           for: 1m
@@ -97,4 +134,15 @@ spec:
         {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- define "hub.databaseAlert" -}}
+{{ `A replica of the hub cannot use its database` -}}
+{{ `{{ range printf "waterwheel_hub_database_error{instance=%q}" $labels.instance | query }}` -}}
+{{ `{{ if eq .Labels.cause "read_only" }}, which is read-only: turn off default_transaction_read_only, or let the URL lead to the primary` -}}
+{{ `{{ else if eq .Labels.cause "no_standby" }}, which waits for a synchronous standby: start the standby, or name another` -}}
+{{ `{{ else if eq .Labels.cause "no_commit" }}, which does not commit: check its disk, locks and privileges` -}}
+{{ `{{ else if eq .Labels.cause "empty" }}, which holds no hub: check the URL` -}}
+{{ `{{ else }}, which it cannot reach: check the database and the network` -}}
+{{ `{{ end }}{{ end }}; see the replica's log` -}}
 {{- end }}

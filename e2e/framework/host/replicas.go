@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -82,8 +83,9 @@ func balance(t *testing.T, address string, to []string) {
 	}()
 }
 
-func (r *Replica) command(t *testing.T, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(t.Context(), filepath.Join(r.bin, "waterwheel-hub"), append(args, "--config", r.Config)...)
+func (r *Replica) command(t *testing.T, wrapper []string, args ...string) *exec.Cmd {
+	line := slices.Concat(wrapper, []string{filepath.Join(r.bin, "waterwheel-hub")}, args, []string{"--config", r.Config})
+	cmd := exec.CommandContext(t.Context(), line[0], line[1:]...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return cmd
 }
@@ -91,7 +93,7 @@ func (r *Replica) command(t *testing.T, args ...string) *exec.Cmd {
 // Run runs a command of waterwheel-hub that must succeed, with the replica's configuration.
 func (r *Replica) Run(t *testing.T, args ...string) string {
 	t.Helper()
-	out, err := r.command(t, args...).CombinedOutput()
+	out, err := r.command(t, nil, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("waterwheel-hub %s: %v\n%s", args[0], err, out)
 	}
@@ -101,10 +103,18 @@ func (r *Replica) Run(t *testing.T, args ...string) string {
 // Start returns when the replica has loaded the store.
 func (r *Replica) Start(t *testing.T) {
 	t.Helper()
-	log, err := os.OpenFile(strings.TrimSuffix(r.Config, "yaml")+"log", os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	r.startIn(t, nil)
+}
+
+func (r *Replica) logFile() string { return strings.TrimSuffix(r.Config, "yaml") + "log" }
+
+// startIn has a command run the program.
+func (r *Replica) startIn(t *testing.T, wrapper []string) {
+	t.Helper()
+	log, err := os.OpenFile(r.logFile(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	framework.Must(t, err)
 	defer log.Close()
-	r.process = r.command(t)
+	r.process = r.command(t, wrapper)
 	r.process.Stderr = log
 	framework.Must(t, r.process.Start())
 	framework.Eventually(t, "a ready replica", func(ctx context.Context) error {

@@ -61,7 +61,7 @@ func StartAt(t *testing.T, host string) *Server {
 	if out, err := initdb.CombinedOutput(); err != nil {
 		t.Fatalf("initdb: %v\n%s", err, out)
 	}
-	framework.Must(t, os.WriteFile(filepath.Join(dir, "data", "pg_hba.conf"), []byte("host all all all scram-sha-256\n"), 0o600))
+	framework.Must(t, os.WriteFile(filepath.Join(dir, "data", "pg_hba.conf"), []byte("host all,replication all all scram-sha-256\n"), 0o600))
 	s.run(t)
 	return s
 }

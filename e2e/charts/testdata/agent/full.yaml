@@ -50,7 +50,7 @@ podTemplate:
     spec:
       tolerations: [{key: flink, operator: Exists}]
       containers: [{name: taskmanager, env: [{name: TZ, value: UTC}]}]
-metrics: {enabled: true, serviceMonitor: {enabled: true, labels: {release: prometheus, app.kubernetes.io/part-of: platform}}}
+metrics: {enabled: true, serviceMonitor: {enabled: true, labels: {release: prometheus, app.kubernetes.io/part-of: platform}}, alerts: {enabled: true}}
 networkPolicy:
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   hubCIDRs: [2001:db8::7/128]
