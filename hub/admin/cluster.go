@@ -103,7 +103,7 @@ func (s *service) GetCluster(ctx context.Context, req *adminv1.GetClusterRequest
 
 	resp := adminv1.GetClusterResponse_builder{Cluster: s.showClusterTo(callerIn(ctx), &view, c)}
 	if req.GetEvents() {
-		resp.Events = clusterEvents(callerIn(ctx), &view, c)
+		resp.Events = clusterEvents(callerIn(ctx), &view, c, resp.Cluster)
 	}
 
 	return resp.Build(), nil

@@ -14,7 +14,7 @@ import (
 const maxClusterMoves = 50
 
 // clusterEvents is what happened to a cluster, and to those of its jobs that the caller may see, newest first.
-func clusterEvents(caller access.Principal, view *store.View, c store.Cluster) []*adminv1.ClusterEvent {
+func clusterEvents(caller access.Principal, view *store.View, c store.Cluster, now *adminv1.Cluster) []*adminv1.ClusterEvent {
 	var events []*adminv1.ClusterEvent
 	add := func(kind string, at time.Time, by string) {
 		if !at.IsZero() {
@@ -25,6 +25,9 @@ func clusterEvents(caller access.Principal, view *store.View, c store.Cluster) [
 	add("Joined", c.JoinedAt, "")
 	for _, e := range c.Events {
 		add(string(e.Kind), e.At, e.By)
+	}
+	if c.State == store.ClusterJoined && !now.GetConnected() && c.SilentSince.IsZero() { // a short silence is not saved
+		add(string(store.ClusterWasLost), moment(now.GetLastSeen()), "")
 	}
 	for _, m := range newestMovesOf(caller, view, c.UID) {
 		shown := showMove(view, m.move)

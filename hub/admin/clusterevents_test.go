@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
 func TestTheEventsOfAClusterHaveNoJobOfAnotherTenant(t *testing.T) {
@@ -49,14 +50,14 @@ func TestTheEventsOfAClusterHaveNoJobOfAnotherTenant(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	view := s.View()
+	view, connected := s.View(), adminv1.Cluster_builder{Connected: true}.Build()
 	for scope, want := range map[string][]string{
 		"acme":     {"Lost", "Move acme clicks", "Joined", "Invited"},
 		"globex":   {"Move globex orders failover", "Lost", "Joined", "Invited"},
 		access.Hub: {"Move globex orders failover", "Lost", "Move acme clicks", "Joined", "Invited"},
 	} {
 		var got []string
-		for _, e := range clusterEvents(access.Principal{Grants: []access.Grant{{Role: access.Viewer, Scope: scope}}}, &view, shared) {
+		for _, e := range clusterEvents(access.Principal{Grants: []access.Grant{{Role: access.Viewer, Scope: scope}}}, &view, shared, connected) {
 			line := strings.TrimSpace(e.GetKind() + " " + e.GetTenant() + " " + e.GetJob())
 			if e.GetMove().GetFailover() {
 				line += " failover"

@@ -33,6 +33,16 @@ export function lag(f?: Figures): string {
   return (f.lagAtLeast ? "≥ " : "") + (lagSeconds(f) >= 0 ? span(f.lagSeconds) : `${count(f.lag)} records`);
 }
 
+/** In the browser's time zone, as the charts are. It has the date only if that is not today's. */
+export function localTime(date: Date): string {
+  const today = date.toDateString() === new Date().toDateString();
+  return date.toLocaleString([], { dateStyle: today ? undefined : "medium", timeStyle: "medium", hourCycle: "h23" });
+}
+
+/** Gives the times in one of the hub's sentences, which are in UTC, in the browser's time zone. */
+export const withLocalTimes = (text: string) =>
+  text.replace(/\b(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)Z/g, (_, day, time) => localTime(new Date(`${day}T${time}Z`)));
+
 export const caller = (name: string) => name.replace(/^spiffe:\/\/[^/]+\//, "");
 
 /** NotApplied → Not applied */

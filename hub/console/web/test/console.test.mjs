@@ -273,6 +273,7 @@ scenario("a lost cluster is on its page and on its jobs, and a failover warns of
   await accessible(page, "cluster");
   await world.do("leave ap-2");
   await page.locator(".head .badge.warn", { hasText: "Not connected" }).waitFor();
+  await page.locator(".events li", { hasText: "Its agent went silent" }).waitFor();
   await accessible(page, "cluster-lost");
   await click(page, "button", "Fail over");
   await page.getByLabel("To cluster").selectOption("eu-1");

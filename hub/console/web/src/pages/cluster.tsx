@@ -119,7 +119,8 @@ function ClusterJobs({ name }: { name: string }) {
 }
 
 function memoryFacts({ memoryTotal: total, memoryUsed: used, largestProcess }: Cluster): [string, ComponentChildren][] {
-  if (total <= 0) return [["Memory", used > 0 ? `${bytes(used)} in use, no limit` : "Not known, or shared with other tenants"]];
+  const hidden = may("viewer", "*") ? "Not reported" : "Not reported, or shared with other tenants";
+  if (total <= 0) return [["Memory", used > 0 ? `${bytes(used)} in use, no limit` : hidden]];
   return [
     [
       "Memory",

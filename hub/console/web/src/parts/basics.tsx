@@ -3,7 +3,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../api";
-import { secondsOf, span, unknown } from "../format";
+import { secondsOf, span, unknown, withLocalTimes } from "../format";
 import type { Loaded } from "../live";
 import { clusterPath } from "../route";
 import { Store, useStore } from "../store";
@@ -18,7 +18,7 @@ export function Badge({ tone, children }: Parent & { tone: Tone }) {
 
 /** One of the hub's own sentences, whose commands stand between backticks. Never give it a text that can quote a job. */
 export function Sentence({ text }: { text: string }) {
-  return <>{text.split("`").map((part, i) => (i % 2 ? <code key={part}>{part}</code> : part))}</>;
+  return <>{text.split("`").map((part, i) => (i % 2 ? <code key={part}>{part}</code> : withLocalTimes(part)))}</>;
 }
 
 export function Notice({ tone, children }: Parent & { tone: Tone }) {

@@ -13,15 +13,17 @@ export interface Props {
   step: number;
   marks: { at: number; label: string }[];
   format: (value: number) => string;
-  /** The values count events in each step: they are bars, and the caption has their sum. */
-  events?: boolean;
+  /** The value beside the title. A negative one is not known. */
+  caption: number;
+  /** The values count events in each step. */
+  bars?: boolean;
   /** The axis goes at least up to this. Default 1. */
   least?: number;
   /** The values are bytes, so the axis has steps of powers of two. */
   binary?: boolean;
 }
 
-const height = 140;
+const height = 130;
 const wholeSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
 const binarySteps = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const clock = (seconds: number) =>
@@ -61,12 +63,6 @@ function drawMarks(u: uPlot, marks: Props["marks"], colour: string) {
   ctx.restore();
 }
 
-function captionValue({ points, step, events }: Props): number {
-  if (events) return points.reduce((sum, [, value]) => (value < 0 ? sum : Math.max(sum, 0) + value), -1);
-  const [at, value] = points.at(-1) ?? [0, -1];
-  return Date.now() / 1000 - at > 2.5 * step ? -1 : value; // an old value is not shown as the present one
-}
-
 export function Chart(props: Props) {
   const host = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
@@ -79,11 +75,11 @@ export function Chart(props: Props) {
     if (!element) return;
     const [line, text, grid, mark] = dark ? ["#4cc9de", "#9aa8b8", "#242e3a", "#c4a7ff"] : ["#0b7285", "#566373", "#e9edf2", "#6d3fc9"];
     const axis = { stroke: text, font: "11px system-ui, sans-serif", grid: { stroke: grid, width: 1 }, ticks: { show: false } };
-    const { events, binary, least = 1 } = latest.current;
-    const series: uPlot.Series = events
+    const { bars, binary, least = 1 } = latest.current;
+    const series: uPlot.Series = bars
       ? { fill: dark ? "#f2b955" : "#c77700", paths: uPlot.paths.bars?.({ size: [0.7, 14] }), points: { show: false } }
       : { stroke: line, fill: `${line}1f`, width: 2, points: { size: 4, fill: line } };
-    const incrs = events ? wholeSteps : binary ? binarySteps : undefined;
+    const incrs = bars ? wholeSteps : binary ? binarySteps : undefined;
     const u = new uPlot(
       {
         width: element.clientWidth,
@@ -105,7 +101,7 @@ export function Chart(props: Props) {
             incrs: [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800],
             values: (_, ticks) => ticks.map(clock),
           },
-          { ...axis, ...(incrs && { incrs }), size: 58, values: (_, ticks) => ticks.map(latest.current.format) },
+          { ...axis, ...(incrs && { incrs }), space: 22, size: 58, values: (_, ticks) => ticks.map(latest.current.format) },
         ],
         series: [{}, series],
         hooks: {
@@ -130,11 +126,10 @@ export function Chart(props: Props) {
     };
   }, [dark]);
   useEffect(() => plot.current?.setData(columns(props)), [props]);
-  const last = captionValue(props);
   return (
     <figure>
       <figcaption>
-        <span class="muted">{props.title}</span> <strong>{pointed || (last < 0 ? unknown : props.format(last))}</strong>
+        <span class="muted">{props.title}</span> <strong>{pointed || (props.caption < 0 ? unknown : props.format(props.caption))}</strong>
       </figcaption>
       <div ref={host} />
     </figure>

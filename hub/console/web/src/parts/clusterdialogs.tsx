@@ -83,7 +83,7 @@ function SignsOfLife({ cluster, moves }: { cluster: string; moves: PlannedMove[]
         <strong>
           {cluster} is not down: {running.length === 1 ? `${running[0]?.name} still runs` : `${running.length} jobs still run`} there.
         </strong>{" "}
-        A failover interrupts work that is going on, and rows can repeat.
+        A failover interrupts work that is going on, and repeats what was done since the last snapshot.
         {withoutFence.length > 0 && ` ${plural(withoutFence.length, "job")} without a fence would run in both clusters.`}
       </Notice>
     );

@@ -14,29 +14,35 @@ const restartsOf = (f: Figures) => (f.restarts < 0 && f.newRestarts === 0 ? -1 :
 /** Before its first checkpoint Flink reports a size and a duration of 0. */
 const ofCheckpoint = (f: Figures, value: number) => (f.checkpointBytes <= 0 && f.checkpointTook <= 0 ? -1 : value);
 
-function chartsOf(past: Figures[], now?: Figures): Omit<ChartProps, "marks" | "step">[] {
-  const all = now && secondsOf(now.at) > secondsOf(past.at(-1)?.at) ? [...past, now] : past;
-  const points = (value: (f: Figures) => number, of = all) => of.map((f): [number, number] => [secondsOf(f.at), value(f)]);
-  if (all.length === 0) return [];
+/** The charts that have something to show. A point stands at the end of its span, so never before the edit that caused it. */
+function chartsOf(past: Figures[], step: number, now?: Figures): Omit<ChartProps, "marks">[] {
+  const pointsOf = (value: (f: Figures) => number) =>
+    past.map((f): [number, number] => [Math.max(secondsOf(f.at) + 1, Math.min(secondsOf(f.at) + step, Date.now() / 1000)), value(f)]);
+  const gauge = (title: string, value: (f: Figures) => number, format: (n: number) => string) => ({
+    title,
+    format,
+    step,
+    points: pointsOf(value),
+    caption: now ? value(now) : -1,
+  });
+  const restarts = past.reduce((sum, f) => sum + f.newRestarts, 0);
   return [
-    { title: "Records per second", points: points((f) => f.records), format: count },
-    all.some((f) => f.lagSeconds > 0)
-      ? { title: "Lag", points: points(lagSeconds), format: span }
-      : { title: "Lag in records", points: points((f) => f.lag), format: count },
-    { title: "Restarts", points: points(restartsOf, past), format: count, events: true, least: 2 },
-    { title: "Checkpoint duration", points: points((f) => ofCheckpoint(f, f.checkpointTook)), format: duration, least: 0.01 },
-    { title: "Checkpoint size", points: points((f) => ofCheckpoint(f, f.checkpointBytes)), format: bytes, binary: true },
-    { title: "Busiest task", points: points((f) => f.busy), format: percent },
-    { title: "Fullest heap", points: points((f) => f.heap), format: percent },
-    { title: "Back pressure", points: points((f) => f.backPressure), format: percent },
-  ];
+    gauge("Records per second", (f) => f.records, count),
+    past.some((f) => f.lagSeconds > 0) ? gauge("Lag", lagSeconds, span) : gauge("Lag in records", (f) => f.lag, count),
+    { ...gauge("Restarts", restartsOf, count), caption: restarts, bars: true, least: 2 },
+    { ...gauge("Checkpoint duration", (f) => ofCheckpoint(f, f.checkpointTook), duration), least: 0.01 },
+    { ...gauge("Checkpoint size", (f) => ofCheckpoint(f, f.checkpointBytes), bytes), binary: true },
+    gauge("Busiest task", (f) => f.busy, percent),
+    gauge("Back pressure", (f) => f.backPressure, percent),
+    gauge("Fullest heap", (f) => f.heap, percent),
+  ].filter((chart) => chart.points.some(([, value]) => value >= 0));
 }
 
 export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] }) {
   const [range, setRange] = useState<"hour" | "day">("hour");
   const figures = useLoad([], (call) => api.jobs.getJobFigures(idOf(job), call), { every: 10 });
   const code = useLoad([], () => import("./chart"));
-  const charts = chartsOf(figures.data?.[range] ?? [], job.status?.figures);
+  const charts = chartsOf(figures.data?.[range] ?? [], range === "hour" ? 60 : 600, job.status?.figures);
   const ranges = (["hour", "day"] as const).map((r) => (
     <button type="button" class="small" key={r} aria-pressed={range === r} onClick={() => setRange(r)}>
       Last {r}
@@ -53,7 +59,7 @@ export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] })
           ) : (
             <div class="charts">
               {charts.map((chart) => (
-                <Chart key={chart.title} marks={marks} step={range === "hour" ? 60 : 600} {...chart} />
+                <Chart key={chart.title} marks={marks} {...chart} />
               ))}
             </div>
           )

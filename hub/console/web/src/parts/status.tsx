@@ -1,4 +1,4 @@
-import { secondsOf, span, unknown, words } from "../format";
+import { secondsOf, span, unknown, withLocalTimes, words } from "../format";
 import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
 import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
 import { Badge, Sentence, type Tone } from "./basics";
@@ -19,7 +19,7 @@ export function toneOf({ status }: Job): Tone {
 }
 
 /** It is drawn as plain text: the fallback can quote the job. */
-export const headlineOf = ({ status }: Job) => status?.summary?.headline || (status?.summary?.message ?? "");
+export const headlineOf = ({ status }: Job) => withLocalTimes(status?.summary?.headline ?? "") || (status?.summary?.message ?? "");
 
 /** "Fenced" is only the job that a failover has stopped. */
 export function FenceBadge({ on }: { on?: boolean }) {

@@ -1,4 +1,4 @@
-import { caller, secondsOf, span } from "../format";
+import { caller, localTime, secondsOf, span } from "../format";
 import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
 import { Remedies } from "./actions";
 import { Ago, ClusterLink, Notice, Sentence } from "./basics";
@@ -44,7 +44,7 @@ export function Referral({ job }: { job: Job }) {
 
 function Freshness({ job }: { job: Job }) {
   const { asOf, freshness } = job.status ?? {};
-  if (freshness === "live") return <span class="muted">live</span>;
+  if (freshness === "live") return <span class="muted live">live</span>;
   if (!asOf) return <span class="muted">no report yet</span>;
   return (
     <span class="muted">
@@ -97,7 +97,7 @@ export function MoveRoute({ move }: { move: Move }) {
 function RepeatedWork({ job, move }: { job: Job; move: Move }) {
   if (job.spec?.upgradeMode === "stateless") return <>It starts without state, so rows can repeat or be missing.</>;
   const since = move.snapshotAt
-    ? `its snapshot of ${new Date(secondsOf(move.snapshotAt) * 1000).toLocaleTimeString()}`
+    ? `its snapshot of ${localTime(new Date(secondsOf(move.snapshotAt) * 1000))}`
     : "its last snapshot";
   return <>It repeats its work since {since}, so rows can repeat in sinks without transactions.</>;
 }
