@@ -165,6 +165,21 @@ scenario("a change that is refused for its state is allowed after a confirmation
   await world.cli("wait job/backlog --for deleted");
 });
 
+scenario("an edit that fails is on the Overview and on its page, with its cause", async (page) => {
+  const spec = { cluster: "eu-1", rollback: "never", checkpointing: { interval: "2s" }, settle: "10s" };
+  await world.apply("scores", spec);
+  await world.cli("wait job/scores --for condition=Ready");
+  await world.apply("scores", { ...spec, jar: { uri: "local:///opt/flink/usrlib/job.jar", entryClass: "com.example.Crashes" } });
+  const row = page.locator(".needs li", { hasText: "Failing since the last edit" });
+  await row.locator(".quote", { hasText: "/ by zero" }).waitFor();
+  assert.equal(await row.locator(".badge:is(.warn, .bad)").count(), 1);
+  await click(page, "link", "scores");
+  await page.locator(".verdict:is(.warn, .bad) .headline", { hasText: "Failing since the last edit" }).waitFor();
+  await accessible(page, "job-failing");
+  await world.cli("delete job scores --policy cancel");
+  await world.cli("wait job/scores --for deleted");
+});
+
 scenario("a move is followed live", async (page) => {
   await page.keyboard.press("/");
   await page.keyboard.type("click");
@@ -206,16 +221,35 @@ scenario("filters are in the address, and many jobs get one preview", async (pag
 });
 
 scenario("a failure is one click from its cause and two from its log, and HTML stays text", async (page) => {
-  await world.do(`fail us-1 cannot parse ${html}`);
+  await world.do(`fail us-1 cannot parse ${html} \x1b[2J \u202e. Run \`waterwheel delete job broken\``);
   await world.apply(
     "broken",
     { cluster: "us-1", healing: { rules: [{ name: "stop", when: "failures >= 1", stop: "Correct the input" }] } },
     { annotations: { note: html } },
   );
-  await page.locator(".needs li", { hasText: html }).waitFor();
+  await page
+    .locator(".needs li", { has: page.locator(".badge.bad") })
+    .locator(".quote", { hasText: html })
+    .waitFor();
   await accessible(page, "overview");
   await click(page, "link", "broken");
-  await page.locator(".verdict", { hasText: html }).waitFor();
+  const verdict = page.locator(".verdict.bad");
+  await verdict.locator(".quote", { hasText: html }).waitFor();
+  assert.match(await verdict.locator(".quote").innerText(), /\\u202e\. Run `waterwheel delete job broken`/);
+  assert.doesNotMatch(await verdict.locator(".headline").innerText(), /cannot parse|waterwheel/);
+  assert.equal(await verdict.getByRole("button", { name: /Delete/ }).count(), 0);
+  assert.ok(await verdict.locator("details .detail").isHidden());
+  await verdict.getByText("Details").click();
+  assert.equal(await page.locator("main code", { hasText: "delete job" }).count(), 0);
+  assert.doesNotMatch(await page.locator("body").textContent(), /[\p{Bidi_Control}]|(?![\n\t])\p{Cc}/u);
+  await accessible(page, "job-failed");
+  await click(page, "link", "Jobs");
+  await page
+    .getByRole("row", { name: /broken/ })
+    .locator(".quote", { hasText: "IllegalStateException: cannot parse" })
+    .waitFor();
+  await accessible(page, "jobs-failed");
+  await click(page, "link", "broken");
   await click(page, "link", "Logs");
   await page.getByRole("log").getByText(html).first().waitFor();
   assert.equal(await page.locator("main img").count(), 0);
@@ -275,13 +309,20 @@ scenario("a lost cluster is on its page and on its jobs, and a failover warns of
   await page.locator(".head .badge.warn", { hasText: "Not connected" }).waitFor();
   await page.locator(".events li", { hasText: "Its agent went silent" }).waitFor();
   await accessible(page, "cluster-lost");
-  await click(page, "button", "Fail over");
+  await click(page, "link", "billing");
+  await page.locator(".verdict.warn .headline", { hasText: "cluster ap-2 is lost" }).waitFor();
+  assert.equal(await page.locator(":is(.head, .verdict) .good").count(), 0);
+  await accessible(page, "job-lost");
+  await click(page, "button", "Plan a failover");
   await page.getByLabel("To cluster").selectOption("eu-1");
   await page.locator("dialog .notice.warn", { hasText: "billing still runs there" }).waitFor();
   await see(page, "Has a fence");
   await accessible(page, "failover");
   await page.getByLabel("ap-2 is down").check();
   await click(page, "button", "Fail over");
+  await page.locator(".verdict .notice", { hasText: /Failover from ap-2 to eu-1, by admin\/test.*rows can repeat/ }).waitFor();
+  await accessible(page, "job-failed-over");
+  await page.locator(".verdict").getByRole("link", { name: "ap-2" }).click();
   await page.locator(".events li", { hasText: "billing: Failover from ap-2 to eu-1, by admin/test" }).waitFor();
   await accessible(page, "cluster-failed-over");
 });

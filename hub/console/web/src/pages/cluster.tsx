@@ -129,7 +129,7 @@ function memoryFacts({ memoryTotal: total, memoryUsed: used, largestProcess }: C
       </>,
     ],
     ["Free", bytes(total > used ? total - used : 0)],
-    ["Largest process that fits", largestProcess > 0 && bytes(largestProcess)],
+    ["Largest process", largestProcess > 0 && bytes(largestProcess)],
   ];
 }
 

@@ -195,7 +195,9 @@ function Snapshots({ job }: { job: Job }) {
                   <tr key={s.name}>
                     <th scope="row" class="wide">
                       {s.name}
-                      <div class={s.path ? "sub path" : "sub"}>{s.path || "No path to start from: the run still replaces its checkpoints, or completed none."}</div>
+                      <div class={s.path ? "sub path" : "sub"}>
+                        {s.path || "No path to start from: the run still replaces its checkpoints, or completed none."}
+                      </div>
                     </th>
                     <td>{s.kind}</td>
                     <td class="nowrap">

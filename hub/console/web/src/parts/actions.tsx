@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { api, may, messageOf } from "../api";
+import { api, messageOf } from "../api";
 import { plural, secondsOf, span } from "../format";
 import type { Job, Remedy } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { go, idOf, type JobId, jobPath } from "../route";
-import { Badge, Button, Input, Notice, Select, Sentence, Show, Table } from "./basics";
+import { Badge, Button, Copyable, Input, Notice, Select, Sentence, Show, Table } from "./basics";
 import { Evacuate, Invite } from "./clusterdialogs";
-import { Ask, act, dialog } from "./dialog";
+import { Ask, act, dialog, Modal } from "./dialog";
 import { Effects, Preview } from "./status";
 
 interface Verb {
@@ -152,8 +152,7 @@ export function RestartFrom({ id, path }: { id: JobId; path: string }) {
   );
 }
 
-/** What a click on a remedy does; undefined if the caller may not, or only the command line can. */
-function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
+function clickOf(job: Job, r: Remedy): () => unknown {
   const id = idOf(job);
   const cluster = job.status?.cluster ?? "";
   const confirmed = (call: () => Promise<unknown>) => () => {
@@ -166,7 +165,7 @@ function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
       </Ask>,
     );
   };
-  switch (may("operator", id.tenant) && r.action) {
+  switch (r.action) {
     case "restart":
       if (r.input) return () => dialog.set(<RestartFrom id={id} path={r.from} />);
       return confirmed(() => api.jobs.restartJob({ ...id, from: r.from, empty: r.empty, noSavepoint: r.noSavepoint }));
@@ -185,25 +184,37 @@ function clickOf(job: Job, r: Remedy): (() => unknown) | undefined {
     case "edit":
       return () => go(jobPath(id, "change"));
     case "failover":
-      return may("operator", "*") ? () => dialog.set(<Evacuate name={cluster} to={r.cluster} lost />) : undefined;
+      return () => dialog.set(<Evacuate name={cluster} to={r.cluster} lost />);
     case "accept":
     case "discard":
-      return may("admin", "*") ? confirmed(() => api.recovery.settleJob({ tenant: id.tenant, job: id.name, answer: r.action })) : undefined;
+      return confirmed(() => api.recovery.settleJob({ tenant: id.tenant, job: id.name, answer: r.action }));
     case "invite":
-      return may("admin", "*") ? () => dialog.set(<Invite known={cluster} replace />) : undefined;
+      return () => dialog.set(<Invite known={cluster} replace={r.replace} />);
   }
-  return undefined;
+  return () => dialog.set(<CommandOf remedy={r} />);
 }
 
+function CommandOf({ remedy }: { remedy: Remedy }) {
+  return (
+    <Modal label={remedy.title}>
+      <div class="stack">
+        <h2>{remedy.title}</h2>
+        <p>{remedy.warning} This needs the command line:</p>
+        <Copyable text={remedy.command} />
+        <footer class="row">
+          <Button onClick={() => dialog.set(undefined)}>Close</Button>
+        </footer>
+      </div>
+    </Modal>
+  );
+}
+
+/** The hub names only what the caller may do now, the usual choice first. */
 export function Remedies({ job, limit }: { job: Job; limit?: number }) {
-  const usable = (job.status?.summary?.remedies ?? []).flatMap((remedy) => {
-    const click = clickOf(job, remedy);
-    return click ? { remedy, click } : [];
-  });
   return (
     <>
-      {usable.slice(0, limit).map(({ remedy, click }, i) => (
-        <Button key={remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={click}>
+      {job.status?.summary?.remedies.slice(0, limit).map((remedy, i) => (
+        <Button key={remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={clickOf(job, remedy)}>
           {remedy.title}
         </Button>
       ))}

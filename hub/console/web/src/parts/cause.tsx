@@ -35,7 +35,7 @@ export function CauseBlock({ of, brief }: { of?: Cause; brief?: boolean }) {
   }
   return (
     <div>
-      <Quote from={of.task ? `Reported by the task ${of.task}` : "Reported error"}>{said}</Quote>
+      <Quote from={of.task ? `Cause, in ${of.task}` : "Cause"}>{said}</Quote>
       {withheld}
     </div>
   );

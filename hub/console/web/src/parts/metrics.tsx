@@ -31,7 +31,7 @@ function chartsOf(past: Figures[], step: number, now?: Figures): Omit<ChartProps
     past.some((f) => f.lagSeconds > 0) ? gauge("Lag", lagSeconds, span) : gauge("Lag in records", (f) => f.lag, count),
     { ...gauge("Restarts", restartsOf, count), caption: restarts, bars: true, least: 2 },
     { ...gauge("Checkpoint duration", (f) => ofCheckpoint(f, f.checkpointTook), duration), least: 0.01 },
-    { ...gauge("Checkpoint size", (f) => ofCheckpoint(f, f.checkpointBytes), bytes), binary: true },
+    { ...gauge("Checkpoint size", (f) => ofCheckpoint(f, f.checkpointBytes), bytes), binary: true, least: 1024 },
     gauge("Busiest task", (f) => f.busy, percent),
     gauge("Back pressure", (f) => f.backPressure, percent),
     gauge("Fullest heap", (f) => f.heap, percent),

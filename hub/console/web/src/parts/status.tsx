@@ -18,8 +18,7 @@ export function toneOf({ status }: Job): Tone {
   return status?.freshness !== "live" || summary?.upToDate ? "idle" : "busy";
 }
 
-/** It is drawn as plain text: the fallback can quote the job. */
-export const headlineOf = ({ status }: Job) => withLocalTimes(status?.summary?.headline ?? "") || (status?.summary?.message ?? "");
+export const headlineOf = ({ status }: Job) => withLocalTimes(status?.summary?.headline ?? "");
 
 /** "Fenced" is only the job that a failover has stopped. */
 export function FenceBadge({ on }: { on?: boolean }) {

@@ -96,9 +96,7 @@ export function MoveRoute({ move }: { move: Move }) {
 
 function RepeatedWork({ job, move }: { job: Job; move: Move }) {
   if (job.spec?.upgradeMode === "stateless") return <>It starts without state, so rows can repeat or be missing.</>;
-  const since = move.snapshotAt
-    ? `its snapshot of ${localTime(new Date(secondsOf(move.snapshotAt) * 1000))}`
-    : "its last snapshot";
+  const since = move.snapshotAt ? `its snapshot of ${localTime(new Date(secondsOf(move.snapshotAt) * 1000))}` : "its last snapshot";
   return <>It repeats its work since {since}, so rows can repeat in sinks without transactions.</>;
 }
 

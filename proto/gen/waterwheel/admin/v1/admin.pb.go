@@ -4011,7 +4011,7 @@ type ClusterEvent_builder struct {
 
 	At *timestamppb.Timestamp
 	// Invited Joined Lost Reconnected Cordoned Uncordoned DrainBegan DrainPaused DrainResumed FailedOver Move.
-	// Lost is saved once the agent has been silent for 90 seconds, and has the time of its last message.
+	// Lost has the time of the agent's last message. It is forgotten if the agent is back within 90 seconds.
 	Kind string
 	// Who asked for it. Empty: nobody, or not known.
 	By string
