@@ -31,6 +31,7 @@ plugins:
       - waterwheel.admin.v1.JobService
       - waterwheel.admin.v1.JobActionService
       - waterwheel.admin.v1.StateChangeService
+      - waterwheel.admin.v1.HistoryService
       - waterwheel.admin.v1.ManifestService
       - waterwheel.admin.v1.FleetService
       - waterwheel.admin.v1.ClusterService

@@ -39,6 +39,14 @@ func (a *Agent) withholding() func(uid string, st flink.Status) flink.Status {
 	return func(uid string, st flink.Status) flink.Status { return a.guard.Withhold(uid, st) }
 }
 
+// reportFailures gives the hub as much of a job's failures as the cluster's owner allows.
+func (a *Agent) reportFailures(uid string, log flink.FailureLog) {
+	if a.cfg.Jobs.FailureTexts == TextsClass {
+		log = redact.FailureClassesOnly(log)
+	}
+	a.session.ReportFailures(uid, log)
+}
+
 // masked takes the secrets out of what is seen of a job.
 func (a *Agent) masked(look observer) observer {
 	return func(ctx context.Context, o flink.Order, m plan.Memory) (flink.Observed, error) {

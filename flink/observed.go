@@ -285,6 +285,7 @@ type Cause struct {
 	Network string `json:",omitzero"` // class and message of a link of the chain that is a network error; empty: none is
 	Outer   string `json:",omitzero"` // message of an outer exception, when it says more
 	Task    string `json:",omitzero"` // name of the task or operator that failed; empty: not known
+	Stack   string `json:"-"`         // its stack trace, at most MaxStack bytes; too large for a job's record
 	At      time.Time
 }
 

@@ -66,8 +66,16 @@ func (d *Actor) Do(ctx context.Context, a plan.Action, seen flink.Observed) plan
 	out = plan.Outcome{Err: err.Error()}
 	if r, ok := errors.AsType[*flink.Refusal](err); ok {
 		out.Refusal = r
+	} else if e, ok := errors.AsType[exceptionError](err); ok {
+		out.Thrown = e.Thrown()
 	}
 	return out
+}
+
+// exceptionError is an answer of a JobManager that can have an exception.
+type exceptionError interface {
+	error
+	Thrown() *flink.Cause
 }
 
 func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out *plan.Outcome) error {

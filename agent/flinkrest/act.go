@@ -257,7 +257,7 @@ func refusal(err error) *flink.Refusal {
 	if v.ID == "jar-missing" || v.ID == "jar-not-fetched" {
 		kind = flink.RefusedJar
 	}
-	return &flink.Refusal{Kind: kind, Cause: telling(e.Chain)}
+	return &flink.Refusal{Kind: kind, Cause: *e.Thrown()}
 }
 
 // knowsJob reports whether the JobManager refused the id because it has, or had, a job of it.

@@ -308,6 +308,7 @@ func cause(class, stack, task string) flink.Cause {
 	if c.Class == "" && c.Message == "" {
 		c.Class = failure.OneLine(class)
 	}
+	c.Stack = failure.ShortStack(stack)
 	return c
 }
 

@@ -76,6 +76,7 @@ func orDefault(d, def time.Duration) time.Duration {
 type answerError struct {
 	Status int
 	Chain  []failure.Link // of the error text; empty when it has none
+	text   string         // that Chain was read from
 
 	stateRefusal *flink.Refusal // read from the whole text, whose end a link may lack; nil: it is none
 }
@@ -89,6 +90,16 @@ func (e *answerError) Error() string {
 		return fmt.Sprintf("http %d: %s", e.Status, s)
 	}
 	return fmt.Sprintf("http %d", e.Status)
+}
+
+// Thrown is the exception in the answer; nil: it has none, or only says that the JobManager is not ready.
+func (e *answerError) Thrown() *flink.Cause {
+	if e.Status == http.StatusServiceUnavailable || len(e.Chain) == 0 {
+		return nil
+	}
+	cause := telling(e.Chain)
+	cause.Stack = failure.ShortStack(e.text)
+	return &cause
 }
 
 // telling is what a failure tells people. The names of our own classes are not for them.
@@ -152,7 +163,8 @@ func (c *Client) call(ctx context.Context, timeout time.Duration, method, endpoi
 		return fmt.Errorf("%s %s: %w", method, path, err)
 	}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		return fmt.Errorf("%s %s: %w", method, path, &answerError{Status: resp.StatusCode, Chain: errorChain(raw), stateRefusal: readStateRefusal(raw)})
+		chain, text := errorChain(raw)
+		return fmt.Errorf("%s %s: %w", method, path, &answerError{Status: resp.StatusCode, Chain: chain, text: text, stateRefusal: readStateRefusal(raw)})
 	}
 	if into == nil {
 		return nil
@@ -184,17 +196,17 @@ func withoutURL(err error) error {
 
 // errorChain reads Flink's {"errors":[…]}: the last text is the one with the
 // stack. Any other body gives no chain; it may be a page of some proxy.
-func errorChain(raw []byte) []failure.Link {
+func errorChain(raw []byte) (chain []failure.Link, text string) {
 	var body struct{ Errors []string }
 	if json.Unmarshal(raw, &body) != nil {
-		return nil
+		return nil, ""
 	}
 	for _, text := range slices.Backward(body.Errors) {
 		if chain := failure.Parse(text); len(chain) > 0 {
-			return chain
+			return chain, text
 		}
 	}
-	return nil
+	return nil, ""
 }
 
 func jobPath(jobID, rest string) string { return "/jobs/" + url.PathEscape(jobID) + rest }

@@ -102,5 +102,6 @@ func (a mainAnswer) observed() *flink.Main {
 		return m
 	}
 	m.Cause = new(failure.Telling(chain, failure.AtStart))
+	m.Cause.Stack = failure.ShortStack(a.Failure)
 	return m
 }

@@ -65,6 +65,18 @@ func previous(all []joblog.Log, number int) (joblog.Log, bool) {
 	return last, true
 }
 
+// ofRun has the logs of one run of a job. For a run without logs of its own, they are those of the Flink that the job shares.
+func ofRun(all []joblog.Log, uid, run string) ([]joblog.Log, error) {
+	logs := only(all, func(l joblog.Log) bool { return l.Run.UID == uid && l.Run.String() == run })
+	if len(logs) == 0 {
+		logs = only(all, func(l joblog.Log) bool { return l.Run.UID != uid })
+	}
+	if len(logs) == 0 {
+		return nil, refuse("the log of that run is gone, or is in a cluster that had the job before")
+	}
+	return logs, nil
+}
+
 // choose gives the logs that a query asks for, all of one run, and how many TaskManagers that run has.
 func choose(all []joblog.Log, current flink.Run, number int, earlier bool) (logs []joblog.Log, taskManagers int, err error) {
 	count := func(logs []joblog.Log) int {

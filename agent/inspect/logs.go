@@ -33,6 +33,16 @@ func (in *Inspector) logs(ctx context.Context, j job, q *agentv1.LogQuery, send 
 		return err
 	}
 	current := in.current(j)
+	if q.GetRun() != "" {
+		if all, err = ofRun(all, j.uid, q.GetRun()); err != nil {
+			return err
+		}
+	}
+	if id := q.GetProcessId(); id != "" {
+		if all = only(all, func(l joblog.Log) bool { return l.ID == id }); len(all) == 0 {
+			return refuse("the log of that process is gone")
+		}
+	}
 	logs, taskManagers, err := choose(all, flinkOf(current), int(q.GetTaskManager()), q.GetPrevious())
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/failures"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -43,6 +44,8 @@ type Config struct {
 	Show func(uid string, s flink.Status)
 	// Report takes the newest status of a job. An error means that what the hub must not miss is not on record yet.
 	Report func(ctx context.Context, order flink.Order, s flink.Status) error
+	// Failed takes the failures of a job that has any, before each Report. It may not block. nil: nobody does.
+	Failed func(uid string, log flink.FailureLog)
 	// Left is called when a job is not on record any more, while nothing else looks at it, and again as long as it
 	// is woken all the same.
 	Left func(uid string)
@@ -222,6 +225,7 @@ type job struct {
 	blind     time.Time // since when it cannot be looked at; zero: it can
 	situation plan.Situation
 	state     flink.JobState
+	stacks    failures.Stacks
 }
 
 // pass looks at a job once, and does at most one thing. known is false when the job is not on record.
@@ -257,6 +261,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	if r.cfg.Keeper != nil {
 		p.Status.Inventory = r.cfg.Keeper.Inventory(j.uid)
 	}
+	p.Memory.FailureLog = j.countObservedFailures(order, memory, seen)
 	r.cfg.Metrics.Passes.Inc(string(p.Situation))
 	r.changed(j, order, p)
 	if r.cfg.Show != nil {
@@ -265,6 +270,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	if err := r.record(ctx, j.uid, rec.Memory, p); err != nil {
 		return time.Time{}, true, err
 	}
+	r.reportFailures(j, p.Memory)
 	if err := r.cfg.Report(ctx, order, p.Status); err != nil {
 		return time.Time{}, true, err
 	}
@@ -273,7 +279,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	case p.Gone:
 		return p.RequeueAt, true, r.forget(ctx, j.uid)
 	case p.Action != nil:
-		return p.RequeueAt, true, r.act(ctx, j, p, seen)
+		return p.RequeueAt, true, r.act(ctx, j, order, p, seen)
 	case seen.Hold == nil && seen.Remains == "" && p.Situation != plan.Unseen:
 		if err := r.cfg.Collect(ctx, j.uid, named(p.Memory)); err != nil {
 			return time.Time{}, true, fmt.Errorf("remove old runs: %w", err)
@@ -404,7 +410,7 @@ func (r *Reconciler) save(ctx context.Context, uid string, old, m plan.Memory) e
 }
 
 // act carries out the plan's action and puts its answer on record, also while stopping.
-func (r *Reconciler) act(ctx context.Context, j *job, p plan.Plan, seen flink.Observed) error {
+func (r *Reconciler) act(ctx context.Context, j *job, order flink.Order, p plan.Plan, seen flink.Observed) error {
 	start := time.Now()
 	out, done := r.carryOut(ctx, j.uid, p.Action, seen)
 	if !done {
@@ -428,6 +434,7 @@ func (r *Reconciler) act(ctx context.Context, j *job, p plan.Plan, seen flink.Ob
 	keep, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveLimit)
 	defer cancel()
 	noted := plan.Note(p.Memory, p.Action, out, time.Now())
+	noted.FailureLog = j.countFailedStart(order, p, out)
 	if out.Err != "" || ctx.Err() != nil { // at the end, no record follows
 		return r.save(keep, j.uid, p.Memory, noted)
 	}

@@ -140,7 +140,7 @@ func (m masking) cause(old *flink.Cause) *flink.Cause {
 	}
 	c := *old
 	m.thrown(c.Class)
-	c.Message, c.Network = m.text(c.Message), m.text(c.Network)
+	c.Message, c.Network, c.Stack = m.text(c.Message), m.text(c.Network), m.stack(c.Stack)
 	if c.Outer, c.Task = m.mask(c.Outer), m.mask(c.Task); !m.learned() {
 		c.Outer, c.Task = "", ""
 	}

@@ -27,7 +27,7 @@ func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed,
 		out.Refusal.Change.Operators = m.text(r.Change.Operators)
 		out.Err = out.Refusal.Error()
 	} else {
-		out.Err = m.err(out.Err)
+		out.Err, out.Thrown = m.err(out.Err), m.cause(out.Thrown)
 	}
 	if out.Graph != nil {
 		graph := *out.Graph

@@ -24,6 +24,7 @@ var verbatim = fields{
 	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id",
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
+	"FailureGroup":  "origin process_id",
 	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id",
 }

@@ -61,10 +61,11 @@ type Client struct {
 
 	calls chan *agentv1.Call // that wait to be answered
 
-	mu     sync.Mutex // guards what follows
-	state  State
-	latest map[string]flink.Status // of each job, as last reported by the reconciler
-	dirty  map[string]urgency      // jobs whose latest status the hub was not told
+	mu       sync.Mutex // guards what follows
+	state    State
+	latest   map[string]flink.Status     // of each job, as last reported by the reconciler
+	failures map[string]flink.FailureLog // of each job that has any
+	dirty    map[string]urgency          // jobs whose latest status the hub was not told
 }
 
 // New makes a client that does nothing until Run.
@@ -80,7 +81,8 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{
 		cfg: cfg, log: cfg.Logger, instance: nonce(), kick: make(chan struct{}, 1), local: make(chan struct{}, 1),
-		latest: map[string]flink.Status{}, dirty: map[string]urgency{}, calls: make(chan *agentv1.Call, maxCalls),
+		failures: map[string]flink.FailureLog{},
+		latest:   map[string]flink.Status{}, dirty: map[string]urgency{}, calls: make(chan *agentv1.Call, maxCalls),
 	}
 	c.state.State, c.state.Since, c.state.Down = Connecting, time.Now(), time.Now()
 

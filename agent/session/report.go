@@ -64,6 +64,7 @@ func (c *Client) forget(uids []string) {
 	defer c.mu.Unlock()
 	for _, uid := range uids {
 		delete(c.latest, uid)
+		delete(c.failures, uid)
 		delete(c.dirty, uid)
 	}
 }
@@ -125,6 +126,8 @@ type outbox struct {
 	told  Facts
 	first bool // the facts were not told in this stream yet
 
+	failures map[string]sentFailures // by uid
+
 	mu     *sync.Mutex // guards flight
 	flight []sentFrame // durable frames without an ack, oldest first
 }
@@ -144,7 +147,8 @@ func newOutbox(c *Client) outbox {
 
 	return outbox{
 		sent: map[string]uint64{}, facts: true, first: true, mu: new(sync.Mutex),
-		last: time.Now().Add(-refreshGap), // the first report waits for nothing
+		failures: map[string]sentFailures{},
+		last:     time.Now().Add(-refreshGap), // the first report waits for nothing
 	}
 }
 
@@ -184,9 +188,11 @@ func (s *stream) report(now time.Time) (sent bool, err error) {
 			r.Status = withhold(r.UID, r.Status)
 		}
 		p := agentv1.JobReport_builder{Uid: r.UID, Term: r.Term, Status: s.c.cfg.Encode(r.Status)}.Build()
+		markSent := s.attachFailures(p)
 		if size += proto.Size(p); size > reportBytes && len(statuses) > 0 {
 			break
 		}
+		markSent()
 		statuses = append(statuses, p)
 	}
 	frame := agentv1.Report_builder{Statuses: statuses, Durable: len(durable) > 0}.Build()

@@ -74,6 +74,7 @@ func command(ctx context.Context, w *sim.World, storage *sim.Storage, line strin
 		return w.StopAgent(w.Agents[i])
 	case verb == "fail" && i >= 0:
 		cause := flink.Cause{Class: "java.lang.IllegalStateException", Message: text, By: flink.ByJob}
+		cause.Stack = cause.String() + "\n\tat com.example.Parser.map(Parser.java:31)"
 		w.Agents[i].Place.SetFault(sim.Fault{Cause: cause, After: time.Second, GivesUp: true})
 
 		return nil

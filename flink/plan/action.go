@@ -81,6 +81,7 @@ type Graph = flink.Graph
 type Outcome struct {
 	Err     string         // empty: done
 	Refusal *flink.Refusal // set when the answer was a definite no
+	Thrown  *flink.Cause   // set when the answer was an exception, and no definite no
 	AtWork  bool           // no answer yet, since main() runs: it comes when the same act is done again
 	// Fetching is which jar the JobManager fetches before main() can run, with AtWork; empty: none.
 	Fetching string

@@ -35,6 +35,8 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
+	FailureLog *flink.FailureLog `json:",omitempty"` // counted elsewhere, and never read here; nil: the job has not failed
+
 	StartedFrom int32 // the restart whose named snapshot a run has started from
 
 	Said Said // what was said last, for the times in conditions and transitions

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -132,6 +133,8 @@ func agentFailure(t target, f *agentv1.Failure) error {
 // sentenceOf bounds a text of an agent, and makes it safe to print.
 func sentenceOf(text string) string { return printable.Line(text[:min(len(text), agentText)]) }
 
+var runName = regexp.MustCompile(`^t\d{1,10}/r\d{1,10}$`)
+
 func logQuery(req *adminv1.StreamLogsRequest) (*agentv1.LogQuery, error) {
 	var faults []flink.Fault
 	tail := req.GetTailLines()
@@ -144,6 +147,12 @@ func logQuery(req *adminv1.StreamLogsRequest) (*agentv1.LogQuery, error) {
 	if req.GetFollow() && req.GetPrevious() {
 		faults = append(faults, flink.Fault{Field: "follow", Value: "true", Remedy: "cannot be set with previous: that process has ended"})
 	}
+	if run := req.GetRun(); run != "" && !runName.MatchString(run) {
+		faults = append(faults, flink.Fault{Field: "run", Value: fmt.Sprintf("%.40s", run), Remedy: "must be the name of a run, such as t1/r4"})
+	}
+	if id := req.GetProcessId(); len(id) > flink.MaxProcessID {
+		faults = append(faults, flink.Fault{Field: "processId", Value: fmt.Sprintf("%.40s", id), Remedy: fmt.Sprintf("must have at most %d bytes", flink.MaxProcessID)})
+	}
 	if len(faults) > 0 {
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
@@ -151,7 +160,10 @@ func logQuery(req *adminv1.StreamLogsRequest) (*agentv1.LogQuery, error) {
 		tail = defaultTail
 	}
 
-	return agentv1.LogQuery_builder{TaskManager: req.GetTaskManager(), Follow: req.GetFollow(), Previous: req.GetPrevious(), TailLines: max(tail, 0)}.Build(), nil
+	return agentv1.LogQuery_builder{
+		TaskManager: req.GetTaskManager(), Follow: req.GetFollow(), Previous: req.GetPrevious(), TailLines: max(tail, 0),
+		Run: req.GetRun(), ProcessId: req.GetProcessId(),
+	}.Build(), nil
 }
 
 // StreamLogs implements InspectService.

@@ -26,6 +26,10 @@ func (s *service) ListJobVersions(_ context.Context, req *adminv1.ListJobVersion
 			versions = slices.Insert(versions, 0, store.SpecVersion{Generation: v.Generation, Spec: v.Spec})
 		}
 	}
+	activity, err := s.cfg.Store.Activity(job.UID)
+	if err != nil {
+		return nil, err
+	}
 	items := make([]*adminv1.JobVersion, len(versions))
 	for i, v := range versions {
 		var changes []flink.Change
@@ -34,6 +38,7 @@ func (s *service) ListJobVersions(_ context.Context, req *adminv1.ListJobVersion
 		}
 		items[i] = adminv1.JobVersion_builder{
 			Generation: v.Generation, ChangedAt: stamp(v.At), ChangedBy: v.By, Changes: fieldChanges(changes), Spec: wire.SpecToProto(v.Spec),
+			Refusal: string(activity.Timeline.RefusalOf(v.Generation, job.Job)),
 		}.Build()
 	}
 

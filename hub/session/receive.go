@@ -228,7 +228,7 @@ func (sn *session) statuses(in []*agentv1.JobReport, now time.Time) (rows, gone 
 			st.RecordedRestart = job.Restart
 		}
 		row := store.StatusRow{ClusterUID: sn.peer.ClusterUID, JobUID: j.GetUid(), Term: j.GetTerm(), Status: st, ReceivedAt: now, Away: sn.decided(j.GetUid(), st)}
-		row.Features = sn.hello.GetFeatures()
+		row.Features, row.Failures = sn.hello.GetFeatures(), wire.FailureLogFromProto(j.GetUid(), j.GetFailures())
 		rows = append(rows, row)
 		if st.Gone && order.Deleted && order.Term == j.GetTerm() {
 			gone = append(gone, row)

@@ -16,6 +16,7 @@ func changesOf(rev Revision, r Row, value any) []change {
 		changes := []change{deleteKeys(r.Table, oneKey(r.Key))}
 		if r.Table == tableJobs {
 			changes = append(changes, deleteKeys(tableHistory, keysUnder(r.Key)), deleteKeys(tableObserved, oneKey(r.Key)))
+			changes = append(changes, deleteKeys(tableHistory, oneKey(activityKey(r.Key))))
 		}
 		return changes
 	}

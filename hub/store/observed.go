@@ -34,6 +34,9 @@ type said struct {
 	beside map[string]*StatusRow // by clusters that do not hold it: it moves. Agents say it again, so it is not on disk
 
 	reports uint64 // how many rows were kept
+
+	unsavedActivity *Activity // nil: the disk has the newest
+	activityChanges uint64
 }
 
 func newObserved() *observed {
@@ -60,7 +63,7 @@ func (s *Store) PutStatuses(ctx context.Context, clusterUID string, rows []Statu
 		if r.ReceivedAt.IsZero() {
 			r.ReceivedAt = time.Now().UTC().Round(0)
 		}
-		s.say(r.JobUID, func(w *said) *StatusRow { return s.status(w, &r) })
+		s.putWithActivity(r)
 	}
 	if !durable {
 		return nil

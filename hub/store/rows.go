@@ -225,6 +225,10 @@ type StatusRow struct {
 	Before *LastWords `json:",omitempty"`
 	// Away are the numbers of the decisions that the agent made while the hub had no connection to it. In memory only.
 	Away []int32 `json:"-"`
+	// Failures came with the report. PutStatuses moves them into the job's Activity.
+	Failures *flink.FailureLog `json:"-"`
+	// FailuresSince is since when the job's agents report its failures; zero: this one does not.
+	FailuresSince time.Time `json:",omitzero"`
 }
 
 // LastWords are the part of a status that a job can be brought back with.

@@ -45,7 +45,7 @@ const (
 	tableMeta     = "meta"     // metaSchema, metaHead, metaSum
 	tableEpochs   = "epochs"   // number; the last maxSpans
 	tableAudit    = "audit"    // revision; a hash chain of the last maxAudit writes
-	tableHistory  = "history"  // job uid, generation; the last maxSpecs of each job
+	tableHistory  = "history"  // job uid, generation; the last maxSpecs of each job. Also activityKey
 	tableStubs    = "stubs"    // cluster uid, job uid; dropped orders, kept for stubLife
 	tableObserved = "observed" // job uid; statuses
 )

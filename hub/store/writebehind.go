@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -175,10 +176,12 @@ func (s *Store) saveStatuses(uids []string) error {
 		taken[uid] = w
 		changes = append(changes, changesOf(0, Row{Table: tableObserved, Key: uid, Header: header}, *status)...)
 	}
+	activities, activityChanges := s.unsavedActivities(taken)
+	changes = append(changes, activityChanges...)
 	defer s.takeTurn()()
 	view := s.View() // no job is deleted during this turn, so no status outlives its job on disk
 	changes = slices.DeleteFunc(changes, func(c change) bool {
-		uid := c.keys.from
+		uid := strings.TrimPrefix(c.keys.from, activityKey(""))
 		return !view.has(tableJobs, uid) || s.observed.forgotten(uid, taken[uid])
 	})
 	if len(changes) == 0 {
@@ -188,6 +191,8 @@ func (s *Store) saveStatuses(uids []string) error {
 	if err := s.save(changes); err != nil {
 		return fmt.Errorf("write %d statuses: %w", len(changes), err)
 	}
+	s.observed.activitiesSaved(activities)
+	changes = slices.DeleteFunc(changes, func(c change) bool { return c.table != tableObserved })
 	s.metrics.statuses.Add(float64(len(changes)))
 	return nil
 }

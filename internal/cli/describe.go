@@ -56,6 +56,9 @@ func (a *app) describeCmd() *cobra.Command {
 						if err := p.figures(cmd.Context(), h, j); err != nil {
 							return err
 						}
+						if err := p.past(cmd.Context(), h, name); err != nil {
+							return err
+						}
 					}
 				}
 				_, err := fmt.Fprint(cmd.OutOrStdout(), asText(a.scoped(p.String())))

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/timeline"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -75,6 +76,12 @@ func (a *app) historyTable(j *flinkv1.Job, versions []*adminv1.JobVersion) *tabl
 // versionState says of the version that runs what the job does, and of a newer one why it does not run yet.
 func versionState(j *flinkv1.Job, v *adminv1.JobVersion) cell {
 	s := j.GetStatus()
+	switch timeline.Outcome(v.GetRefusal()) { //nolint:exhaustive // a version has no other
+	case timeline.Refused:
+		return cell{text: "Refused", colour: red}
+	case timeline.RolledBack:
+		return cell{text: "Rolled back", colour: red}
+	}
 	switch v.GetGeneration() {
 	case s.GetObservedGeneration():
 		return stateCell(s)

@@ -22,6 +22,8 @@ const (
 	Calls uint64 = 128
 	// Fences is the feature of an agent whose runs can watch another term in the state storage, and fence it.
 	Fences uint64 = 256
+	// Failures is the feature of an agent that reports the failures of its jobs.
+	Failures uint64 = 1024
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -5,6 +5,7 @@ import { JobActionService } from "./gen/waterwheel/admin/v1/action_pb";
 import { ClusterService, JobService, RecoveryService, TenantService } from "./gen/waterwheel/admin/v1/admin_pb";
 import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
+import { HistoryService } from "./gen/waterwheel/admin/v1/history_pb";
 import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
 import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
@@ -49,6 +50,7 @@ export const api = {
   audit: createClient(AuditService, transport),
   clusters: createClient(ClusterService, transport),
   fleet: createClient(FleetService, transport),
+  history: createClient(HistoryService, transport),
   inspect: createClient(InspectService, transport),
   jobs: createClient(JobService, transport),
   manifests: createClient(ManifestService, transport),

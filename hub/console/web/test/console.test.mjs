@@ -143,7 +143,19 @@ ${more}`;
   await page.locator("dialog del", { hasText: "DropsState" }).waitFor();
   await click(page, "button", "Roll back");
   await page.locator(".verdict.good").waitFor();
+  const refused = page.locator(".timeline > li", { hasText: "generation 2" });
+  await refused.locator(".badge.warn", { hasText: "Refused" }).waitFor();
+  assert.doesNotMatch(await page.locator(".timeline").innerText(), /t1\/r\d/);
+  await refused.locator("summary").click();
+  await refused
+    .getByText(/t1\/r\d/)
+    .first()
+    .waitFor();
+  await accessible(page, "timeline");
   await click(page, "link", "Versions");
+  const version = page.getByRole("row", { name: /^2 Refused/ });
+  await version.waitFor();
+  assert.equal(await version.getByRole("button", { name: "Roll back" }).count(), 0);
   await accessible(page, "versions");
 });
 
@@ -250,6 +262,17 @@ scenario("a failure is one click from its cause and two from its log, and HTML s
     .waitFor();
   await accessible(page, "jobs-failed");
   await click(page, "link", "broken");
+  await click(page, "link", "Failures");
+  await page.locator(".failures li", { hasText: "A task failed" }).getByText("Stack trace").click();
+  await see(page, "Parser.java:31");
+  await accessible(page, "failures");
+  await click(page, "link", "Show in the log");
+  await see(page, "JobManager of run t1/r1");
+  await see(page, "The failure is no longer in the part of this log that is kept");
+  await page.goto("/jobs/default/broken/logs?run=t1/r1&process=0&text=has started");
+  await page.locator(".log .found", { hasText: "run t1/r1 has started" }).waitFor();
+  await page.goto("/jobs/default/broken/logs?run=t9/r9");
+  await see(page, "the log of that run is gone");
   await click(page, "link", "Logs");
   await page.getByRole("log").getByText(html).first().waitFor();
   assert.equal(await page.locator("main img").count(), 0);

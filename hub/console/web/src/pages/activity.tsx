@@ -1,108 +1,119 @@
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
-import type { ComponentChildren } from "preact";
 import { api, may } from "../api";
-import { caller, secondsOf } from "../format";
-import type { JobVersion } from "../gen/waterwheel/admin/v1/admin_pb";
-import type { Decision, Job } from "../gen/waterwheel/flink/v1/job_pb";
+import { caller, plural, secondsOf, span } from "../format";
+import type { TimelineEntry } from "../gen/waterwheel/admin/v1/history_pb";
+import type { Decision, Job, Transition } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
-import { Ago, Badge, Button, Card, Sentence, type Tone } from "../parts/basics";
+import { Ago, Badge, Button, Card, Show, type Tone } from "../parts/basics";
+import { CauseBlock } from "../parts/cause";
 import { act } from "../parts/dialog";
 import { Charts, JobFacts } from "../parts/metrics";
-import { Changes, toneOfState } from "../parts/status";
-import { idOf } from "../route";
+import { idOf, jobPath } from "../route";
 
-interface Happening {
-  at?: Timestamp;
-  title: string;
-  tone: Tone;
-  /** Its name in the charts; absent: it is not in them. */
-  mark?: string;
-  body: ComponentChildren;
-}
+const tones: Record<string, Tone> = { good: "good", busy: "busy", warning: "warn", critical: "bad" };
 
-function Decided({ job, decision: d }: { job: Job; decision: Decision }) {
+/** The kinds of entries that are marked in the charts, and their names there. */
+const marks: Record<string, string> = {
+  Create: "created",
+  Edit: "edit",
+  Restart: "restart",
+  Move: "move",
+  Failover: "failover",
+  Healing: "healing",
+  Scaling: "autoscale",
+};
+
+function DecisionButtons({ job, decision }: { job: Job; decision: number }) {
   const id = idOf(job);
-  const answer = (answer: string, done: string) => () => act(api.jobs.answerDecision({ ...id, answer, decision: d.id }), done);
+  if (!may("operator", id.tenant) || !job.status?.overrides.some((o) => o.decision === decision)) return null;
+  const answer = (answer: string, done: string) => () => act(api.jobs.answerDecision({ ...id, answer, decision }), done);
   return (
-    <>
-      <Sentence text={[d.symptom, d.evidence, d.why].filter(Boolean).join(" · ")} />
-      <Changes of={d.changes} />
-      {may("operator", id.tenant) && job.status?.overrides.some((o) => o.decision === d.id) && (
-        <div class="row">
-          <Button kind="small" onClick={answer("accept", "The values are now in the spec.")}>
-            Accept into the spec
-          </Button>
-          <Button kind="small" onClick={answer("undo", "The agent undoes the decision.")}>
-            Undo
-          </Button>
-        </div>
-      )}
-    </>
+    <div class="row">
+      <Button kind="small" onClick={answer("accept", "The values are now in the spec.")}>
+        Accept into the spec
+      </Button>
+      <Button kind="small" onClick={answer("undo", "The agent undoes the decision.")}>
+        Undo
+      </Button>
+    </div>
   );
 }
 
-/** A move changes spec.cluster, and has its own mark. */
-function markOf({ generation, changes }: JobVersion) {
-  if (generation === 1) return "created";
-  return changes.length === 1 && changes[0]?.field === "spec.cluster" ? undefined : "edit";
+/** A message can quote the job, so nothing in it is marked up. */
+function Step({ step }: { step: Transition }) {
+  return (
+    <li>
+      <span class="muted">{new Date(secondsOf(step.at) * 1000).toLocaleTimeString("en-GB")}</span>
+      <div>
+        {step.headline}
+        {step.message && step.message !== step.headline && <div class="sub">{step.message}</div>}
+      </div>
+    </li>
+  );
 }
 
-function happenings(job: Job, versions: JobVersion[]): Happening[] {
-  const { transitions = [], decisions = [], earlierMoves = [], move } = job.status ?? {};
-  const all: Happening[] = [
-    ...versions.map(
-      (v): Happening => ({
-        at: v.changedAt,
-        title: `Generation ${v.generation}`,
-        tone: "idle",
-        mark: markOf(v),
-        body: `${caller(v.changedBy) || "A caller"} ${v.generation === 1 ? "created the job" : `changed ${v.changes.map((c) => c.field).join(", ") || "the job"}`}`,
-      }),
-    ),
-    ...[...earlierMoves, ...(move ? [move] : [])].map(
-      (m): Happening => ({
-        at: m.beganAt,
-        title: m.phase === "Failed" ? "Move failed" : "Move",
-        tone: m.phase === "Failed" ? "warn" : "idle",
-        mark: "move",
-        body: <Sentence text={`From ${m.from} to ${m.to}${m.by && `, by ${caller(m.by)}`}. ${m.message}`} />,
-      }),
-    ),
-    ...decisions.map(
-      (d): Happening => ({
-        at: d.at,
-        title: `Decision: ${d.outcome.toLowerCase()}`,
-        tone: "busy",
-        mark: d.by,
-        body: <Decided job={job} decision={d} />,
-      }),
-    ),
-    ...transitions.map((t): Happening => ({ at: t.at, title: t.state, tone: toneOfState(t.state), body: <Sentence text={t.message} /> })),
-  ];
-  return all.reverse().sort((a, b) => secondsOf(b.at) - secondsOf(a.at));
+function Details({ entry, decision }: { entry: TimelineEntry; decision?: Decision }) {
+  const { steps, omittedSteps, at, endedAt } = entry;
+  if (steps.length === 0 && !decision) return null;
+  const took = endedAt && secondsOf(endedAt) > secondsOf(at) ? `, ${span(secondsOf(endedAt) - secondsOf(at))}` : "";
+  return (
+    <details>
+      <summary>{decision ? "Why" : plural(steps.length + omittedSteps, "step") + took}</summary>
+      {decision && <p class="sub">{[decision.symptom, decision.evidence, decision.why].filter(Boolean).join(" · ")}</p>}
+      <ol>
+        {steps.map((step, i) => (
+          <Step key={i} step={step} />
+        ))}
+      </ol>
+      {omittedSteps > 0 && <p class="sub">Not kept: {plural(omittedSteps, "step")}.</p>}
+    </details>
+  );
+}
+
+function Entry({ job, entry: e }: { job: Job; entry: TimelineEntry }) {
+  const origin = [e.generation > 0 && `generation ${e.generation}`, e.by && `by ${e.by === "hub" ? "the hub" : caller(e.by)}`]
+    .filter(Boolean)
+    .join(", ");
+  return (
+    <li>
+      <span class="muted">
+        <Ago at={e.at} />
+      </span>
+      <span>
+        <Badge tone={tones[e.tone] ?? "idle"}>{e.outcome}</Badge>
+      </span>
+      <div>
+        {e.headline} {origin && <span class="muted">({origin})</span>}
+        {(e.cause?.exception || e.cause?.text) && (
+          <a href={jobPath(idOf(job), "failures")} title="See the failures">
+            <CauseBlock of={e.cause} brief />
+          </a>
+        )}
+        {e.decision > 0 && <DecisionButtons job={job} decision={e.decision} />}
+        <Details entry={e} decision={job.status?.decisions.find((d) => d.id === e.decision)} />
+      </div>
+    </li>
+  );
 }
 
 export function Activity({ job }: { job: Job }) {
-  const versions = useLoad(job.metadata?.generation, (call) => api.jobs.listJobVersions(idOf(job), call));
-  const all = happenings(job, versions.data?.items ?? []);
+  const { situation, move } = job.status ?? {};
+  const news = [job.metadata?.generation, situation, move?.phase];
+  const timeline = useLoad(news, (call) => api.history.getJobTimeline(idOf(job), call), { every: 5 });
+  const marked = (timeline.data?.items ?? []).flatMap(({ at, kind }) => (marks[kind] ? { at: secondsOf(at), label: marks[kind] } : []));
   return (
     <>
       <JobFacts job={job} />
-      <Charts job={job} marks={all.flatMap((h) => (h.mark ? { at: secondsOf(h.at), label: h.mark } : []))} />
+      <Charts job={job} marks={marked} />
       <Card title="What happened">
-        <ol class="timeline">
-          {all.map((h) => (
-            <li key={`${secondsOf(h.at)} ${h.title}`}>
-              <span class="muted">
-                <Ago at={h.at} />
-              </span>
-              <span>
-                <Badge tone={h.tone}>{h.title}</Badge>
-              </span>
-              <div>{h.body}</div>
-            </li>
-          ))}
-        </ol>
+        <Show of={timeline}>
+          {({ items }) => (
+            <ol class="timeline">
+              {items.map((e) => (
+                <Entry key={`${secondsOf(e.at)} ${e.kind} ${e.generation}`} job={job} entry={e} />
+              ))}
+            </ol>
+          )}
+        </Show>
       </Card>
     </>
   );

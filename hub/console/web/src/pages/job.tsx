@@ -1,6 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { api, may, messageOf } from "../api";
-import { bytes, caller, unknown } from "../format";
+import { bytes, caller, unknown, words } from "../format";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { ask, RestartFrom, RollBack } from "../parts/actions";
@@ -10,6 +10,7 @@ import { Changes, State } from "../parts/status";
 import { JobSummary } from "../parts/summary";
 import { idOf, type JobId, jobPath } from "../route";
 import { Activity } from "./activity";
+import { Failures } from "./failures";
 import { Logs } from "./logs";
 
 export function useJob(id: JobId) {
@@ -23,7 +24,13 @@ export function JobPage({ id, tab }: { id: JobId; tab: string }) {
   const loaded = useJob(id);
   const gone = !!loaded.error && ConnectError.from(loaded.error).code === Code.NotFound;
   const job = gone ? undefined : loaded.data;
-  const tabs = [["", "Activity"], ...(mayInspect(id) ? [["logs", "Logs"]] : []), ["versions", "Versions"], ["snapshots", "Snapshots"]];
+  const tabs = [
+    ["", "Activity"],
+    ["failures", "Failures"],
+    ...(mayInspect(id) ? [["logs", "Logs"]] : []),
+    ["versions", "Versions"],
+    ["snapshots", "Snapshots"],
+  ];
   return (
     <>
       <Head
@@ -61,6 +68,8 @@ export function JobPage({ id, tab }: { id: JobId; tab: string }) {
                 </nav>
                 {tab === "logs" ? (
                   <Logs job={job} />
+                ) : tab === "failures" ? (
+                  <Failures job={job} />
                 ) : tab === "versions" ? (
                   <Versions job={job} />
                 ) : tab === "snapshots" ? (
@@ -125,7 +134,7 @@ function Buttons({ job }: { job: Job }) {
 function Versions({ job }: { job: Job }) {
   const id = idOf(job);
   const newest = job.metadata?.generation;
-  const versions = useLoad(newest, (call) => api.jobs.listJobVersions(id, call));
+  const versions = useLoad([newest, job.status?.situation], (call) => api.jobs.listJobVersions(id, call));
   const manifest = useLoad(newest, (call) => api.manifests.getManifest(id, call));
   return (
     <>
@@ -137,7 +146,11 @@ function Versions({ job }: { job: Job }) {
                 <tr key={v.generation}>
                   <th scope="row" class="nowrap">
                     {v.generation} {v.generation === job.status?.observedGeneration && <Badge tone="good">In use</Badge>}
-                    {v.generation === newest && job.status?.summary?.stuck && <Badge tone="warn">Stuck</Badge>}
+                    {v.refusal ? (
+                      <Badge tone="warn">{words(v.refusal)}</Badge>
+                    ) : (
+                      v.generation === newest && job.status?.summary?.stuck && <Badge tone="warn">Stuck</Badge>
+                    )}
                   </th>
                   <td class="nowrap">
                     <Ago at={v.changedAt} />
@@ -151,7 +164,7 @@ function Versions({ job }: { job: Job }) {
                     )}
                   </td>
                   <td>
-                    {v.generation !== newest && may("operator", id.tenant) && (
+                    {v.generation !== newest && !v.refusal && may("operator", id.tenant) && (
                       <Button kind="small" onClick={() => dialog.set(<RollBack id={id} generation={v.generation} />)}>
                         Roll back
                       </Button>

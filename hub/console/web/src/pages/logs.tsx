@@ -1,9 +1,10 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { api } from "../api";
 import type { LogSource } from "../gen/waterwheel/admin/v1/inspect_pb";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { pause, visible } from "../live";
 import { Button, Card, Input, Problem, Select, Sentence } from "../parts/basics";
+import { findPlace, PlaceNote, placeIn, searchedLines } from "../parts/logplace";
 import { go, idOf, useAddress, withQuery } from "../route";
 import { useStore } from "../store";
 
@@ -28,7 +29,8 @@ function levelOf(line: string, before?: string): string | undefined {
   return line.slice(0, 70).match(/\b(FATAL|ERROR|WARN|INFO|DEBUG|TRACE)\b/)?.[1];
 }
 
-function LogLine({ line: { text, level = "" } }: { line: Line }) {
+function LogLine({ line: { text, level = "" }, isFound }: { line: Line; isFound: boolean }) {
+  if (isFound) return <div class={`found ${level}`}>{text}</div>;
   const at = level ? text.slice(0, 70).indexOf(level) : -1;
   if (at < 0) return <div class={level}>{text}</div>;
   return (
@@ -45,12 +47,14 @@ export function Logs({ job }: { job: Job }) {
   const query = useAddress().searchParams;
   const taskManager = Number(query.get("process") ?? -1) || 0;
   const previous = query.has("previous");
+  const place = placeIn(query);
+  const { run = "", processId = "" } = place ?? {};
   const [log, setLog] = useState<Log>({ lines: [] });
   const [filter, setFilter] = useState("");
   const [attempt, setAttempt] = useState(0);
   const shown = useStore(visible);
   // A new run or state can have a log where there was none.
-  const moment = `${attempt} ${job.status?.term} ${job.status?.run} ${job.status?.summary?.ready}`;
+  const moment = run ? `${attempt}` : `${attempt} ${job.status?.term} ${job.status?.run} ${job.status?.summary?.ready}`;
   useEffect(() => {
     if (!shown || !moment) return;
     const abort = new AbortController();
@@ -69,14 +73,14 @@ export function Logs({ job }: { job: Job }) {
     void (async () => {
       try {
         for await (const m of api.inspect.streamLogs(
-          { tenant, name, taskManager, previous, follow: !previous },
+          { tenant, name, taskManager, previous, follow: !previous && !run, run, processId, tailLines: run ? searchedLines : 0 },
           { signal: abort.signal },
         )) {
           if (m.lines.length === 0 && !m.source && !m.end) continue;
           show({
             source: m.source ?? now.source,
             end: m.end,
-            lines: [...now.lines, ...m.lines.map(lineOf)].slice(-maxLines),
+            lines: [...now.lines, ...m.lines.map(lineOf)].slice(run ? -searchedLines : -maxLines),
           });
           await pause(m.lines.length / 10); // the page stays usable beside a fast log
         }
@@ -86,10 +90,17 @@ export function Logs({ job }: { job: Job }) {
       }
     })();
     return () => abort.abort();
-  }, [tenant, name, taskManager, previous, shown, moment]);
+  }, [tenant, name, taskManager, previous, run, processId, shown, moment]);
 
   const view = useRef<HTMLDivElement>(null);
   const atEnd = useRef(true);
+  const found = useMemo(() => (log.end ? findPlace(log.lines, place) : undefined), [log, query.toString()]);
+  useLayoutEffect(() => {
+    const line = view.current?.querySelector(".found");
+    if (found === undefined || !line) return;
+    atEnd.current = false;
+    line.scrollIntoView({ block: "center" });
+  }, [found]);
   useLayoutEffect(() => {
     if (atEnd.current) view.current?.scrollTo(0, view.current.scrollHeight);
   });
@@ -106,7 +117,7 @@ export function Logs({ job }: { job: Job }) {
           label="Process"
           options={processes}
           value={processes[taskManager + 1] ?? ""}
-          set={(p) => go(withQuery({ process: String(processes.indexOf(p) - 1) }), true)}
+          set={(p) => go(withQuery({ process: String(processes.indexOf(p) - 1), id: "" }), true)}
         />
         <Input label="Lines with" hint="Any text" optional value={filter} set={setFilter} />
         <label class="row">
@@ -118,6 +129,7 @@ export function Logs({ job }: { job: Job }) {
           Previous process
         </label>
       </div>
+      {place && (log.end || !!log.error) && <PlaceNote job={job} place={place} source={log.source} isFound={found !== undefined} />}
       {(log.lines.length > 0 || !log.error) && (
         <div
           class="log"
@@ -131,7 +143,7 @@ export function Logs({ job }: { job: Job }) {
           }}
         >
           {lines.map((line) => (
-            <LogLine key={line.n} line={line} />
+            <LogLine key={line.n} line={line} isFound={line.n === found} />
           ))}
           {lines.length === 0 && <div>{!log.source ? "Asking the agent…" : filter ? "No line has this text." : "No lines yet."}</div>}
         </div>

@@ -5856,6 +5856,7 @@ type JobVersion struct {
 	xxx_hidden_ChangedBy  string                 `protobuf:"bytes,3,opt,name=changed_by,json=changedBy"`
 	xxx_hidden_Changes    *[]*FieldChange        `protobuf:"bytes,4,rep,name=changes"`
 	xxx_hidden_Spec       *v1.JobSpec            `protobuf:"bytes,5,opt,name=spec"`
+	xxx_hidden_Refusal    string                 `protobuf:"bytes,6,opt,name=refusal"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -5922,6 +5923,13 @@ func (x *JobVersion) GetSpec() *v1.JobSpec {
 	return nil
 }
 
+func (x *JobVersion) GetRefusal() string {
+	if x != nil {
+		return x.xxx_hidden_Refusal
+	}
+	return ""
+}
+
 func (x *JobVersion) SetGeneration(v int32) {
 	x.xxx_hidden_Generation = v
 }
@@ -5940,6 +5948,10 @@ func (x *JobVersion) SetChanges(v []*FieldChange) {
 
 func (x *JobVersion) SetSpec(v *v1.JobSpec) {
 	x.xxx_hidden_Spec = v
+}
+
+func (x *JobVersion) SetRefusal(v string) {
+	x.xxx_hidden_Refusal = v
 }
 
 func (x *JobVersion) HasChangedAt() bool {
@@ -5974,6 +5986,8 @@ type JobVersion_builder struct {
 	// What differs from the version before. Empty for the first.
 	Changes []*FieldChange
 	Spec    *v1.JobSpec
+	// Refused: it never replaced the version before. RolledBack: it did, and failed. Empty: neither is known.
+	Refusal string
 }
 
 func (b0 JobVersion_builder) Build() *JobVersion {
@@ -5985,6 +5999,7 @@ func (b0 JobVersion_builder) Build() *JobVersion {
 	x.xxx_hidden_ChangedBy = b.ChangedBy
 	x.xxx_hidden_Changes = &b.Changes
 	x.xxx_hidden_Spec = b.Spec
+	x.xxx_hidden_Refusal = b.Refusal
 	return m0
 }
 
@@ -8404,7 +8419,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"P\n" +
 	"\x17ListJobVersionsResponse\x125\n" +
-	"\x05items\x18\x01 \x03(\v2\x1f.waterwheel.admin.v1.JobVersionR\x05items\"\xf4\x01\n" +
+	"\x05items\x18\x01 \x03(\v2\x1f.waterwheel.admin.v1.JobVersionR\x05items\"\x8e\x02\n" +
 	"\n" +
 	"JobVersion\x12\x1e\n" +
 	"\n" +
@@ -8415,7 +8430,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\n" +
 	"changed_by\x18\x03 \x01(\tR\tchangedBy\x12:\n" +
 	"\achanges\x18\x04 \x03(\v2 .waterwheel.admin.v1.FieldChangeR\achanges\x120\n" +
-	"\x04spec\x18\x05 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\"}\n" +
+	"\x04spec\x18\x05 \x01(\v2\x1c.waterwheel.flink.v1.JobSpecR\x04spec\x12\x18\n" +
+	"\arefusal\x18\x06 \x01(\tR\arefusal\"}\n" +
 	"\x10DeleteJobRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +

@@ -29,6 +29,8 @@ type StreamLogsRequest struct {
 	xxx_hidden_Follow      bool                   `protobuf:"varint,4,opt,name=follow"`
 	xxx_hidden_Previous    bool                   `protobuf:"varint,5,opt,name=previous"`
 	xxx_hidden_TailLines   int32                  `protobuf:"varint,6,opt,name=tail_lines,json=tailLines"`
+	xxx_hidden_Run         string                 `protobuf:"bytes,7,opt,name=run"`
+	xxx_hidden_ProcessId   string                 `protobuf:"bytes,8,opt,name=process_id,json=processId"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -100,6 +102,20 @@ func (x *StreamLogsRequest) GetTailLines() int32 {
 	return 0
 }
 
+func (x *StreamLogsRequest) GetRun() string {
+	if x != nil {
+		return x.xxx_hidden_Run
+	}
+	return ""
+}
+
+func (x *StreamLogsRequest) GetProcessId() string {
+	if x != nil {
+		return x.xxx_hidden_ProcessId
+	}
+	return ""
+}
+
 func (x *StreamLogsRequest) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
@@ -124,6 +140,14 @@ func (x *StreamLogsRequest) SetTailLines(v int32) {
 	x.xxx_hidden_TailLines = v
 }
 
+func (x *StreamLogsRequest) SetRun(v string) {
+	x.xxx_hidden_Run = v
+}
+
+func (x *StreamLogsRequest) SetProcessId(v string) {
+	x.xxx_hidden_ProcessId = v
+}
+
 type StreamLogsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -139,6 +163,10 @@ type StreamLogsRequest_builder struct {
 	Previous bool
 	// How many of the existing lines of each process to give, from the end. 0: 1,000. At most 10,000. -1: none.
 	TailLines int32
+	// Only processes of this run, such as t1/r4. An older agent ignores this and process_id: see LogSource.
+	Run string
+	// With task_manager -1: only this process, as in FailureGroup.
+	ProcessId string
 }
 
 func (b0 StreamLogsRequest_builder) Build() *StreamLogsRequest {
@@ -151,6 +179,8 @@ func (b0 StreamLogsRequest_builder) Build() *StreamLogsRequest {
 	x.xxx_hidden_Follow = b.Follow
 	x.xxx_hidden_Previous = b.Previous
 	x.xxx_hidden_TailLines = b.TailLines
+	x.xxx_hidden_Run = b.Run
+	x.xxx_hidden_ProcessId = b.ProcessId
 	return m0
 }
 
@@ -705,7 +735,7 @@ var File_waterwheel_admin_v1_inspect_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_inspect_proto_rawDesc = "" +
 	"\n" +
-	"!waterwheel/admin/v1/inspect.proto\x12\x13waterwheel.admin.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb5\x01\n" +
+	"!waterwheel/admin/v1/inspect.proto\x12\x13waterwheel.admin.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xe6\x01\n" +
 	"\x11StreamLogsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12!\n" +
@@ -713,7 +743,10 @@ const file_waterwheel_admin_v1_inspect_proto_rawDesc = "" +
 	"\x06follow\x18\x04 \x01(\bR\x06follow\x12\x1a\n" +
 	"\bprevious\x18\x05 \x01(\bR\bprevious\x12\x1d\n" +
 	"\n" +
-	"tail_lines\x18\x06 \x01(\x05R\ttailLines\"t\n" +
+	"tail_lines\x18\x06 \x01(\x05R\ttailLines\x12\x10\n" +
+	"\x03run\x18\a \x01(\tR\x03run\x12\x1d\n" +
+	"\n" +
+	"process_id\x18\b \x01(\tR\tprocessId\"t\n" +
 	"\x12StreamLogsResponse\x126\n" +
 	"\x06source\x18\x01 \x01(\v2\x1e.waterwheel.admin.v1.LogSourceR\x06source\x12\x14\n" +
 	"\x05lines\x18\x02 \x03(\tR\x05lines\x12\x10\n" +

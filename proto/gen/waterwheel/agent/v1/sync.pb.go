@@ -2935,12 +2935,13 @@ func (b0 JobFigures_builder) Build() *JobFigures {
 }
 
 type JobReport struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Uid    string                 `protobuf:"bytes,1,opt,name=uid"`
-	xxx_hidden_Term   int32                  `protobuf:"varint,2,opt,name=term"`
-	xxx_hidden_Status *v1.JobStatus          `protobuf:"bytes,3,opt,name=status"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Uid      string                 `protobuf:"bytes,1,opt,name=uid"`
+	xxx_hidden_Term     int32                  `protobuf:"varint,2,opt,name=term"`
+	xxx_hidden_Status   *v1.JobStatus          `protobuf:"bytes,3,opt,name=status"`
+	xxx_hidden_Failures *FailureLog            `protobuf:"bytes,4,opt,name=failures"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *JobReport) Reset() {
@@ -2989,6 +2990,13 @@ func (x *JobReport) GetStatus() *v1.JobStatus {
 	return nil
 }
 
+func (x *JobReport) GetFailures() *FailureLog {
+	if x != nil {
+		return x.xxx_hidden_Failures
+	}
+	return nil
+}
+
 func (x *JobReport) SetUid(v string) {
 	x.xxx_hidden_Uid = v
 }
@@ -3001,6 +3009,10 @@ func (x *JobReport) SetStatus(v *v1.JobStatus) {
 	x.xxx_hidden_Status = v
 }
 
+func (x *JobReport) SetFailures(v *FailureLog) {
+	x.xxx_hidden_Failures = v
+}
+
 func (x *JobReport) HasStatus() bool {
 	if x == nil {
 		return false
@@ -3008,8 +3020,19 @@ func (x *JobReport) HasStatus() bool {
 	return x.xxx_hidden_Status != nil
 }
 
+func (x *JobReport) HasFailures() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Failures != nil
+}
+
 func (x *JobReport) ClearStatus() {
 	x.xxx_hidden_Status = nil
+}
+
+func (x *JobReport) ClearFailures() {
+	x.xxx_hidden_Failures = nil
 }
 
 type JobReport_builder struct {
@@ -3018,6 +3041,8 @@ type JobReport_builder struct {
 	Uid    string
 	Term   int32
 	Status *v1.JobStatus
+	// Absent: as told before in this stream, or the job has not failed.
+	Failures *FailureLog
 }
 
 func (b0 JobReport_builder) Build() *JobReport {
@@ -3027,6 +3052,94 @@ func (b0 JobReport_builder) Build() *JobReport {
 	x.xxx_hidden_Uid = b.Uid
 	x.xxx_hidden_Term = b.Term
 	x.xxx_hidden_Status = b.Status
+	x.xxx_hidden_Failures = b.Failures
+	return m0
+}
+
+// FailureLog is what one agent has counted of a job's failures.
+type FailureLog struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Since  *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=since"`
+	xxx_hidden_Groups *[]*v1.FailureGroup    `protobuf:"bytes,2,rep,name=groups"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *FailureLog) Reset() {
+	*x = FailureLog{}
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FailureLog) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FailureLog) ProtoMessage() {}
+
+func (x *FailureLog) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *FailureLog) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_Since
+	}
+	return nil
+}
+
+func (x *FailureLog) GetGroups() []*v1.FailureGroup {
+	if x != nil {
+		if x.xxx_hidden_Groups != nil {
+			return *x.xxx_hidden_Groups
+		}
+	}
+	return nil
+}
+
+func (x *FailureLog) SetSince(v *timestamppb.Timestamp) {
+	x.xxx_hidden_Since = v
+}
+
+func (x *FailureLog) SetGroups(v []*v1.FailureGroup) {
+	x.xxx_hidden_Groups = &v
+}
+
+func (x *FailureLog) HasSince() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Since != nil
+}
+
+func (x *FailureLog) ClearSince() {
+	x.xxx_hidden_Since = nil
+}
+
+type FailureLog_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Names the log. An agent that loses its records begins another one.
+	Since *timestamppb.Timestamp
+	// A stack trace that this stream has carried is left out.
+	Groups []*v1.FailureGroup
+}
+
+func (b0 FailureLog_builder) Build() *FailureLog {
+	m0 := &FailureLog{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Since = b.Since
+	x.xxx_hidden_Groups = &b.Groups
 	return m0
 }
 
@@ -3042,7 +3155,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3054,7 +3167,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[17]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3144,7 +3257,7 @@ type ClusterReport struct {
 
 func (x *ClusterReport) Reset() {
 	*x = ClusterReport{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3156,7 +3269,7 @@ func (x *ClusterReport) String() string {
 func (*ClusterReport) ProtoMessage() {}
 
 func (x *ClusterReport) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[18]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3322,7 +3435,7 @@ type LeaseAsk struct {
 
 func (x *LeaseAsk) Reset() {
 	*x = LeaseAsk{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3334,7 +3447,7 @@ func (x *LeaseAsk) String() string {
 func (*LeaseAsk) ProtoMessage() {}
 
 func (x *LeaseAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[19]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3395,7 +3508,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3407,7 +3520,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[20]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3508,7 +3621,7 @@ type Buckets struct {
 
 func (x *Buckets) Reset() {
 	*x = Buckets{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3520,7 +3633,7 @@ func (x *Buckets) String() string {
 func (*Buckets) ProtoMessage() {}
 
 func (x *Buckets) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[21]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3567,7 +3680,7 @@ type ListEntry struct {
 
 func (x *ListEntry) Reset() {
 	*x = ListEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3579,7 +3692,7 @@ func (x *ListEntry) String() string {
 func (*ListEntry) ProtoMessage() {}
 
 func (x *ListEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[22]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3665,7 +3778,7 @@ type List struct {
 
 func (x *List) Reset() {
 	*x = List{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3677,7 +3790,7 @@ func (x *List) String() string {
 func (*List) ProtoMessage() {}
 
 func (x *List) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[23]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3740,7 +3853,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3752,7 +3865,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[24]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3842,7 +3955,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3854,7 +3967,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[25]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4004,7 +4117,7 @@ type Delta struct {
 
 func (x *Delta) Reset() {
 	*x = Delta{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4016,7 +4129,7 @@ func (x *Delta) String() string {
 func (*Delta) ProtoMessage() {}
 
 func (x *Delta) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[26]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4118,7 +4231,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4130,7 +4243,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[27]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4207,7 +4320,7 @@ type Tock struct {
 
 func (x *Tock) Reset() {
 	*x = Tock{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4219,7 +4332,7 @@ func (x *Tock) String() string {
 func (*Tock) ProtoMessage() {}
 
 func (x *Tock) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[28]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4364,7 +4477,7 @@ type Compare struct {
 
 func (x *Compare) Reset() {
 	*x = Compare{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4376,7 +4489,7 @@ func (x *Compare) String() string {
 func (*Compare) ProtoMessage() {}
 
 func (x *Compare) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[29]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4422,7 +4535,7 @@ type VerdictEntry struct {
 
 func (x *VerdictEntry) Reset() {
 	*x = VerdictEntry{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4434,7 +4547,7 @@ func (x *VerdictEntry) String() string {
 func (*VerdictEntry) ProtoMessage() {}
 
 func (x *VerdictEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[30]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4493,7 +4606,7 @@ type Verdicts struct {
 
 func (x *Verdicts) Reset() {
 	*x = Verdicts{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4505,7 +4618,7 @@ func (x *Verdicts) String() string {
 func (*Verdicts) ProtoMessage() {}
 
 func (x *Verdicts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[31]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4554,7 +4667,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4566,7 +4679,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[32]
+	mi := &file_waterwheel_agent_v1_sync_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4620,7 +4733,7 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xff\x02\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a!waterwheel/flink/v1/failure.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xff\x02\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
@@ -4750,11 +4863,16 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"JobFigures\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\x126\n" +
-	"\afigures\x18\x03 \x03(\v2\x1c.waterwheel.flink.v1.FiguresR\afigures\"i\n" +
+	"\afigures\x18\x03 \x03(\v2\x1c.waterwheel.flink.v1.FiguresR\afigures\"\xa6\x01\n" +
 	"\tJobReport\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\x126\n" +
-	"\x06status\x18\x03 \x01(\v2\x1e.waterwheel.flink.v1.JobStatusR\x06status\"\\\n" +
+	"\x06status\x18\x03 \x01(\v2\x1e.waterwheel.flink.v1.JobStatusR\x06status\x12;\n" +
+	"\bfailures\x18\x04 \x01(\v2\x1f.waterwheel.agent.v1.FailureLogR\bfailures\"y\n" +
+	"\n" +
+	"FailureLog\x120\n" +
+	"\x05since\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x129\n" +
+	"\x06groups\x18\x02 \x03(\v2!.waterwheel.flink.v1.FailureGroupR\x06groups\"\\\n" +
 	"\bDecision\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
@@ -4867,7 +4985,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\tSyncProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_sync_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
+var file_waterwheel_agent_v1_sync_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(RowKind)(0),                  // 0: waterwheel.agent.v1.RowKind
 	(Mode)(0),                     // 1: waterwheel.agent.v1.Mode
@@ -4890,98 +5008,103 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*Report)(nil),                // 18: waterwheel.agent.v1.Report
 	(*JobFigures)(nil),            // 19: waterwheel.agent.v1.JobFigures
 	(*JobReport)(nil),             // 20: waterwheel.agent.v1.JobReport
-	(*Decision)(nil),              // 21: waterwheel.agent.v1.Decision
-	(*ClusterReport)(nil),         // 22: waterwheel.agent.v1.ClusterReport
-	(*LeaseAsk)(nil),              // 23: waterwheel.agent.v1.LeaseAsk
-	(*Tick)(nil),                  // 24: waterwheel.agent.v1.Tick
-	(*Buckets)(nil),               // 25: waterwheel.agent.v1.Buckets
-	(*ListEntry)(nil),             // 26: waterwheel.agent.v1.ListEntry
-	(*List)(nil),                  // 27: waterwheel.agent.v1.List
-	(*Limits)(nil),                // 28: waterwheel.agent.v1.Limits
-	(*Welcome)(nil),               // 29: waterwheel.agent.v1.Welcome
-	(*Delta)(nil),                 // 30: waterwheel.agent.v1.Delta
-	(*Lease)(nil),                 // 31: waterwheel.agent.v1.Lease
-	(*Tock)(nil),                  // 32: waterwheel.agent.v1.Tock
-	(*Compare)(nil),               // 33: waterwheel.agent.v1.Compare
-	(*VerdictEntry)(nil),          // 34: waterwheel.agent.v1.VerdictEntry
-	(*Verdicts)(nil),              // 35: waterwheel.agent.v1.Verdicts
-	(*Refusal)(nil),               // 36: waterwheel.agent.v1.Refusal
-	nil,                           // 37: waterwheel.agent.v1.Order.LabelsEntry
-	nil,                           // 38: waterwheel.agent.v1.Order.AnnotationsEntry
-	nil,                           // 39: waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
-	(*Call)(nil),                  // 40: waterwheel.agent.v1.Call
-	(*v1.JobSpec)(nil),            // 41: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 42: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 43: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 44: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 45: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 46: waterwheel.flink.v1.JobStatus
-	(*v1.OwnerPolicy)(nil),        // 47: waterwheel.flink.v1.OwnerPolicy
+	(*FailureLog)(nil),            // 21: waterwheel.agent.v1.FailureLog
+	(*Decision)(nil),              // 22: waterwheel.agent.v1.Decision
+	(*ClusterReport)(nil),         // 23: waterwheel.agent.v1.ClusterReport
+	(*LeaseAsk)(nil),              // 24: waterwheel.agent.v1.LeaseAsk
+	(*Tick)(nil),                  // 25: waterwheel.agent.v1.Tick
+	(*Buckets)(nil),               // 26: waterwheel.agent.v1.Buckets
+	(*ListEntry)(nil),             // 27: waterwheel.agent.v1.ListEntry
+	(*List)(nil),                  // 28: waterwheel.agent.v1.List
+	(*Limits)(nil),                // 29: waterwheel.agent.v1.Limits
+	(*Welcome)(nil),               // 30: waterwheel.agent.v1.Welcome
+	(*Delta)(nil),                 // 31: waterwheel.agent.v1.Delta
+	(*Lease)(nil),                 // 32: waterwheel.agent.v1.Lease
+	(*Tock)(nil),                  // 33: waterwheel.agent.v1.Tock
+	(*Compare)(nil),               // 34: waterwheel.agent.v1.Compare
+	(*VerdictEntry)(nil),          // 35: waterwheel.agent.v1.VerdictEntry
+	(*Verdicts)(nil),              // 36: waterwheel.agent.v1.Verdicts
+	(*Refusal)(nil),               // 37: waterwheel.agent.v1.Refusal
+	nil,                           // 38: waterwheel.agent.v1.Order.LabelsEntry
+	nil,                           // 39: waterwheel.agent.v1.Order.AnnotationsEntry
+	nil,                           // 40: waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	(*Call)(nil),                  // 41: waterwheel.agent.v1.Call
+	(*v1.JobSpec)(nil),            // 42: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 43: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 44: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 45: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 46: waterwheel.flink.v1.Figures
+	(*v1.JobStatus)(nil),          // 47: waterwheel.flink.v1.JobStatus
+	(*v1.FailureGroup)(nil),       // 48: waterwheel.flink.v1.FailureGroup
+	(*v1.OwnerPolicy)(nil),        // 49: waterwheel.flink.v1.OwnerPolicy
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	14, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
 	16, // 1: waterwheel.agent.v1.SyncRequest.ack:type_name -> waterwheel.agent.v1.Ack
 	18, // 2: waterwheel.agent.v1.SyncRequest.report:type_name -> waterwheel.agent.v1.Report
-	24, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
-	25, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
-	27, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
+	25, // 3: waterwheel.agent.v1.SyncRequest.tick:type_name -> waterwheel.agent.v1.Tick
+	26, // 4: waterwheel.agent.v1.SyncRequest.buckets:type_name -> waterwheel.agent.v1.Buckets
+	28, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
 	15, // 6: waterwheel.agent.v1.SyncRequest.offer:type_name -> waterwheel.agent.v1.Offer
-	29, // 7: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
-	30, // 8: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
-	32, // 9: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
-	33, // 10: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
-	35, // 11: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
-	40, // 12: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
+	30, // 7: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
+	31, // 8: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
+	33, // 9: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
+	34, // 10: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
+	36, // 11: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
+	41, // 12: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
 	8,  // 13: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
 	0,  // 14: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
-	37, // 15: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	41, // 16: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	38, // 15: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
+	42, // 16: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
 	13, // 17: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	42, // 18: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	43, // 19: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
-	38, // 20: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
+	43, // 18: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	44, // 19: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	39, // 20: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
 	11, // 21: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
 	12, // 22: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
 	12, // 23: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
-	41, // 24: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	42, // 25: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
-	44, // 26: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	41, // 27: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	42, // 24: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	43, // 25: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	45, // 26: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	42, // 27: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
 	7,  // 28: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
 	9,  // 29: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
 	7,  // 30: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
 	17, // 31: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
 	8,  // 32: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
 	20, // 33: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
-	21, // 34: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
-	22, // 35: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
+	22, // 34: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
+	23, // 35: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
 	19, // 36: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	45, // 37: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	46, // 38: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	44, // 39: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	47, // 40: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
-	39, // 41: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
-	7,  // 42: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	23, // 43: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 44: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	26, // 45: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 46: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 47: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	28, // 48: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 49: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 50: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	31, // 51: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 52: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 53: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	34, // 54: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 55: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 56: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 57: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	57, // [57:58] is the sub-list for method output_type
-	56, // [56:57] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	46, // 37: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	47, // 38: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	21, // 39: waterwheel.agent.v1.JobReport.failures:type_name -> waterwheel.agent.v1.FailureLog
+	45, // 40: waterwheel.agent.v1.FailureLog.since:type_name -> google.protobuf.Timestamp
+	48, // 41: waterwheel.agent.v1.FailureLog.groups:type_name -> waterwheel.flink.v1.FailureGroup
+	45, // 42: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	49, // 43: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	40, // 44: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	7,  // 45: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	24, // 46: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 47: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	27, // 48: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 49: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 50: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	29, // 51: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 52: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 53: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	32, // 54: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 55: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 56: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	35, // 57: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 58: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 59: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 60: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	60, // [60:61] is the sub-list for method output_type
+	59, // [59:60] is the sub-list for method input_type
+	59, // [59:59] is the sub-list for extension type_name
+	59, // [59:59] is the sub-list for extension extendee
+	0,  // [0:59] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -5013,7 +5136,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_sync_proto_rawDesc), len(file_waterwheel_agent_v1_sync_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   36,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

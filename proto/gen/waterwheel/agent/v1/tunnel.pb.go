@@ -273,6 +273,8 @@ type LogQuery struct {
 	xxx_hidden_Follow      bool                   `protobuf:"varint,2,opt,name=follow"`
 	xxx_hidden_Previous    bool                   `protobuf:"varint,3,opt,name=previous"`
 	xxx_hidden_TailLines   int32                  `protobuf:"varint,4,opt,name=tail_lines,json=tailLines"`
+	xxx_hidden_Run         string                 `protobuf:"bytes,5,opt,name=run"`
+	xxx_hidden_ProcessId   string                 `protobuf:"bytes,6,opt,name=process_id,json=processId"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -330,6 +332,20 @@ func (x *LogQuery) GetTailLines() int32 {
 	return 0
 }
 
+func (x *LogQuery) GetRun() string {
+	if x != nil {
+		return x.xxx_hidden_Run
+	}
+	return ""
+}
+
+func (x *LogQuery) GetProcessId() string {
+	if x != nil {
+		return x.xxx_hidden_ProcessId
+	}
+	return ""
+}
+
 func (x *LogQuery) SetTaskManager(v int32) {
 	x.xxx_hidden_TaskManager = v
 }
@@ -346,6 +362,14 @@ func (x *LogQuery) SetTailLines(v int32) {
 	x.xxx_hidden_TailLines = v
 }
 
+func (x *LogQuery) SetRun(v string) {
+	x.xxx_hidden_Run = v
+}
+
+func (x *LogQuery) SetProcessId(v string) {
+	x.xxx_hidden_ProcessId = v
+}
+
 type LogQuery_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -355,6 +379,8 @@ type LogQuery_builder struct {
 	Previous    bool
 	// 0: none.
 	TailLines int32
+	Run       string
+	ProcessId string
 }
 
 func (b0 LogQuery_builder) Build() *LogQuery {
@@ -365,6 +391,8 @@ func (b0 LogQuery_builder) Build() *LogQuery {
 	x.xxx_hidden_Follow = b.Follow
 	x.xxx_hidden_Previous = b.Previous
 	x.xxx_hidden_TailLines = b.TailLines
+	x.xxx_hidden_Run = b.Run
+	x.xxx_hidden_ProcessId = b.ProcessId
 	return m0
 }
 
@@ -1006,13 +1034,16 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\x04logs\x18\x03 \x01(\v2\x1d.waterwheel.agent.v1.LogQueryH\x00R\x04logs\x12\x1f\n" +
 	"\n" +
 	"flink_path\x18\x04 \x01(\tH\x00R\tflinkPathB\x06\n" +
-	"\x04what\"\x80\x01\n" +
+	"\x04what\"\xb1\x01\n" +
 	"\bLogQuery\x12!\n" +
 	"\ftask_manager\x18\x01 \x01(\x05R\vtaskManager\x12\x16\n" +
 	"\x06follow\x18\x02 \x01(\bR\x06follow\x12\x1a\n" +
 	"\bprevious\x18\x03 \x01(\bR\bprevious\x12\x1d\n" +
 	"\n" +
-	"tail_lines\x18\x04 \x01(\x05R\ttailLines\"\xfd\x01\n" +
+	"tail_lines\x18\x04 \x01(\x05R\ttailLines\x12\x10\n" +
+	"\x03run\x18\x05 \x01(\tR\x03run\x12\x1d\n" +
+	"\n" +
+	"process_id\x18\x06 \x01(\tR\tprocessId\"\xfd\x01\n" +
 	"\rAnswerRequest\x12\x19\n" +
 	"\acall_id\x18\x01 \x01(\tH\x00R\x06callId\x128\n" +
 	"\afailure\x18\x02 \x01(\v2\x1c.waterwheel.agent.v1.FailureH\x00R\afailure\x120\n" +
