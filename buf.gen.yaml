@@ -33,6 +33,7 @@ plugins:
       - waterwheel.admin.v1.StateChangeService
       - waterwheel.admin.v1.HistoryService
       - waterwheel.admin.v1.ManifestService
+      - waterwheel.admin.v1.PreviewService
       - waterwheel.admin.v1.FleetService
       - waterwheel.admin.v1.ClusterService
       - waterwheel.admin.v1.RootService

@@ -13,6 +13,9 @@ const (
 	CheckNever = "never"
 )
 
+// CheckAnnotation marks an order that only checks a spec and belongs to no job. Its value is the name in the manifest.
+const CheckAnnotation = "waterwheel.dev/check-of"
+
 // MaxReport is how many bytes a check may say about the statements of a job.
 const MaxReport = 16 << 10
 

@@ -3,6 +3,8 @@ package flink
 import "fmt"
 
 // Effects says in sentences what it means for a job that its spec changes. before is nil for a job that is created.
+//
+// Deprecated: It knows neither the state of the job nor that of its cluster. Use PreviewJob of the admin API.
 func Effects(before *Spec, after Spec) []string {
 	switch runs := after.State != StateSuspended; {
 	case before == nil && !runs:
@@ -22,6 +24,8 @@ func Effects(before *Spec, after Spec) []string {
 }
 
 // RestartEffects says how a running job is replaced by a run of a spec.
+//
+// Deprecated: It knows neither the state of the job nor that of its cluster. Use PreviewJob of the admin API.
 func RestartEffects(after Spec) []string {
 	how := "The job restarts: the new run comes up and is checked beside the old one, then takes over."
 	if after.Check == CheckNever {

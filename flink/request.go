@@ -33,6 +33,8 @@ type Check struct {
 	Passed  bool
 	Message string
 	Report  string `json:",omitzero"` // see Graph
+	// StateProven is set if it passed, and the spec is proven to take all state of the job.
+	StateProven bool `json:",omitzero"`
 	// RefusedChange is set if it failed because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
 }

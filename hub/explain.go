@@ -31,6 +31,9 @@ func explain(err error) admin.Refusal {
 	if e, ok := errors.AsType[recovery.Refusal](err); ok {
 		return admin.Refusal{Kind: admin.State, Text: e.Error()}
 	}
+	if e, ok := errors.AsType[jobs.CannotCheck](err); ok {
+		return admin.Refusal{Kind: admin.State, Text: e.Error()}
+	}
 	if e, ok := errors.AsType[jobs.OverQuota](err); ok {
 		return admin.Refusal{Kind: admin.State, Text: e.Error()}
 	}

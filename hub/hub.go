@@ -179,6 +179,14 @@ func (h *Hub) wire(deps Deps) error {
 
 		return s
 	}
+	desired.Presence = func(clusterUID string) jobs.Presence {
+		l := h.sessions.Brief(clusterUID)
+
+		return jobs.Presence{
+			Disconnected:  !l.Up || time.Since(l.LastSeen) > admin.LiveFor,
+			FlinkVersions: l.FlinkVersions, MemoryTotal: l.MemoryTotal, MemoryUsed: l.MemoryUsed, Policy: l.Policy,
+		}
+	}
 	domain := h.authority.TrustDomain()
 	handshakes, noMore := context.WithCancel(context.Background())
 	h.drain = func() {
@@ -209,12 +217,12 @@ func (h *Hub) wire(deps Deps) error {
 	}
 	stopping := make(chan struct{})
 	api := admin.Config{
-		Store: h.store, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
+		Store: h.store, Jobs: desired, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
 		Apply: changes.Apply, Notes: desired.Notes,
 		Preview: func(ctx context.Context, who string, want flink.Job, expect *int32) (admin.Preview, error) {
 			p, err := desired.Preview(ctx, who, want, expect)
 
-			return admin.Preview{Result: string(p.Result), Changes: p.Changes, Effects: p.Effects}, err
+			return admin.Preview{Result: string(p.Result), Changes: p.Changes, Effects: p.Effects, Lines: p.Lines, Outcome: p.Outcome}, err
 		},
 		Check: desired.Check, Delete: changes.Delete, Restart: changes.Restart, RestartUnsaved: changes.RestartUnsaved,
 		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired, Recovery: desired,

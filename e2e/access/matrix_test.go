@@ -100,7 +100,7 @@ func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string)
 		switch f := fields.Get(i); {
 		case f.Name() == "tenant", f.Name() == "name" && strings.HasPrefix(string(m.Name()), "SetTenant"):
 			req[f.JSONName()] = tenant
-		case f.Name() == "name" && slices.Contains([]protoreflect.Name{"JobService", "JobActionService", "StateChangeService", "HistoryService", "ManifestService", "InspectService"}, m.Parent().Name()):
+		case f.Name() == "name" && slices.Contains([]protoreflect.Name{"JobService", "JobActionService", "StateChangeService", "HistoryService", "PreviewService", "ManifestService", "InspectService"}, m.Parent().Name()):
 			req["name"] = name
 		case f.Name() == "job" && f.Message() != nil:
 			req["job"] = job

@@ -35,6 +35,10 @@ CREATE TABLE sold (id BIGINT) WITH ('file.format' = 'avro', 'write-only' = 'true
 		framework.Must(t, err)
 		return found
 	}
+	env.RunFails(t, "accepts the program", job.Manifest(), "diff", "--check", "-f", "-", timeout) // a difference is exit code 1
+	if tables := files("*"); len(tables) > 0 {
+		t.Fatalf("the check of a new job created %v", tables)
+	}
 	job.Start(t)
 	framework.Eventually(t, "a commit", func(context.Context) error {
 		return framework.Unless(len(files("sold/snapshot/snapshot-*")) > 0, nil, "there is none")

@@ -22,5 +22,6 @@ func TestSQLErrorNamesItsPlaceInTheManifest(t *testing.T) {
 	env := setup(t)
 	job := env.NewJob("wrong")
 	wrong := strings.Replace(evens.Manifest(job.Name, job.Spec.Cluster, flinkVersion, job.Output), "MOD(n, 2)", "MOD(m, 2)", 1)
+	env.RunFails(t, "stdin:14:55: Column 'm' not found", wrong, "diff", "--check", "-f", "-", timeout)
 	env.RunFails(t, "stdin:14:55: Column 'm' not found", wrong, "apply", "-f", "-", "--wait", timeout)
 }

@@ -59,7 +59,9 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	case n.Phase == PhaseWarming && n.Attempts >= maxAttempts:
 		return p.cannotStandBy(r, programUnchecked+n.LastErr)
 	case n.Phase == PhaseWarming:
-		return p.act(Checking, flink.Suspended, p.preflight(n, r.Target),
+		preflight := p.preflight(n, r.Target)
+		preflight.Program.Edit = p.order.Annotations[flink.CheckAnnotation] != ""
+		return p.act(Checking, flink.Suspended, preflight,
 			checkingProgram, n.Run, toTakeOver, p.atWork(n))
 	case n.Graph != nil && n.Graph.Unread != "":
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))

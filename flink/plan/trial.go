@@ -80,10 +80,19 @@ func (p *pass) cameTo() bool {
 // passes ends a trial where the old run would be stopped.
 func (p *pass) passes(n *RunRecord) *Plan {
 	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, p.whatIsProven(n)
+	p.trial.StateProven = p.provesState(n)
 	if n.Graph != nil && n.Graph.Unproven > 0 {
 		p.trial.Message += fmt.Sprintf(trialNotKnown, n.Graph.Unproven)
 	}
 	return again
+}
+
+// provesState reports whether the check of a run that passed it has shown that it takes all state of the job.
+func (p *facts) provesState(n *RunRecord) bool {
+	g := cmp.Or(n.Graph, new(Graph))
+	compared := n.Spec.Check != flink.CheckNever && p.stateToTake() != "" && g.Unread == ""
+	allFits := g.Accepted == "" && len(g.Lost) == 0 && g.Unproven == 0
+	return compared && allFits && g.Report != ""
 }
 
 // whatIsProven says how far the check of a run that passed it has shown that it can take the job's state.

@@ -109,6 +109,7 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.JobActionService/ResumeJob":         in(tenantField, access.Operator),
 	"/waterwheel.admin.v1.JobActionService/RollBackJob":       in(tenantField, access.Operator),
 
+	"/waterwheel.admin.v1.PreviewService/PreviewAction":   in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.HistoryService/ListJobFailures": in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.HistoryService/GetJobTimeline":  in(tenantField, access.Viewer),
 

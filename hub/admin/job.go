@@ -11,6 +11,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -38,6 +39,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	}
 	if result != "unchanged" {
 		resp.Notes = append(resp.Notes, flink.Notes(want.Spec)...)
+		resp.Notes = append(resp.Notes, s.obstacles(job)...)
 	}
 
 	return resp.Build(), nil
@@ -47,7 +49,9 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 type Preview struct {
 	Result  string // as Apply's
 	Changes []flink.Change
-	Effects []string // sentences
+	Effects []string          // sentences
+	Lines   map[string]string // diffs of texts, by field
+	Outcome preview.Outcome
 }
 
 // PreviewJob implements JobService.
@@ -61,7 +65,7 @@ func (s *service) PreviewJob(ctx context.Context, req *adminv1.PreviewJobRequest
 		return nil, err
 	}
 
-	return adminv1.PreviewJobResponse_builder{Result: p.Result, Changes: fieldChanges(p.Changes), Effects: p.Effects}.Build(), nil
+	return showPreview(p), nil
 }
 
 // CheckJob implements JobService.
@@ -70,7 +74,11 @@ func (s *service) CheckJob(ctx context.Context, req *adminv1.CheckJobRequest) (*
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
 	want, _ := wire.JobFromProto(req.GetJob())
-	id, err := s.cfg.Check(ctx, whoIs(ctx), want, moment(req.GetNotAfter()))
+	check := s.cfg.Check
+	if req.GetAnyJob() {
+		check = s.cfg.Jobs.StartCheck
+	}
+	id, err := check(ctx, whoIs(ctx), want, moment(req.GetNotAfter()))
 	if err != nil {
 		return nil, s.withNear(err, want.Tenant, want.Name)
 	}
@@ -193,7 +201,7 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
+	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: s.obstacles(job)}.Build(), nil
 }
 
 // startOf is where a restart has its run start from; flink.FromNothing: without any state. Only clients that also work with

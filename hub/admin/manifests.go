@@ -69,7 +69,7 @@ func (s *service) PreviewManifest(ctx context.Context, req *adminv1.PreviewManif
 func (s *service) CheckManifest(ctx context.Context, req *adminv1.CheckManifestRequest) (*adminv1.CheckManifestResponse, error) {
 	var checked *adminv1.CheckJobResponse
 	m, faults, err := s.withManifest(ctx, req.GetTenant(), req.GetManifest(), func(j *flinkv1.Job) (err error) {
-		check := adminv1.CheckJobRequest_builder{Job: j}.Build()
+		check := adminv1.CheckJobRequest_builder{Job: j, AnyJob: req.GetAnyJob()}.Build()
 		if err = s.permit(adminv1connect.JobServiceCheckJobProcedure, callerIn(ctx), check); err == nil {
 			checked, err = s.CheckJob(ctx, check)
 		}

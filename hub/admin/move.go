@@ -34,7 +34,7 @@ func (s *service) MoveJob(ctx context.Context, req *adminv1.MoveJobRequest) (*ad
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.MoveJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
+	return adminv1.MoveJobResponse_builder{Job: s.show(ctx, job), Notes: s.obstacles(job)}.Build(), nil
 }
 
 // tryMove has a cluster check whether it can take a job over, and says what the move would mean.

@@ -42,6 +42,9 @@ func pathsOf(view *store.View, tenant string, req any) (job store.Job, check fun
 	case *adminv1.RestartJobRequest:
 		job, _ = view.JobByName(tenant, req.GetName())
 		check = func(b flink.Border) []flink.Fault { return b.Path("from", req.GetFrom()) }
+	case *adminv1.PreviewActionRequest:
+		job, _ = view.JobByName(tenant, req.GetName())
+		check = func(b flink.Border) []flink.Fault { return b.Path("from", req.GetFrom()) }
 	case *adminv1.ExportSnapshotRequest:
 		job, _ = view.JobByName(tenant, req.GetName())
 		check = func(b flink.Border) []flink.Fault { return b.Path("to", req.GetTo()) }

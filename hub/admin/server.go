@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
@@ -26,6 +27,7 @@ const MaxRequestBytes = 512 << 10
 // goroutines at once; who is the caller's name for audit records.
 type Config struct {
 	Store *store.Store
+	Jobs  *jobs.Service
 
 	// Callers finds out who calls; nil: admins by their certificates, and nobody else.
 	Callers     Callers
@@ -176,6 +178,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterJobServiceHandler(server, s)
 	adminv1connect.RegisterJobActionServiceHandler(server, s)
 	adminv1connect.RegisterStateChangeServiceHandler(server, s)
+	adminv1connect.RegisterPreviewServiceHandler(server, s)
 	adminv1connect.RegisterHistoryServiceHandler(server, s)
 	adminv1connect.RegisterManifestServiceHandler(server, s)
 	adminv1connect.RegisterFleetServiceHandler(server, s)

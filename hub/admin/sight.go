@@ -81,6 +81,10 @@ func confine(view *store.View, p access.Principal, tenant string, req any) error
 		if to := req.GetCluster(); !req.GetCancel() && !owns(view, tenant, to) {
 			return notOwned(view, tenant, "cluster", to)
 		}
+	case *adminv1.PreviewActionRequest:
+		if to := req.GetCluster(); to != "" && !ofHub(p) && !owns(view, tenant, to) {
+			return notOwned(view, tenant, "cluster", to)
+		}
 	case interface { // a list or a watch
 		GetFilter() *adminv1.JobFilter
 		GetCluster() string

@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
@@ -32,12 +33,13 @@ func (s *service) ListJobVersions(_ context.Context, req *adminv1.ListJobVersion
 	}
 	items := make([]*adminv1.JobVersion, len(versions))
 	for i, v := range versions {
-		var changes []flink.Change
+		var changes []*adminv1.FieldChange
 		if i > 0 {
-			changes = flink.Changes(versions[i-1].Spec, v.Spec)
+			before := versions[i-1].Spec
+			changes = withLines(fieldChanges(flink.Changes(before, v.Spec)), preview.LineChanges(before, v.Spec))
 		}
 		items[i] = adminv1.JobVersion_builder{
-			Generation: v.Generation, ChangedAt: stamp(v.At), ChangedBy: v.By, Changes: fieldChanges(changes), Spec: wire.SpecToProto(v.Spec),
+			Generation: v.Generation, ChangedAt: stamp(v.At), ChangedBy: v.By, Changes: changes, Spec: wire.SpecToProto(v.Spec),
 			Refusal: string(activity.Timeline.RefusalOf(v.Generation, job.Job)),
 		}.Build()
 	}

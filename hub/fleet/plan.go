@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 )
 
 // errNoJob: the job is gone.
@@ -49,6 +50,9 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 		p.Effects = []string{"The job starts without state there."}
 	default:
 		p.Effects = []string{"Nothing is lost or written twice: the job stops with a savepoint before it starts there."}
+	}
+	if !lost && from.State == store.ClusterJoined && !f.Live(from.UID).Up {
+		p.Effects = slices.Insert(p.Effects, 0, preview.MoveDelay(from.Name))
 	}
 	if f := j.Fallback; f.IsRefused() {
 		p.Effects = append(p.Effects, fmt.Sprintf("Generation %d continues there; generation %d stays refused.", f.Running.Generation, j.Generation))

@@ -18,7 +18,7 @@ const movesEvery = 100 * time.Millisecond
 const movesRetry = 10 * time.Second
 
 // Moves has the jobs that move go on, until ctx ends. Those of an earlier life of the hub go on too. failed is told of a phase
-// that could not be written; it is tried again, and holds up no other job.
+// that could not be written; it is tried again, and holds up no other job. It also ends separate checks.
 func (s *Service) Moves(ctx context.Context, failed func(error)) {
 	view := s.store.View()
 	s.mu.Lock()
@@ -28,6 +28,8 @@ func (s *Service) Moves(ctx context.Context, failed func(error)) {
 		}
 	}
 	s.mu.Unlock()
+	s.recallChecks()
+	var checksWait time.Time
 	tick := time.NewTicker(movesEvery)
 	defer tick.Stop()
 	for {
@@ -35,6 +37,12 @@ func (s *Service) Moves(ctx context.Context, failed func(error)) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
+		}
+		if time.Now().After(checksWait) {
+			if err := s.endChecks(ctx); err != nil && ctx.Err() == nil {
+				checksWait = time.Now().Add(movesRetry)
+				failed(err)
+			}
 		}
 		s.mu.Lock()
 		moving := maps.Clone(s.moving)

@@ -5,18 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 )
 
 // Preview is what an Apply would do.
 type Preview struct {
 	Result  Result
 	Changes []flink.Change
-	Effects []string
+	Effects []string          // all sentences of Outcome, the warnings first
+	Lines   map[string]string // see preview.LineChanges
+	Outcome preview.Outcome
 }
 
 // errPreviewed ends a write that was to change nothing.
@@ -71,6 +73,7 @@ func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expec
 	want.Spec = flink.Default(want.Spec)
 	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	var p Preview
+	var before flink.Spec
 	audit := store.Audit{Who: who, Verb: "job.preview", Object: object(want.Tenant, want.Name)}
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
 		o, err := s.check(t, &c)
@@ -78,45 +81,69 @@ func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expec
 		case err != nil:
 			return err
 		case o.same:
-			p.Result = Unchanged
-		case o.exists:
-			c.anyway = s.restartsAnyway(t, o.have, c)
-			p = Preview{Result: Configured, Changes: flink.Changes(o.have.Spec, c.want.Spec), Effects: effects(t, o, c)}
-			if took := c.heard.Outage; took > 0 && (o.moves || c.restarts(o.have.Spec)) {
-				p.Effects = append(p.Effects, fmt.Sprintf("The last change stopped the job for %s.", took.Round(100*time.Millisecond)))
-			}
+			p = Preview{Result: Unchanged, Outcome: preview.Outcome{Action: preview.Nothing, Check: preview.Check{State: preview.NotNeeded}}}
 		default:
-			p = Preview{Result: Created, Effects: flink.Effects(nil, want.Spec)}
-			if want.Spec.Placed() {
-				p.Effects = []string{fmt.Sprintf("Cluster %s starts the job, by spec.placement.", o.home.Name)}
-			}
+			edit := s.editOf(t, o, c)
+			p = Preview{Result: Created, Outcome: edit.Outcome(s.knownCheck(t, edit, o, c))}
 		}
 		if o.displaced != "" {
-			p.Effects = append(p.Effects, o.displaced)
+			p.Outcome.Effects = append(p.Outcome.Effects, o.displaced)
 		}
-		if !o.same {
-			p.Effects = append(p.Effects, flink.Notes(want.Spec)...)
+		if o.exists && !o.same {
+			p.Result, before = Configured, o.have.Spec
 		}
 		return errPreviewed
 	})
 	if !errors.Is(err, errPreviewed) {
 		return Preview{}, fmt.Errorf("preview job %s: %w", object(want.Tenant, want.Name), err)
 	}
+	if p.Result == Configured { // outside the committer's turn: long texts take time
+		p.Changes, p.Lines = flink.Changes(before, c.want.Spec), preview.LineChanges(before, c.want.Spec)
+	}
+	if p.Result != Unchanged {
+		p.Outcome.Effects = append(p.Outcome.Effects, flink.Notes(want.Spec)...)
+	}
+	p.Effects = slices.Concat(p.Outcome.Warnings, p.Outcome.Effects)
 	return p, nil
 }
 
-// effects says what a change means for a job that exists.
-func effects(t *store.Txn, o outcome, c change) []string {
-	if !o.moves && c.anyway != "" {
-		return append([]string{c.anyway}, flink.RestartEffects(c.want.Spec)...)
+// editOf gathers the facts about a change.
+func (s *Service) editOf(t *store.Txn, o outcome, c change) preview.Edit {
+	e := preview.Edit{Want: c.want.Spec, Cluster: s.clusterNow(o.home)}
+	from := namedPath{"spec.startFrom.snapshot", e.Want.StartFrom.Snapshot}
+	if o.exists {
+		e.Job, e.RestartsAnyway = s.jobNow(t, o.have, c.heard), s.restartsAnyway(t, o.have, c)
+		if e.Job.MayHaveState {
+			from = namedPath{}
+		}
 	}
-	if !o.moves {
-		before, all := o.have.Spec, c.heard.Overrides
-		return append(flink.Effects(new(before.Tuned(all)), c.want.Spec.Tuned(all)), flink.ReplacedValues(before, c.want.Spec, c.heard)...)
+	if o.moves || o.have.AwaitsTarget() {
+		e.From, from = new(s.sourceNow(t, o.have)), snapshotOf(e.Job)
 	}
-	from := holderOf(t, o.have)
-	if removed(from) || o.have.AwaitsTarget() {
-		return []string{fmt.Sprintf("The job continues in %s from its newest snapshot.", o.home.Name)}
+	e.Forbidden = s.forbidden(t, o.home.UID, c.want.Tenant, e.Want, from)
+	return e
+}
+
+// knownCheck is what is known of a check of exactly this change.
+func (s *Service) knownCheck(t *store.Txn, e preview.Edit, o outcome, c change) preview.Check {
+	check := preview.Check{Unavailable: s.whyNoCheck(e, o)}
+	r, asked := s.checks.get(keyOf(o, c.want), t.Now())
+	if !asked {
+		return check
 	}
-	return []string{fmt.Sprintf("The job moves from %s to %s with its state: %[2]s first checks whether it can run the job, and the job stops only then.", from.Name, o.home.Name)}
+	result := r.result
+	if c.heard.Check.ID == r.id {
+		result = c.heard.Check
+	}
+	hasEnded := c.heard.State == flink.Failed || c.heard.State == flink.Finished
+	isBeside := !hasEnded && slices.ContainsFunc(due(o.have.Requests, t.Now()), func(q flink.Request) bool { return q.ID == r.id })
+	switch {
+	case result.Done && result.Passed:
+		check.State, check.Result = preview.Passed, result
+	case result.Done:
+		check.State, check.Result = preview.NotPassed, result
+	case r.orderUID != "" || isBeside:
+		check.State, check.Result = preview.Checking, flink.Check{ID: r.id}
+	}
+	return check
 }

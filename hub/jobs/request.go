@@ -50,6 +50,9 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 		id = retain.FreshID(j.Requests, t.Now())
 		t.Note("check " + id)
 		r.ID, r.NotAfter = id, orSoon(notAfter, t.Now())
+		if key := keyOf(o, c.want); !s.checks.isSeparate(key) {
+			s.checks.put(key, checkRecord{id: id, notAfter: r.NotAfter.Add(resultLasts)})
+		}
 		return []flink.Request{*r}, nil
 	})
 	if errors.Is(err, errPreviewed) {

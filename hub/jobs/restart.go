@@ -24,10 +24,8 @@ func (s *Service) RestartUnsaved(ctx context.Context, who, tenant, name string) 
 }
 
 func (s *Service) restart(ctx context.Context, who, tenant, name, from string, unsaved bool) (store.Job, error) {
-	if from != "" && from != flink.FromNothing {
-		if faults := flink.ValidateSnapshot("from", from); len(faults) > 0 {
-			return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), &Invalid{Faults: faults})
-		}
+	if err := checkFrom(from); err != nil {
+		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
 	}
 	heard := s.heard(tenant, name)
 	var job store.Job // written in the committer's turn: read only after a nil error
@@ -68,11 +66,8 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 
 // restartInPlace asks the cluster that has a job for a new run.
 func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, from string, unsaved bool) (store.Job, error) {
-	if faults := homeless(t, j); len(faults) > 0 {
-		return j, &Invalid{Faults: faults}
-	}
-	if from == "" && leftNothing(j, heard) {
-		return j, finishedConflict(j.Name, heard.State)
+	if err := restartable(t, j, heard, from); err != nil {
+		return j, err
 	}
 	restart := move.Restarted{Named: from != ""}
 	if first := s.world(t, j, t.Now()).ArrivedWith(); from == "" && first != "" {
@@ -89,6 +84,24 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
 	err := s.decide(t, &j, restart)
 	return j, err
+}
+
+func checkFrom(from string) error {
+	if faults := flink.ValidateSnapshot("from", from); from != "" && from != flink.FromNothing && len(faults) > 0 {
+		return &Invalid{Faults: faults}
+	}
+	return nil
+}
+
+// restartable refuses a restart in the cluster that has a job, if no run could follow.
+func restartable(t *store.Txn, j store.Job, heard flink.Status, from string) error {
+	if faults := homeless(t, j); len(faults) > 0 {
+		return &Invalid{Faults: faults}
+	}
+	if from == "" && leftNothing(j, heard) {
+		return finishedConflict(j.Name, heard.State)
+	}
+	return nil
 }
 
 // restartText says for the audit record how a restart differs from a plain one.

@@ -47,9 +47,13 @@ type Service struct {
 	Features func(clusterUID string) (features uint64, known bool)
 	// Site tells what the agent of a cluster last said about it; nil: nothing. Set it before the first call.
 	Site func(clusterUID string) Site
+	// Presence tells how the agent of a cluster is now; nil: connected. Set it before the first call.
+	Presence func(clusterUID string) Presence
 	// Signed reports whether this hub signed a row, and Decode reads its body. Set both before the first offer.
 	Signed func(store.FeedRow) bool
 	Decode func(body []byte) (flink.Order, error)
+
+	checks checkBook
 
 	pinned sync.Map    // its keys are the uids of the jobs that may have pins
 	repin  atomic.Bool // adopted jobs may need pins

@@ -68,9 +68,8 @@ func (st *site) begun(sn *session, now time.Time) {
 	sn.repaired = l.Apart != nil && bytes.Equal(l.Apart, sn.hello.GetRoot())
 }
 
-// Live tells what is known of a cluster. The zero Live, but for Pending, if it never came. While the cluster has a
-// stream, a refusal of another one is told as long as a clone keeps trying.
-func (s *Server) Live(clusterUID string) Live {
+// Brief is Live without Pending. It costs less.
+func (s *Server) Brief(clusterUID string) Live {
 	s.mu.Lock()
 	var l Live
 	if st, ok := s.sites[clusterUID]; ok {
@@ -87,6 +86,14 @@ func (s *Server) Live(clusterUID string) Live {
 		l.Message = apartMessage
 	}
 	s.mu.Unlock()
+
+	return l
+}
+
+// Live tells what is known of a cluster. The zero Live, but for Pending, if it never came. While the cluster has a
+// stream, a refusal of another one is told as long as a clone keeps trying.
+func (s *Server) Live(clusterUID string) Live {
+	l := s.Brief(clusterUID)
 	if l.LastSeen.IsZero() {
 		l.Pending = NotKnown
 

@@ -200,7 +200,8 @@ func (s *Store) saveAndPublish(b *batch) error {
 		case e.deleted && e.table == tableJobs:
 			s.observed.forget(e.row.key)
 		case e.deleted && e.table == tableOrders:
-			s.observed.forgetAt(e.row.owner, orderOf(e.row).UID)
+			uid := orderOf(e.row).UID
+			s.observed.forgetAt(e.row.owner, uid, s.View().has(tableJobs, uid))
 		}
 	}
 	return nil

@@ -222,13 +222,17 @@ func (s *Store) StatusOf(clusterUID, jobUID string) (StatusRow, bool) {
 	return StatusRow{}, false
 }
 
-// forgetAt drops what a cluster said of a job that it has no order for any more.
-func (o *observed) forgetAt(clusterUID, jobUID string) {
+// forgetAt drops what a cluster said of a job that it has no order for any more. Nothing is kept of an order without a job.
+func (o *observed) forgetAt(clusterUID, jobUID string, jobExists bool) {
 	sh := o.shard(jobUID)
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if w := sh.jobs[jobUID]; w != nil {
 		delete(w.beside, clusterUID)
+		if !jobExists && len(w.beside) == 0 && w.by(clusterUID) == w.newest {
+			delete(sh.jobs, jobUID)
+			delete(sh.dirty, jobUID)
+		}
 	}
 	o.nacks.set(clusterUID, jobUID, false)
 }

@@ -46,7 +46,7 @@ func (a *app) applyCmd() *cobra.Command {
 				case err != nil:
 					return err
 				case dry:
-					return previewPruned(cmd, pruned, h.previewAll(cmd, docs, checking{check, wait.timeout}))
+					return previewPruned(cmd, pruned, h.previewAll(cmd, docs, checking{true, check, wait.timeout}))
 				case check:
 					return usagef("--check needs --dry-run")
 				default:
@@ -141,9 +141,7 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 
 func sayApplied(cmd *cobra.Command, name string, resp *adminv1.ApplyJobResponse) {
 	say(cmd, "job/%s %s", name, resp.GetResult())
-	for _, note := range resp.GetNotes() {
-		say(cmd, "  %s", oneLine(note))
-	}
+	sayNotes(cmd, resp.GetNotes())
 	sayReplaced(cmd, resp)
 }
 

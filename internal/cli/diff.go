@@ -31,7 +31,8 @@ func (a *app) diffCmd() *cobra.Command {
 
 With --check, the job's cluster also starts the new version beside the running job, runs main() and compares the state, and
 then ends it again. The job keeps running. This needs memory for both. For each statement of SQL, or each operator of another
-program, it shows whether it keeps its state, starts empty or would lose state, or that this is not known.
+program, it shows whether it keeps its state, starts empty or would lose state, or that this is not known. For a job
+that is new or does not run, the cluster checks the program alone, and starts no task.
 
 ` + checkHelp + `
 
@@ -39,7 +40,7 @@ Exit status: 0 nothing would change, 1 something would, 2 the change is refused.
 		Example: "  waterwheel diff -f job.yaml --check",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.withManifests(cmd, args, files, func(h *hub, docs []document) error {
-				return h.previewAll(cmd, docs, checking{check, timeout})
+				return h.previewAll(cmd, docs, checking{true, check, timeout})
 			})
 		},
 	}
@@ -50,12 +51,13 @@ Exit status: 0 nothing would change, 1 something would, 2 the change is refused.
 
 // checking says whether clusters are to try the changes, and how long that may take.
 type checking struct {
+	offered bool // the command has --check
 	wanted  bool
 	timeout time.Duration
 }
 
 func checkFlags(cmd *cobra.Command, check *bool, timeout *time.Duration) {
-	cmd.Flags().BoolVar(check, "check", false, "also run main() up to execute() and check the job's state in the cluster, beside the running job")
+	cmd.Flags().BoolVar(check, "check", false, "also run main() up to execute() and check the job's state in the cluster")
 	if cmd.Flags().Lookup("timeout") == nil {
 		cmd.Flags().DurationVar(timeout, "timeout", 5*time.Minute, "how long to wait for the check of each job")
 	}
@@ -78,11 +80,8 @@ func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking) er
 			continue
 		}
 		changes = changes || resp.GetResult() != "unchanged"
-		sayPreview(cmd, d.Value.GetMetadata().GetName(), resp)
-		if check.wanted {
-			if err := h.checkChange(cmd, d.Value, resp.GetResult(), check.timeout); err != nil {
-				failed.add(inFile(d, err))
-			}
+		if err := h.previewOne(cmd, d.Value, resp, check); err != nil {
+			failed.add(inFile(d, err))
 		}
 	}
 	if err := failed.err(); err != nil || !changes {
@@ -96,6 +95,8 @@ func (h *hub) checkChange(cmd *cobra.Command, job *flinkv1.Job, result string, t
 	own := *h // the manifest may name another tenant than the context
 	own.tenant, h = cmp.Or(job.GetMetadata().GetTenant(), h.tenant), &own
 	switch result {
+	case "created":
+		cmd.PrintErrf("The hub at %s is too old to check a new job\n", h.server)
 	case "configured":
 		return h.check(cmd, job, timeout)
 	case "unchanged":
@@ -135,18 +136,7 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 	if err := h.await(cmd.Context(), name, checked, timeout); err != nil {
 		return err
 	}
-	field := ""
-	if job.GetSpec().GetSql() != "" {
-		field = "spec.sql, "
-	}
-	for line := range strings.Lines(came.GetReport()) {
-		say(cmd, "  %s%s", field, oneLine(strings.TrimSpace(line)))
-	}
-	if !came.GetPassed() {
-		return exitf(ExitUsage, "job/%s: %s", name, oneLine(came.GetMessage()))
-	}
-	say(cmd, "  %s.", cmp.Or(oneLine(came.GetMessage()), "It can start there"))
-	return nil
+	return sayCheck(cmd, job, came)
 }
 
 // unknownCall reports whether a hub does not know a method, since it is older than this command. For an unknown service it sends only
@@ -154,17 +144,6 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 func unknownCall(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
 	return ok && (call.Code() == connect.CodeUnimplemented || call.IsRemote() && strings.Contains(call.Message(), "is not an allowed method"))
-}
-
-func sayPreview(cmd *cobra.Command, name string, p *adminv1.PreviewJobResponse) {
-	would := map[string]string{"created": "would be created", "configured": "would change", "unchanged": "would not change"}
-	say(cmd, "job/%s %s", name, would[p.GetResult()])
-	for _, c := range p.GetChanges() {
-		say(cmd, "  %s: %s -> %s", c.GetField(), orNone(oneLine(c.GetBefore())), orNone(oneLine(c.GetAfter())))
-	}
-	for _, e := range p.GetEffects() {
-		say(cmd, "  %s", oneLine(e))
-	}
 }
 
 func orNone(text string) string {

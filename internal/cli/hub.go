@@ -32,6 +32,7 @@ type hub struct {
 	jobs     adminv1connect.JobServiceClient
 	actions  adminv1connect.JobActionServiceClient
 	changes  adminv1connect.StateChangeServiceClient
+	previews adminv1connect.PreviewServiceClient
 	history  adminv1connect.HistoryServiceClient
 	watches  adminv1connect.FleetServiceClient // its calls may take any time; nil: commands poll
 	clusters adminv1connect.ClusterServiceClient
@@ -109,6 +110,7 @@ func newHub(client *connect.Client) *hub {
 		jobs:     adminv1connect.NewJobServiceClient(client),
 		actions:  adminv1connect.NewJobActionServiceClient(client),
 		changes:  adminv1connect.NewStateChangeServiceClient(client),
+		previews: adminv1connect.NewPreviewServiceClient(client),
 		history:  adminv1connect.NewHistoryServiceClient(client),
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),

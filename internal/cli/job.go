@@ -11,7 +11,7 @@ import (
 
 func (a *app) restartCmd() *cobra.Command {
 	var from string
-	var empty, unsaved, wait bool
+	var empty, unsaved, dry, wait bool
 	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use: "restart JOB", Short: "Restart a job with its state, or from a given snapshot", Args: args(1, 1),
@@ -42,20 +42,14 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 				from = flink.FromNothing // for an older hub, which would start it from the newest snapshot
 			}
 			req := adminv1.RestartJobRequest_builder{Tenant: h.tenant, Name: name, From: from, Empty: empty, NoSavepoint: unsaved}.Build()
+			if dry {
+				return h.previewRestart(cmd, req)
+			}
 			resp, err := h.jobs.RestartJob(cmd.Context(), req)
 			if err != nil {
 				return err
 			}
-			switch {
-			case empty:
-				say(cmd, "job/%s restarting without state", name)
-			case from != "":
-				say(cmd, "job/%s restarting from %s", name, from)
-			case unsaved:
-				say(cmd, "job/%s restarting from its newest checkpoint", name)
-			default:
-				say(cmd, "job/%s restarting", name)
-			}
+			sayRestart(cmd, req, resp)
 			if !wait {
 				return nil
 			}
@@ -69,7 +63,29 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 	cmd.Flags().StringVar(&from, "from", "", "path of the checkpoint or savepoint to start from")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without any state, as if the job had never run")
 	cmd.Flags().BoolVar(&unsaved, "no-savepoint", false, "take no savepoint; continue from the newest checkpoint")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what the restart would do")
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is Ready again")
 	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait")
 	return cmd
+}
+
+func sayRestart(cmd *cobra.Command, req *adminv1.RestartJobRequest, resp *adminv1.RestartJobResponse) {
+	how := ""
+	switch {
+	case req.GetEmpty():
+		how = " without state"
+	case req.GetFrom() != "":
+		how = " from " + req.GetFrom()
+	case req.GetNoSavepoint():
+		how = " from its newest checkpoint"
+	}
+	switch name := req.GetName(); {
+	case resp.GetJob().GetSpec().GetState() == flink.StateSuspended:
+		say(cmd, "job/%s stays suspended; `waterwheel resume %[1]s` starts it%s", name, how)
+	case len(resp.GetNotes()) > 0:
+		say(cmd, "job/%s has a request to restart%s", name, how)
+	default:
+		say(cmd, "job/%s restarting%s", name, how)
+	}
+	sayNotes(cmd, resp.GetNotes())
 }

@@ -37,13 +37,17 @@ Both clusters need access to the same state storage. While a failover is blocked
 			case dry:
 				return h.tryMove(cmd, name, to, timeout)
 			}
-			_, err = h.jobs.MoveJob(cmd.Context(), adminv1.MoveJobRequest_builder{Tenant: h.tenant, Name: name, Cluster: to, Cancel: cancel}.Build())
+			resp, err := h.jobs.MoveJob(cmd.Context(), adminv1.MoveJobRequest_builder{Tenant: h.tenant, Name: name, Cluster: to, Cancel: cancel}.Build())
 			switch {
 			case unknownCall(err):
 				return exitf(ExitError, "the hub at %s is too old to move jobs: upgrade it", h.server)
 			case err != nil:
 				return err
-			case !wait:
+			}
+			for _, note := range resp.GetNotes() {
+				cmd.PrintErrf("Warning: %s\n", oneLine(note))
+			}
+			if !wait {
 				say(cmd, "job/%s is moving; see waterwheel describe job %[1]s", name)
 				return nil
 			}

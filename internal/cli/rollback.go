@@ -46,6 +46,7 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 				say(cmd, "job/%s already has the spec of generation %d", name, generation)
 			} else {
 				say(cmd, "job/%s goes back to the spec of generation %d", name, generation)
+				sayNotes(cmd, resp.GetNotes())
 				sayReplaced(cmd, resp)
 			}
 			return h.followRollout(cmd, resp.GetJob(), wait)

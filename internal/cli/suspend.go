@@ -63,6 +63,7 @@ func (h *hub) changeState(cmd *cobra.Command, c stateChange, names []string, wai
 			say(cmd, "job/%s %s", name, c.already)
 		default:
 			say(cmd, "job/%s %s", name, c.doing)
+			sayNotes(cmd, resp.GetNotes())
 		}
 		changed = append(changed, resp.GetJob())
 		return nil

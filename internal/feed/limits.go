@@ -22,6 +22,8 @@ const (
 	Calls uint64 = 128
 	// Fences is the feature of an agent whose runs can watch another term in the state storage, and fence it.
 	Fences uint64 = 256
+	// SeparateChecks is the feature of an agent that checks a spec for a job which is new or does not run.
+	SeparateChecks uint64 = 512
 	// Failures is the feature of an agent that reports the failures of its jobs.
 	Failures uint64 = 1024
 

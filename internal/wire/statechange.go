@@ -33,3 +33,11 @@ func RefusedChangeFromProto(p *flinkv1.RefusedChange) flink.RefusedChange {
 	}
 	return flink.RefusedChange{ID: p.GetId(), Generation: p.GetGeneration(), Empty: p.GetEmpty(), Keep: p.GetKeep(), Operators: p.GetOperators()}
 }
+
+// CheckToProto writes what came of a check.
+func CheckToProto(c flink.Check) *flinkv1.SpecCheck {
+	return flinkv1.SpecCheck_builder{
+		Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report, RefusedChange: RefusedChangeToProto(c.RefusedChange),
+		StateProven: c.StateProven,
+	}.Build()
+}

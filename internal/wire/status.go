@@ -66,9 +66,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 		p.Inventory = InventoryToProto(s.Inventory)
 	}
 	if c := s.Check; c != (flink.Check{}) {
-		p.Check = flinkv1.SpecCheck_builder{
-			Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report, RefusedChange: RefusedChangeToProto(c.RefusedChange),
-		}.Build()
+		p.Check = CheckToProto(c)
 	}
 	for _, d := range s.Decisions {
 		p.Decisions = append(p.Decisions, decisionToProto(d))
@@ -107,6 +105,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		Check: flink.Check{
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
+			StateProven: p.GetCheck().GetStateProven(),
 		},
 		Explanation: explanationFromProto(p.GetExplanation()),
 		Outage:      p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),

@@ -131,7 +131,7 @@ func TestStatusSurvivesTheWayThereAndBack(t *testing.T) {
 		AsOf:  at, Gone: true,
 
 		RefusedChange: flink.RefusedChange{ID: "3f9a1c2b7d10", Generation: 4, Empty: true, Operators: "count"},
-		Check:         flink.Check{ID: "1", RefusedChange: flink.RefusedChange{ID: "3f9a1c2b7d11", Keep: true}},
+		Check:         flink.Check{ID: "1", StateProven: true, RefusedChange: flink.RefusedChange{ID: "3f9a1c2b7d11", Keep: true}},
 	}
 	if diff := cmp.Diff(want, StatusFromProto("u", StatusToProto(want))); diff != "" {
 		t.Errorf("status changed on the way (-want +got):\n%s", diff)

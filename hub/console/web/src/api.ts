@@ -8,6 +8,7 @@ import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
 import { HistoryService } from "./gen/waterwheel/admin/v1/history_pb";
 import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
+import { PreviewService } from "./gen/waterwheel/admin/v1/preview_pb";
 import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
 import { Store } from "./store";
 
@@ -54,6 +55,7 @@ export const api = {
   inspect: createClient(InspectService, transport),
   jobs: createClient(JobService, transport),
   manifests: createClient(ManifestService, transport),
+  previews: createClient(PreviewService, transport),
   recovery: createClient(RecoveryService, transport),
   stateChanges: createClient(StateChangeService, transport),
   tenants: createClient(TenantService, transport),

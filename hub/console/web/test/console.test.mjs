@@ -102,8 +102,10 @@ scenario("a link signs in once, and signing out ends the session", async (page, 
 
 scenario("a SQL job goes from the editor to its rows in the log", async (page) => {
   await click(page, "link", "New job");
-  await see(page, "Valid");
+  await see(page, "Not checked yet");
   await accessible(page, "new-job");
+  await click(page, "button", "Check in the cluster");
+  await see(page, "Check passed");
   await click(page, "button", "Create job");
   await page.locator(".head .badge.good").waitFor();
   await click(page, "link", "Logs");
@@ -134,7 +136,7 @@ ${more}`;
   await type(page, "Manifest", manifest("", "DropsState"));
   await page.locator("ins", { hasText: "DropsState" }).waitFor();
   await click(page, "button", "Check in the cluster");
-  await see(page, "The check failed");
+  await see(page, "Check not passed");
   await accessible(page, "change-check");
   await click(page, "button", "Apply");
   await page.locator(".verdict.warn").waitFor();
@@ -201,7 +203,7 @@ scenario("a move is followed live", async (page) => {
   await page.locator(".verdict.good").waitFor();
   await click(page, "button", "Move");
   await page.getByLabel("To cluster").selectOption("eu-2");
-  await see(page, "eu-2 checks the job first");
+  await see(page, "eu-2 first checks whether it can run the job");
   await click(page, "button", "Move");
   await page.locator(".steps .now").waitFor();
   await page.locator(".steps .done", { hasText: "Moved" }).waitFor();

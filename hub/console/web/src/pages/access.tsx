@@ -5,7 +5,7 @@ import type { Grant, Token, WhoAmIResponse } from "../gen/waterwheel/admin/v1/ac
 import { useLoad } from "../live";
 import { Ago, Badge, Button, Card, Copyable, Empty, Head, Input, Select, Show, Table } from "../parts/basics";
 import { Ask, dialog } from "../parts/dialog";
-import { Effects } from "../parts/status";
+import { Effects } from "../parts/preview";
 import { go, useAddress, withQuery } from "../route";
 
 export const grantText = (g?: Grant) => `${g?.role} of ${g?.hub ? "the hub" : g?.tenant}`;

@@ -4,9 +4,9 @@ import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
 import { pause, useLoad } from "../live";
 import { Badge, Button, Card, Empty, Head, Loading, Notice, Problem, Sentence, Show } from "../parts/basics";
 import { tell } from "../parts/dialog";
-import { Preview } from "../parts/status";
+import { Preview, Verdict } from "../parts/preview";
 import { go, idOf, type JobId, jobPath, useAddress } from "../route";
-import { Crumbs, useJob } from "./job";
+import { Crumbs } from "./job";
 
 interface Text {
   yaml: string;
@@ -114,21 +114,30 @@ const noFaults: ManifestFault[] = [];
 
 function Form({ id, base, draft, discard, Editor }: FormProps) {
   const [manifest, setManifest] = useState<Text>(() => JSON.parse(sessionStorage.getItem(draft) ?? "null") ?? base);
-  const [call, setCall] = useState<{ busy?: boolean; error?: unknown; faults?: ManifestFault[]; check?: string }>({});
+  const [call, setCall] = useState<{ busy?: boolean; error?: unknown; faults?: ManifestFault[] }>({});
+  const [looks, setLooks] = useState(0);
   const edited = manifest.yaml !== base.yaml || manifest.sql !== base.sql;
   useEffect(
     () => (edited ? sessionStorage.setItem(draft, JSON.stringify(manifest)) : sessionStorage.removeItem(draft)),
     [draft, manifest, edited],
   );
   const request = { tenant: id?.tenant, manifest };
-  const preview = useLoad(manifest, async ({ signal }) => {
+  const preview = useLoad([manifest, looks], async ({ signal }) => {
     await pause(300); // until the typing stops
     return { of: manifest, answer: await api.manifests.previewManifest(request, { signal }) };
   });
   const answer = preview.data?.answer;
+  // What the hub said of an earlier text says nothing about this one.
+  const current = preview.data?.of === manifest && !preview.error ? answer?.preview : undefined;
+  const checking = current?.check?.done === false;
+  useEffect(() => {
+    const timer = setInterval(() => setLooks((n) => n + 1), checking ? 1500 : 10_000);
+    return () => clearInterval(timer);
+  }, [checking]);
   const faults = call.faults?.length ? call.faults : (answer?.faults ?? noFaults);
   const other = id && answer?.name && (answer.name !== id.name || answer.tenant !== id.tenant);
   const ready = preview.data?.of === manifest && !preview.error && faults.length === 0 && !other && !call.busy;
+  const canCheck = current && current.checkState !== "NotNeeded" && !current.checkUnavailable && !checking;
   const edit = (language: "yaml" | "sql") => (text: string) => {
     setManifest((last) => ({ ...last, [language]: text }));
     setCall({});
@@ -138,8 +147,9 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
     setCall(await work().catch((error: unknown) => ({ error })));
   };
   const check = attempt(async () => {
-    const checked = await api.manifests.checkManifest(request);
-    return { faults: checked.faults, check: checked.faults.length > 0 ? undefined : checked.id };
+    const { faults } = await api.manifests.checkManifest({ ...request, anyJob: true });
+    setLooks((n) => n + 1);
+    return { faults };
   });
   const apply = attempt(async () => {
     const { faults, applied } = await api.manifests.applyManifest(request);
@@ -164,7 +174,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
       </div>
       <Card
         title="What this does"
-        tools={answer && !preview.error && (faults.length > 0 ? <Badge tone="bad">Refused</Badge> : <Badge tone="good">Valid</Badge>)}
+        tools={faults.length > 0 ? <Badge tone="bad">Refused</Badge> : current && !other && <Verdict of={current} />}
       >
         <div class="stack pad">
           {!answer && !preview.error && <Loading />}
@@ -183,33 +193,27 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
           ) : (
             <Problem error={call.error ?? preview.error} />
           )}
-          {answer?.preview && !preview.error && faults.length === 0 && <Preview of={answer.preview} />}
-          {id && call.check !== undefined && <Check id={id} check={call.check} />}
+          {answer?.preview && !preview.error && faults.length === 0 && (
+            <div class={current ? "stack" : "stack outdated"}>
+              <Preview of={answer.preview} />
+            </div>
+          )}
+          {current?.checkState === "NotChecked" && current.checkUnavailable && (
+            <p class="sub">
+              <Sentence text={`No check is possible now: ${current.checkUnavailable}.`} />
+            </p>
+          )}
           <footer class="row">
             <Button kind="primary" disabled={!ready || (answer?.preview?.result === "unchanged" && !edited)} onClick={apply}>
               {id ? "Apply" : "Create job"}
             </Button>
-            {id && (
-              <Button disabled={!ready || !edited} onClick={check}>
-                Check in the cluster
-              </Button>
-            )}
+            <Button disabled={!ready || !canCheck} onClick={check}>
+              Check in the cluster
+            </Button>
             {edited && <Button onClick={discard}>Discard</Button>}
           </footer>
         </div>
       </Card>
     </div>
-  );
-}
-
-function Check({ id, check }: { id: JobId; check: string }) {
-  const result = useJob(id).data?.status?.check;
-  if (!check) return <Notice tone="idle">There is nothing to check: this change starts no new run.</Notice>;
-  if (result?.id !== check || !result.done) return <Notice tone="busy">The cluster tries the change beside the running job…</Notice>;
-  return (
-    <Notice tone={result.passed ? "good" : "bad"}>
-      <strong>{result.passed ? "The check passed:" : "The check failed:"}</strong> <Sentence text={result.message} />
-      {result.report && <pre>{result.report}</pre>}
-    </Notice>
   );
 }

@@ -1,54 +1,48 @@
 import { useState } from "preact/hooks";
 import { api, messageOf } from "../api";
-import { plural, secondsOf, span } from "../format";
+import { plural } from "../format";
+import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
 import type { Job, Remedy } from "../gen/waterwheel/flink/v1/job_pb";
-import { useLoad } from "../live";
+import { pause, useLoad } from "../live";
 import { go, idOf, type JobId, jobPath } from "../route";
-import { Badge, Button, Copyable, Input, Notice, Select, Sentence, Show, Table } from "./basics";
+import { Badge, Button, Copyable, Input, Notice, Problem, Select, Sentence, Show, Table } from "./basics";
 import { Evacuate, Invite } from "./clusterdialogs";
 import { Ask, act, dialog, Modal } from "./dialog";
-import { Effects, Preview } from "./status";
+import { Effects, Outcome, Preview } from "./preview";
 
 interface Verb {
   danger?: boolean;
   done: string;
   /** What it would do, without doing it. It throws if it cannot be done. */
-  plan: (job: Job, to: string) => Promise<string[]>;
+  plan: (job: Job, to: string) => Promise<{ preview?: PreviewJobResponse }>;
   run: (job: Job, to: string) => Promise<unknown>;
 }
-
-const keepsState = (job: Job) => job.spec?.upgradeMode !== "stateless";
 
 const verbs = {
   Restart: {
     done: "Restart requested",
-    plan: async (job) => [keepsState(job) ? "It starts again and continues from its state." : "It is stateless, and starts empty."],
+    plan: (job) => api.previews.previewAction({ ...idOf(job), action: "restart" }),
     run: (job) => api.jobs.restartJob(idOf(job)),
   },
   Suspend: {
     done: "Suspend requested",
-    plan: async (job) => (await api.actions.suspendJob({ ...idOf(job), dryRun: true })).preview?.effects ?? [],
+    plan: (job) => api.actions.suspendJob({ ...idOf(job), dryRun: true }),
     run: (job) => api.actions.suspendJob(idOf(job)),
   },
   Resume: {
     done: "Resume requested",
-    plan: async (job) => (await api.actions.resumeJob({ ...idOf(job), dryRun: true })).preview?.effects ?? [],
+    plan: (job) => api.actions.resumeJob({ ...idOf(job), dryRun: true }),
     run: (job) => api.actions.resumeJob(idOf(job)),
   },
   Move: {
     done: "Move begun",
-    // A dry run of MoveJob would start Flink on the target.
-    plan: async (job, to) => {
-      if (job.status?.cluster === to) throw new Error(`It is on ${to} already.`);
-      const outage = job.status?.lastOutage ? [`Its last change stopped it for ${span(secondsOf(job.status.lastOutage))}.`] : [];
-      return [`${to} checks the job first. Then it stops on ${job.status?.cluster}, and continues on ${to}.`, ...outage];
-    },
+    plan: (job, cluster) => api.previews.previewAction({ ...idOf(job), action: "move", cluster }),
     run: (job, cluster) => api.jobs.moveJob({ ...idOf(job), cluster }),
   },
   Delete: {
     danger: true,
     done: "Deletion requested",
-    plan: async (job) => [keepsState(job) ? "It stops with a savepoint, which stays in the storage." : "It is cancelled."],
+    plan: (job) => api.previews.previewAction({ ...idOf(job), action: "delete" }),
     run: (job) => api.jobs.deleteJob({ ...idOf(job), generation: job.metadata?.generation }),
   },
 } satisfies Record<string, Verb>;
@@ -68,8 +62,8 @@ function Many({ name, jobs, after }: { name: VerbName; jobs: Job[]; after?: () =
     rows: await Promise.all(
       (waits ? [] : jobs).map((job) =>
         verb.plan(job, to).then(
-          (effects) => ({ job, effects, refused: "" }),
-          (error: unknown) => ({ job, effects: [], refused: messageOf(error) }),
+          ({ preview }) => ({ job, preview, refused: "" }),
+          (error: unknown) => ({ job, preview: undefined, refused: messageOf(error) }),
         ),
       ),
     ),
@@ -103,11 +97,12 @@ function Many({ name, jobs, after }: { name: VerbName; jobs: Job[]; after?: () =
         <Show of={plans}>
           {({ rows }) => (
             <Table columns={["Job", "What happens"]}>
-              {rows.map(({ job, effects, refused }) => (
+              {rows.map(({ job, preview, refused }) => (
                 <tr key={job.metadata?.uid}>
                   <th scope="row">{job.metadata?.name}</th>
                   <td>
-                    {refused && <Badge tone="warn">Skipped</Badge>} <Sentence text={refused || effects.join(" ") || "Nothing changes."} />
+                    {refused && <Badge tone="warn">Skipped</Badge>}{" "}
+                    {preview?.effects.length ? <Outcome of={preview} /> : <Sentence text={refused || "Nothing changes."} />}
                   </td>
                 </tr>
               ))}
@@ -139,6 +134,10 @@ export function RollBack({ id, generation }: { id: JobId; generation?: number })
 
 export function RestartFrom({ id, path }: { id: JobId; path: string }) {
   const [from, setFrom] = useState(path);
+  const plan = useLoad(from, async (call) => {
+    await pause(300); // until the typing stops
+    return from ? (await api.previews.previewAction({ ...id, action: "restart", from }, call)).preview : undefined;
+  });
   return (
     <Ask
       title={`Restart ${id.name} from a snapshot`}
@@ -147,7 +146,7 @@ export function RestartFrom({ id, path }: { id: JobId; path: string }) {
       run={() => api.jobs.restartJob({ ...id, from }).then(() => "Restart requested.")}
     >
       <Input label="Path of the snapshot" value={from} set={setFrom} />
-      <p>The job repeats all that it did after this snapshot, so output can be written twice.</p>
+      {plan.error ? <Problem error={plan.error} /> : plan.data && <Outcome of={plan.data} />}
     </Ask>
   );
 }

@@ -1,7 +1,6 @@
-import { secondsOf, span, unknown, withLocalTimes, words } from "../format";
-import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
+import { secondsOf, span, withLocalTimes, words } from "../format";
 import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
-import { Badge, Sentence, type Tone } from "./basics";
+import { Badge, type Tone } from "./basics";
 
 export function toneOfState(state: string): Tone {
   if (state === "Running") return "good";
@@ -70,55 +69,6 @@ export function MoveSteps({ move }: { move: Move }) {
         </li>
       ))}
     </ol>
-  );
-}
-
-/** The lines that only one of two texts has, in their order. */
-function only(text: string, other: string): string {
-  const others = other.split("\n");
-  const lines = text.split("\n").filter((line) => {
-    const at = others.indexOf(line);
-    return at < 0 || !others.splice(at, 1);
-  });
-  return lines.join("\n");
-}
-
-export function Changes({ of }: { of: { field: string; before: string; after: string }[] }) {
-  return (
-    <div class="changes">
-      {of.map(({ field, before, after }) => {
-        const [gone, added] = [only(before, after), only(after, before)];
-        return (
-          <div key={field}>
-            <span>{field}</span>
-            {(gone || !added) && <del>{gone || before || unknown}</del>}
-            {(added || (!gone && after)) && <ins>{added || after}</ins>}
-          </div>
-        );
-      })}
-    </div>
-  );
-}
-
-export function Effects({ of }: { of: string[] }) {
-  return (
-    <ul class="effects">
-      {of.map((text) => (
-        <li key={text}>
-          <Sentence text={text} />
-        </li>
-      ))}
-    </ul>
-  );
-}
-
-export function Preview({ of }: { of?: PreviewJobResponse }) {
-  if (!of || of.result === "unchanged") return <p class="muted">Nothing changes.</p>;
-  return (
-    <>
-      {of.result === "configured" && <Changes of={of.changes} />}
-      <Effects of={of.effects} />
-    </>
   );
 }
 

@@ -4300,7 +4300,7 @@ type ApplyJobResponse_builder struct {
 	Job *v1.Job
 	// created, configured or unchanged.
 	Result string
-	// Sentences about where the job runs: that it moves, or why it does not.
+	// Sentences about where the job runs, and why its cluster will not follow now.
 	Notes []string
 }
 
@@ -4685,12 +4685,19 @@ func (b0 PreviewJobRequest_builder) Build() *PreviewJobRequest {
 }
 
 type PreviewJobResponse struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Result  string                 `protobuf:"bytes,1,opt,name=result"`
-	xxx_hidden_Changes *[]*FieldChange        `protobuf:"bytes,2,rep,name=changes"`
-	xxx_hidden_Effects []string               `protobuf:"bytes,3,rep,name=effects"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Result           string                 `protobuf:"bytes,1,opt,name=result"`
+	xxx_hidden_Changes          *[]*FieldChange        `protobuf:"bytes,2,rep,name=changes"`
+	xxx_hidden_Effects          []string               `protobuf:"bytes,3,rep,name=effects"`
+	xxx_hidden_Warnings         []string               `protobuf:"bytes,4,rep,name=warnings"`
+	xxx_hidden_Action           string                 `protobuf:"bytes,5,opt,name=action"`
+	xxx_hidden_Waits            bool                   `protobuf:"varint,6,opt,name=waits"`
+	xxx_hidden_Forbidden        string                 `protobuf:"bytes,7,opt,name=forbidden"`
+	xxx_hidden_CheckState       string                 `protobuf:"bytes,8,opt,name=check_state,json=checkState"`
+	xxx_hidden_Check            *v1.SpecCheck          `protobuf:"bytes,9,opt,name=check"`
+	xxx_hidden_CheckUnavailable string                 `protobuf:"bytes,10,opt,name=check_unavailable,json=checkUnavailable"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *PreviewJobResponse) Reset() {
@@ -4741,6 +4748,55 @@ func (x *PreviewJobResponse) GetEffects() []string {
 	return nil
 }
 
+func (x *PreviewJobResponse) GetWarnings() []string {
+	if x != nil {
+		return x.xxx_hidden_Warnings
+	}
+	return nil
+}
+
+func (x *PreviewJobResponse) GetAction() string {
+	if x != nil {
+		return x.xxx_hidden_Action
+	}
+	return ""
+}
+
+func (x *PreviewJobResponse) GetWaits() bool {
+	if x != nil {
+		return x.xxx_hidden_Waits
+	}
+	return false
+}
+
+func (x *PreviewJobResponse) GetForbidden() string {
+	if x != nil {
+		return x.xxx_hidden_Forbidden
+	}
+	return ""
+}
+
+func (x *PreviewJobResponse) GetCheckState() string {
+	if x != nil {
+		return x.xxx_hidden_CheckState
+	}
+	return ""
+}
+
+func (x *PreviewJobResponse) GetCheck() *v1.SpecCheck {
+	if x != nil {
+		return x.xxx_hidden_Check
+	}
+	return nil
+}
+
+func (x *PreviewJobResponse) GetCheckUnavailable() string {
+	if x != nil {
+		return x.xxx_hidden_CheckUnavailable
+	}
+	return ""
+}
+
 func (x *PreviewJobResponse) SetResult(v string) {
 	x.xxx_hidden_Result = v
 }
@@ -4753,6 +4809,45 @@ func (x *PreviewJobResponse) SetEffects(v []string) {
 	x.xxx_hidden_Effects = v
 }
 
+func (x *PreviewJobResponse) SetWarnings(v []string) {
+	x.xxx_hidden_Warnings = v
+}
+
+func (x *PreviewJobResponse) SetAction(v string) {
+	x.xxx_hidden_Action = v
+}
+
+func (x *PreviewJobResponse) SetWaits(v bool) {
+	x.xxx_hidden_Waits = v
+}
+
+func (x *PreviewJobResponse) SetForbidden(v string) {
+	x.xxx_hidden_Forbidden = v
+}
+
+func (x *PreviewJobResponse) SetCheckState(v string) {
+	x.xxx_hidden_CheckState = v
+}
+
+func (x *PreviewJobResponse) SetCheck(v *v1.SpecCheck) {
+	x.xxx_hidden_Check = v
+}
+
+func (x *PreviewJobResponse) SetCheckUnavailable(v string) {
+	x.xxx_hidden_CheckUnavailable = v
+}
+
+func (x *PreviewJobResponse) HasCheck() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Check != nil
+}
+
+func (x *PreviewJobResponse) ClearCheck() {
+	x.xxx_hidden_Check = nil
+}
+
 type PreviewJobResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4762,6 +4857,22 @@ type PreviewJobResponse_builder struct {
 	Changes []*FieldChange
 	// What that means for the job, in sentences: whether it restarts, what becomes of its state.
 	Effects []string
+	// Those of the effects that need attention.
+	Warnings []string
+	// What happens to the job's run: None, Start, Restart, Stop, Move, or Refuse if the cluster will start no run.
+	Action string
+	// Nothing happens for now: the cluster is away or lacks memory, or its owner holds the job.
+	Waits bool
+	// With Refuse: what the policy of the cluster's owner forbids. It quotes the spec.
+	Forbidden string
+	// How far the cluster has checked exactly this spec: NotChecked, Checking, Passed, PartlyPassed (not proven to take all
+	// state), NotPassed, Off (spec.check is never), or NotNeeded (no new version would run).
+	// A result counts for 15 minutes, and until the job changes. Empty: the hub is older.
+	CheckState string
+	// From Checking on. Its message says what is proven, and can quote the job's program.
+	Check *v1.SpecCheck
+	// Why no check can begin now. Empty: one can.
+	CheckUnavailable string
 }
 
 func (b0 PreviewJobResponse_builder) Build() *PreviewJobResponse {
@@ -4771,6 +4882,13 @@ func (b0 PreviewJobResponse_builder) Build() *PreviewJobResponse {
 	x.xxx_hidden_Result = b.Result
 	x.xxx_hidden_Changes = &b.Changes
 	x.xxx_hidden_Effects = b.Effects
+	x.xxx_hidden_Warnings = b.Warnings
+	x.xxx_hidden_Action = b.Action
+	x.xxx_hidden_Waits = b.Waits
+	x.xxx_hidden_Forbidden = b.Forbidden
+	x.xxx_hidden_CheckState = b.CheckState
+	x.xxx_hidden_Check = b.Check
+	x.xxx_hidden_CheckUnavailable = b.CheckUnavailable
 	return m0
 }
 
@@ -4778,6 +4896,7 @@ type CheckJobRequest struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Job      *v1.Job                `protobuf:"bytes,1,opt,name=job"`
 	xxx_hidden_NotAfter *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=not_after,json=notAfter"`
+	xxx_hidden_AnyJob   bool                   `protobuf:"varint,3,opt,name=any_job,json=anyJob"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -4821,12 +4940,23 @@ func (x *CheckJobRequest) GetNotAfter() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *CheckJobRequest) GetAnyJob() bool {
+	if x != nil {
+		return x.xxx_hidden_AnyJob
+	}
+	return false
+}
+
 func (x *CheckJobRequest) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
 }
 
 func (x *CheckJobRequest) SetNotAfter(v *timestamppb.Timestamp) {
 	x.xxx_hidden_NotAfter = v
+}
+
+func (x *CheckJobRequest) SetAnyJob(v bool) {
+	x.xxx_hidden_AnyJob = v
 }
 
 func (x *CheckJobRequest) HasJob() bool {
@@ -4857,6 +4987,8 @@ type CheckJobRequest_builder struct {
 	Job *v1.Job
 	// It is given up then. Absent: after 15 minutes.
 	NotAfter *timestamppb.Timestamp
+	// Also check a job that is new or does not run. Read the result from PreviewJob for the same job, not from its status.
+	AnyJob bool
 }
 
 func (b0 CheckJobRequest_builder) Build() *CheckJobRequest {
@@ -4865,6 +4997,7 @@ func (b0 CheckJobRequest_builder) Build() *CheckJobRequest {
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
 	x.xxx_hidden_NotAfter = b.NotAfter
+	x.xxx_hidden_AnyJob = b.AnyJob
 	return m0
 }
 
@@ -4932,6 +5065,7 @@ type FieldChange struct {
 	xxx_hidden_Field  string                 `protobuf:"bytes,1,opt,name=field"`
 	xxx_hidden_Before string                 `protobuf:"bytes,2,opt,name=before"`
 	xxx_hidden_After  string                 `protobuf:"bytes,3,opt,name=after"`
+	xxx_hidden_Diff   string                 `protobuf:"bytes,4,opt,name=diff"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -4982,6 +5116,13 @@ func (x *FieldChange) GetAfter() string {
 	return ""
 }
 
+func (x *FieldChange) GetDiff() string {
+	if x != nil {
+		return x.xxx_hidden_Diff
+	}
+	return ""
+}
+
 func (x *FieldChange) SetField(v string) {
 	x.xxx_hidden_Field = v
 }
@@ -4994,6 +5135,10 @@ func (x *FieldChange) SetAfter(v string) {
 	x.xxx_hidden_After = v
 }
 
+func (x *FieldChange) SetDiff(v string) {
+	x.xxx_hidden_Diff = v
+}
+
 type FieldChange_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -5002,6 +5147,8 @@ type FieldChange_builder struct {
 	// Empty: not set.
 	Before string
 	After  string
+	// For a text of several lines, such as SQL: the hunks of a unified diff.
+	Diff string
 }
 
 func (b0 FieldChange_builder) Build() *FieldChange {
@@ -5011,6 +5158,7 @@ func (b0 FieldChange_builder) Build() *FieldChange {
 	x.xxx_hidden_Field = b.Field
 	x.xxx_hidden_Before = b.Before
 	x.xxx_hidden_After = b.After
+	x.xxx_hidden_Diff = b.Diff
 	return m0
 }
 
@@ -6308,10 +6456,11 @@ func (b0 RestartJobRequest_builder) Build() *RestartJobRequest {
 }
 
 type RestartJobResponse struct {
-	state          protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Job *v1.Job                `protobuf:"bytes,1,opt,name=job"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Job   *v1.Job                `protobuf:"bytes,1,opt,name=job"`
+	xxx_hidden_Notes []string               `protobuf:"bytes,2,rep,name=notes"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *RestartJobResponse) Reset() {
@@ -6346,8 +6495,19 @@ func (x *RestartJobResponse) GetJob() *v1.Job {
 	return nil
 }
 
+func (x *RestartJobResponse) GetNotes() []string {
+	if x != nil {
+		return x.xxx_hidden_Notes
+	}
+	return nil
+}
+
 func (x *RestartJobResponse) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
+}
+
+func (x *RestartJobResponse) SetNotes(v []string) {
+	x.xxx_hidden_Notes = v
 }
 
 func (x *RestartJobResponse) HasJob() bool {
@@ -6365,6 +6525,8 @@ type RestartJobResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Job *v1.Job
+	// Why the cluster will not follow now, in sentences.
+	Notes []string
 }
 
 func (b0 RestartJobResponse_builder) Build() *RestartJobResponse {
@@ -6372,6 +6534,7 @@ func (b0 RestartJobResponse_builder) Build() *RestartJobResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Notes = b.Notes
 	return m0
 }
 
@@ -6725,6 +6888,7 @@ func (b0 MoveJobRequest_builder) Build() *MoveJobRequest {
 type MoveJobResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Job     *v1.Job                `protobuf:"bytes,1,opt,name=job"`
+	xxx_hidden_Notes   []string               `protobuf:"bytes,3,rep,name=notes"`
 	xxx_hidden_Preview *PlannedMove           `protobuf:"bytes,2,opt,name=preview"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -6762,6 +6926,13 @@ func (x *MoveJobResponse) GetJob() *v1.Job {
 	return nil
 }
 
+func (x *MoveJobResponse) GetNotes() []string {
+	if x != nil {
+		return x.xxx_hidden_Notes
+	}
+	return nil
+}
+
 func (x *MoveJobResponse) GetPreview() *PlannedMove {
 	if x != nil {
 		return x.xxx_hidden_Preview
@@ -6771,6 +6942,10 @@ func (x *MoveJobResponse) GetPreview() *PlannedMove {
 
 func (x *MoveJobResponse) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
+}
+
+func (x *MoveJobResponse) SetNotes(v []string) {
+	x.xxx_hidden_Notes = v
 }
 
 func (x *MoveJobResponse) SetPreview(v *PlannedMove) {
@@ -6803,6 +6978,8 @@ type MoveJobResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Job *v1.Job
+	// As in RestartJobResponse.
+	Notes []string
 	// With dry_run: what the move would mean.
 	Preview *PlannedMove
 }
@@ -6812,6 +6989,7 @@ func (b0 MoveJobResponse_builder) Build() *MoveJobResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Notes = b.Notes
 	x.xxx_hidden_Preview = b.Preview
 	return m0
 }
@@ -8361,20 +8539,31 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x125\n" +
 	"\x06fields\x18\x03 \x03(\v2\x1d.waterwheel.admin.v1.BadFieldR\x06fields\"?\n" +
 	"\x11PreviewJobRequest\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\x82\x01\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\xee\x02\n" +
 	"\x12PreviewJobResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\tR\x06result\x12:\n" +
 	"\achanges\x18\x02 \x03(\v2 .waterwheel.admin.v1.FieldChangeR\achanges\x12\x18\n" +
-	"\aeffects\x18\x03 \x03(\tR\aeffects\"v\n" +
+	"\aeffects\x18\x03 \x03(\tR\aeffects\x12\x1a\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12\x16\n" +
+	"\x06action\x18\x05 \x01(\tR\x06action\x12\x14\n" +
+	"\x05waits\x18\x06 \x01(\bR\x05waits\x12\x1c\n" +
+	"\tforbidden\x18\a \x01(\tR\tforbidden\x12\x1f\n" +
+	"\vcheck_state\x18\b \x01(\tR\n" +
+	"checkState\x124\n" +
+	"\x05check\x18\t \x01(\v2\x1e.waterwheel.flink.v1.SpecCheckR\x05check\x12+\n" +
+	"\x11check_unavailable\x18\n" +
+	" \x01(\tR\x10checkUnavailable\"\x8f\x01\n" +
 	"\x0fCheckJobRequest\x12*\n" +
 	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x127\n" +
-	"\tnot_after\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\"\"\n" +
+	"\tnot_after\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x17\n" +
+	"\aany_job\x18\x03 \x01(\bR\x06anyJob\"\"\n" +
 	"\x10CheckJobResponse\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"Q\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"e\n" +
 	"\vFieldChange\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\tR\x06before\x12\x14\n" +
-	"\x05after\x18\x03 \x01(\tR\x05after\";\n" +
+	"\x05after\x18\x03 \x01(\tR\x05after\x12\x12\n" +
+	"\x04diff\x18\x04 \x01(\tR\x04diff\";\n" +
 	"\rGetJobRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"<\n" +
@@ -8446,9 +8635,10 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x14\n" +
 	"\x05empty\x18\x04 \x01(\bR\x05empty\x12!\n" +
-	"\fno_savepoint\x18\x05 \x01(\bR\vnoSavepoint\"@\n" +
+	"\fno_savepoint\x18\x05 \x01(\bR\vnoSavepoint\"V\n" +
 	"\x12RestartJobResponse\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\xb0\x01\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x14\n" +
+	"\x05notes\x18\x02 \x03(\tR\x05notes\"\xb0\x01\n" +
 	"\x15AnswerDecisionRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
@@ -8464,9 +8654,10 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
 	"\acluster\x18\x03 \x01(\tR\acluster\x12\x16\n" +
 	"\x06cancel\x18\x04 \x01(\bR\x06cancel\x12\x17\n" +
-	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"y\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"\x8f\x01\n" +
 	"\x0fMoveJobResponse\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12:\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x14\n" +
+	"\x05notes\x18\x03 \x03(\tR\x05notes\x12:\n" +
 	"\apreview\x18\x02 \x01(\v2 .waterwheel.admin.v1.PlannedMoveR\apreview\"E\n" +
 	"\x17ExplainPlacementRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
@@ -8666,9 +8857,10 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*durationpb.Duration)(nil),       // 92: google.protobuf.Duration
 	(*v1.Move)(nil),                   // 93: waterwheel.flink.v1.Move
 	(*v1.Job)(nil),                    // 94: waterwheel.flink.v1.Job
-	(*v1.JobSpec)(nil),                // 95: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 96: waterwheel.flink.v1.Figures
-	(*v1.Inventory)(nil),              // 97: waterwheel.flink.v1.Inventory
+	(*v1.SpecCheck)(nil),              // 95: waterwheel.flink.v1.SpecCheck
+	(*v1.JobSpec)(nil),                // 96: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 97: waterwheel.flink.v1.Figures
+	(*v1.Inventory)(nil),              // 98: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,   // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
@@ -8713,105 +8905,106 @@ var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	85,  // 39: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
 	94,  // 40: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
 	51,  // 41: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	94,  // 42: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	90,  // 43: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	94,  // 44: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	55,  // 45: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	94,  // 46: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	57,  // 47: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	88,  // 48: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
-	60,  // 49: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	90,  // 50: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	51,  // 51: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	95,  // 52: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	94,  // 53: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	94,  // 54: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	90,  // 55: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	94,  // 56: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	51,  // 57: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	94,  // 58: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	23,  // 59: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	71,  // 60: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	96,  // 61: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	96,  // 62: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	97,  // 63: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	90,  // 64: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	90,  // 65: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	90,  // 66: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	85,  // 67: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,   // 68: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,   // 69: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,   // 70: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,   // 71: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,   // 72: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12,  // 73: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	17,  // 74: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	19,  // 75: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	32,  // 76: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	34,  // 77: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	36,  // 78: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	39,  // 79: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	24,  // 80: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	26,  // 81: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	28,  // 82: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	30,  // 83: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	41,  // 84: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	43,  // 85: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	47,  // 86: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	49,  // 87: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	52,  // 88: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	54,  // 89: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	58,  // 90: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	61,  // 91: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	63,  // 92: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	65,  // 93: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	67,  // 94: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	69,  // 95: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	72,  // 96: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	74,  // 97: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	76,  // 98: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	78,  // 99: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	80,  // 100: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	82,  // 101: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,   // 102: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,   // 103: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,   // 104: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,   // 105: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10,  // 106: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13,  // 107: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	18,  // 108: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	20,  // 109: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	33,  // 110: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	35,  // 111: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	37,  // 112: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	40,  // 113: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	25,  // 114: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	27,  // 115: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	29,  // 116: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	31,  // 117: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	42,  // 118: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	44,  // 119: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	48,  // 120: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	50,  // 121: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	53,  // 122: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	56,  // 123: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	59,  // 124: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	62,  // 125: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	64,  // 126: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	66,  // 127: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	68,  // 128: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	70,  // 129: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	73,  // 130: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	75,  // 131: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	77,  // 132: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	79,  // 133: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	81,  // 134: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	83,  // 135: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	102, // [102:136] is the sub-list for method output_type
-	68,  // [68:102] is the sub-list for method input_type
-	68,  // [68:68] is the sub-list for extension type_name
-	68,  // [68:68] is the sub-list for extension extendee
-	0,   // [0:68] is the sub-list for field type_name
+	95,  // 42: waterwheel.admin.v1.PreviewJobResponse.check:type_name -> waterwheel.flink.v1.SpecCheck
+	94,  // 43: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	90,  // 44: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	94,  // 45: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	55,  // 46: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	94,  // 47: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	57,  // 48: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	88,  // 49: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	60,  // 50: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	90,  // 51: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	51,  // 52: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	96,  // 53: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	94,  // 54: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	94,  // 55: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	90,  // 56: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	94,  // 57: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	51,  // 58: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	94,  // 59: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	23,  // 60: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	71,  // 61: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	97,  // 62: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	97,  // 63: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	98,  // 64: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	90,  // 65: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	90,  // 66: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	90,  // 67: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	85,  // 68: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,   // 69: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,   // 70: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,   // 71: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,   // 72: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,   // 73: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12,  // 74: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	17,  // 75: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	19,  // 76: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	32,  // 77: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	34,  // 78: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	36,  // 79: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	39,  // 80: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	24,  // 81: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	26,  // 82: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	28,  // 83: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	30,  // 84: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	41,  // 85: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	43,  // 86: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	47,  // 87: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	49,  // 88: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	52,  // 89: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	54,  // 90: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	58,  // 91: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	61,  // 92: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	63,  // 93: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	65,  // 94: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	67,  // 95: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	69,  // 96: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	72,  // 97: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	74,  // 98: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	76,  // 99: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	78,  // 100: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	80,  // 101: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	82,  // 102: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,   // 103: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,   // 104: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,   // 105: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,   // 106: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10,  // 107: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13,  // 108: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	18,  // 109: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	20,  // 110: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	33,  // 111: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	35,  // 112: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	37,  // 113: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	40,  // 114: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	25,  // 115: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	27,  // 116: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	29,  // 117: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	31,  // 118: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	42,  // 119: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	44,  // 120: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	48,  // 121: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	50,  // 122: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	53,  // 123: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	56,  // 124: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	59,  // 125: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	62,  // 126: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	64,  // 127: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	66,  // 128: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	68,  // 129: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	70,  // 130: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	73,  // 131: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	75,  // 132: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	77,  // 133: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	79,  // 134: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	81,  // 135: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	83,  // 136: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	103, // [103:137] is the sub-list for method output_type
+	69,  // [69:103] is the sub-list for method input_type
+	69,  // [69:69] is the sub-list for extension type_name
+	69,  // [69:69] is the sub-list for extension extendee
+	0,   // [0:69] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }

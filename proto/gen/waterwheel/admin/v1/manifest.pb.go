@@ -601,6 +601,7 @@ type CheckManifestRequest struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Tenant   string                 `protobuf:"bytes,1,opt,name=tenant"`
 	xxx_hidden_Manifest *Manifest              `protobuf:"bytes,2,opt,name=manifest"`
+	xxx_hidden_AnyJob   bool                   `protobuf:"varint,3,opt,name=any_job,json=anyJob"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -644,12 +645,23 @@ func (x *CheckManifestRequest) GetManifest() *Manifest {
 	return nil
 }
 
+func (x *CheckManifestRequest) GetAnyJob() bool {
+	if x != nil {
+		return x.xxx_hidden_AnyJob
+	}
+	return false
+}
+
 func (x *CheckManifestRequest) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
 
 func (x *CheckManifestRequest) SetManifest(v *Manifest) {
 	x.xxx_hidden_Manifest = v
+}
+
+func (x *CheckManifestRequest) SetAnyJob(v bool) {
+	x.xxx_hidden_AnyJob = v
 }
 
 func (x *CheckManifestRequest) HasManifest() bool {
@@ -669,6 +681,8 @@ type CheckManifestRequest_builder struct {
 	// As in PreviewManifestRequest.
 	Tenant   string
 	Manifest *Manifest
+	// As in CheckJobRequest. PreviewManifest then has the result.
+	AnyJob bool
 }
 
 func (b0 CheckManifestRequest_builder) Build() *CheckManifestRequest {
@@ -677,6 +691,7 @@ func (b0 CheckManifestRequest_builder) Build() *CheckManifestRequest {
 	_, _ = b, x
 	x.xxx_hidden_Tenant = b.Tenant
 	x.xxx_hidden_Manifest = b.Manifest
+	x.xxx_hidden_AnyJob = b.AnyJob
 	return m0
 }
 
@@ -981,10 +996,11 @@ const file_waterwheel_admin_v1_manifest_proto_rawDesc = "" +
 	"\x06faults\x18\x01 \x03(\v2\".waterwheel.admin.v1.ManifestFaultR\x06faults\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12A\n" +
-	"\apreview\x18\x04 \x01(\v2'.waterwheel.admin.v1.PreviewJobResponseR\apreview\"i\n" +
+	"\apreview\x18\x04 \x01(\v2'.waterwheel.admin.v1.PreviewJobResponseR\apreview\"\x82\x01\n" +
 	"\x14CheckManifestRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x129\n" +
-	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\"\x8f\x01\n" +
+	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\x12\x17\n" +
+	"\aany_job\x18\x03 \x01(\bR\x06anyJob\"\x8f\x01\n" +
 	"\x15CheckManifestResponse\x12:\n" +
 	"\x06faults\x18\x01 \x03(\v2\".waterwheel.admin.v1.ManifestFaultR\x06faults\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x12\n" +

@@ -6447,6 +6447,7 @@ type SpecCheck struct {
 	xxx_hidden_Message       string                 `protobuf:"bytes,4,opt,name=message"`
 	xxx_hidden_Report        string                 `protobuf:"bytes,5,opt,name=report"`
 	xxx_hidden_RefusedChange *RefusedChange         `protobuf:"bytes,6,opt,name=refused_change,json=refusedChange"`
+	xxx_hidden_StateProven   bool                   `protobuf:"varint,7,opt,name=state_proven,json=stateProven"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -6518,6 +6519,13 @@ func (x *SpecCheck) GetRefusedChange() *RefusedChange {
 	return nil
 }
 
+func (x *SpecCheck) GetStateProven() bool {
+	if x != nil {
+		return x.xxx_hidden_StateProven
+	}
+	return false
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -6540,6 +6548,10 @@ func (x *SpecCheck) SetReport(v string) {
 
 func (x *SpecCheck) SetRefusedChange(v *RefusedChange) {
 	x.xxx_hidden_RefusedChange = v
+}
+
+func (x *SpecCheck) SetStateProven(v bool) {
+	x.xxx_hidden_StateProven = v
 }
 
 func (x *SpecCheck) HasRefusedChange() bool {
@@ -6565,6 +6577,8 @@ type SpecCheck_builder struct {
 	Report string
 	// Set if the check failed because of the job's state.
 	RefusedChange *RefusedChange
+	// It passed, and the spec is proven to take all state of the job.
+	StateProven bool
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -6577,6 +6591,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_Message = b.Message
 	x.xxx_hidden_Report = b.Report
 	x.xxx_hidden_RefusedChange = b.RefusedChange
+	x.xxx_hidden_StateProven = b.StateProven
 	return m0
 }
 
@@ -8759,14 +8774,15 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xc4\x01\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xe7\x01\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x16\n" +
 	"\x06report\x18\x05 \x01(\tR\x06report\x12I\n" +
-	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\"\xaf\x02\n" +
+	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12!\n" +
+	"\fstate_proven\x18\a \x01(\bR\vstateProven\"\xaf\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
