@@ -15,11 +15,11 @@ export interface Place {
   text: string;
 }
 
-/** A TaskManager's crash is in its own log. The JobManager logs every other failure. */
+/** A TaskManager's crash is in its own log. The JobManager logs every other failure. A log does not say how its process ended. */
 export function linkToLog(job: Job, { origin, term, run, processId, cause }: FailureGroup): string {
   const query = new URLSearchParams({ run: `t${term}/r${run}`, process: processId ? "-1" : "0" });
   const hasEnded = origin === "JobManager" || origin === "TaskManager";
-  const [start = ""] = (cause?.text ?? "").slice(0, 60).split(/ \(|…|\*\*\*/);
+  const [start = ""] = (hasEnded ? "" : (cause?.text ?? "")).slice(0, 60).split(/ \(|…|\*\*\*/);
   for (const [name, value] of Object.entries({ id: processId, previous: hasEnded ? "1" : "", exception: cause?.exception, text: start })) {
     if (value) query.set(name, value);
   }
