@@ -129,16 +129,31 @@ const (
 
 // Process is one process of a run: a JobManager or one start of a TaskManager.
 type Process struct {
-	State     ProcessState
-	ID        string // resource id of a TaskManager's start
-	StartedAt time.Time
-	ExitCode  int    // valid when exited; 128+n for signal n; -1 when not known
-	Reason    string // last words: the cause found in its log; empty when none
-	Waiting   string // why it does not work, though it exists: no node has room, image cannot be pulled; empty: nothing known
-	WantsRoom bool   // it waits for room that the end of another run would give back: CPU, memory, or places for pods, on nodes or in a quota. Only with Waiting
-	Restarts  int    // how often it was started again in place
-	Ended     bool   // it has ended, and is to be started again in place: it exists, and Waiting says so
-	Log       string // path of its log, or how to read it
+	State         ProcessState
+	ID            string // resource id of a TaskManager's start
+	StartedAt     time.Time
+	ExitCode      int    // valid when exited; 128+n for signal n; -1 when not known
+	Reason        string // last words: the cause found in its log; empty when none
+	Waiting       string // why it does not work, though it exists: no node has room, image cannot be pulled; empty: nothing known
+	WaitingReason string // Waiting as the reason of a condition; see WhyWaiting
+	WantsRoom     bool   // it waits for room that the end of another run would give back: CPU, memory, or places for pods, on nodes or in a quota. Only with Waiting
+	Restarts      int    // how often it was started again in place
+	Ended         bool   // it has ended, and is to be started again in place: it exists, and Waiting says so
+	Log           string // path of its log, or how to read it
+}
+
+// Reasons for which a process waits that the planner tells apart.
+const (
+	WaitsForImage = "Pulling"
+	WaitsForNode  = "NodeLost"
+)
+
+// WhyWaiting is the reason for which a process waits, also if its runtime gives only words.
+func (p Process) WhyWaiting() string {
+	if p.WaitingReason != "" {
+		return p.WaitingReason
+	}
+	return reasonInSentence(p.Waiting)
 }
 
 // Exists reports whether the process lives or may live.

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Agents and hubs up to 3fdd00e9 say in sentences what is data now, and their stores keep such sentences. This is the only file that
+// Agents, hubs and runtimes up to 3fdd00e9 say in sentences what is data now, and their stores keep such sentences. This is the only file that
 // reads them. The sentences of later releases may change freely.
 
 var (
@@ -107,4 +107,39 @@ func WithoutAdvice(message string) string {
 // SaysFailoverIsBlocked reports whether the message of a hub without summaries says that a failover cannot go on.
 func SaysFailoverIsBlocked(message string) bool {
 	return strings.Contains(message, "cannot run the job yet")
+}
+
+// SaysMethodIsUnknown reports whether a hub's refusal is that of a method which it does not have.
+func SaysMethodIsUnknown(message string) bool {
+	return strings.Contains(message, "is not an allowed method")
+}
+
+// waitingPhrases are what a runtime without reasons says of processes that wait.
+var waitingPhrases = []struct{ says, reason string }{
+	{"quota", "Quota"},
+	{"no node can run it", "Unschedulable"},
+	{"cannot be pulled", "ImagePull"},
+	{"pod cannot be created", "PodRefused"},
+	{"cannot be created", "ContainerConfig"},
+	{"keeps crashing", "CrashLoop"},
+	{"exited with code", "CrashLoop"},
+	{"mount", "Mount"},
+	{"its node", WaitsForNode},
+	{"terminating", "Ending"},
+	{"being deleted", "Ending"},
+	{"is being created", WaitsForImage},
+}
+
+var leadingReason = regexp.MustCompile(`^([A-Z][A-Za-z]{0,39}):`)
+
+func reasonInSentence(waiting string) string {
+	if m := leadingReason.FindStringSubmatch(waiting); m != nil {
+		return m[1]
+	}
+	for _, p := range waitingPhrases {
+		if strings.Contains(waiting, p.says) {
+			return p.reason
+		}
+	}
+	return "Waiting"
 }

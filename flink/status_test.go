@@ -50,6 +50,15 @@ func TestEqualSeesEveryField(t *testing.T) {
 	})
 }
 
+func TestExplanationsAreComparedByEveryField(t *testing.T) {
+	var e flink.Explanation
+	touch(t, reflect.ValueOf(&e).Elem(), "Explanation", func(path string) {
+		if e.Equal(&flink.Explanation{}) {
+			t.Errorf("%s differs, and Equal does not see it", path)
+		}
+	})
+}
+
 // touch sets each leaf of v in turn, calls check, and sets it back.
 func touch(t *testing.T, v reflect.Value, path string, check func(path string)) {
 	if v.Kind() == reflect.Struct && v.Type() != reflect.TypeFor[time.Time]() {
@@ -60,6 +69,8 @@ func touch(t *testing.T, v reflect.Value, path string, check func(path string)) 
 	}
 	defer v.SetZero()
 	switch v.Kind() {
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
 	case reflect.String:
 		v.SetString("x")
 	case reflect.Bool:

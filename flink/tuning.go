@@ -46,7 +46,7 @@ func (a Autoscale) Behind() time.Duration {
 	return DefaultMaxLag
 }
 
-// LagLimit is the lag above which people are told; 0: there is none. A job that is not scaled has one only if its spec says so.
+// LagLimit is the lag that a spec allows; 0: it says none. A job that is not scaled has one only if its spec says so.
 func (a Autoscale) LagLimit() time.Duration {
 	if a.MaxLag == "" && a.Does() == TuningOff {
 		return 0

@@ -2,7 +2,6 @@ package hub
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,12 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/encoding/protojson"
-
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
-	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 var cannotStart = flink.Status{State: flink.Failed, Message: "Cannot start: no such class. Change the spec or run `waterwheel restart`"}
@@ -105,51 +102,46 @@ func matches(t *testing.T, glob, pattern string) (all [][]string) {
 	return all
 }
 
-// unscripted are the situations that no script of the planner shows, with the name of their message in flink/plan/words.go.
-var unscripted = map[string]string{
-	"CheckingSnapshot": "findingSnapshot", "ReadingSnapshots": "readsStorage", "JobLost": "findsNewest",
-	"Suspending": "stopWaitsForJobManager", "TooFewSlots": "needsSlots", "TaskManagerHung": "taskManagerIdle",
-}
-
-// reports are what agents say: each situation with each advice that the planner's scripts show, and each other advice in the source.
+// reports are what agents say: each situation in each state that the planner's scripts show, with all remedies that it can have.
 func reports(t *testing.T) (all []flink.Status) {
 	t.Helper()
-	seen := map[string]bool{}
-	add := func(situation, state, message string) {
-		key := situation + state + strings.Join(commandsIn(message), ";")
-		if seen[key] {
-			return
-		}
-		seen[key], seen[situation] = true, true
-		st, reason := running(), situation
-		st.Situation, st.State, st.Message = situation, flink.JobState(state), message
-		if st.State == flink.Finished && strings.Contains(message, "--empty") {
-			reason = flink.ReasonNoStateLeft
-		}
-		st.Conditions = []flink.Condition{{Type: flink.ConditionReady, Status: flink.False, Reason: reason, Message: message}}
-		st.Transitions = []flink.Transition{{Message: cannotStart.Message}, {Message: message}}
-		st.Overrides = []flink.Override{{Field: flink.FieldParallelism, Spec: "2", Value: "4", Decision: 1}}
-		st.Decisions = []flink.Decision{{ID: 1, Outcome: flink.Proven, Changes: []flink.Change{{Field: flink.FieldParallelism, Before: "2", After: "4"}}}}
-		all = append(all, st)
-	}
-	for _, m := range matches(t, "flink/plan/testdata/*.txtar", `(?m)^[\d:.]{11} ([A-Z]\w+) (\w+) .*\n    (.*)`) {
-		add(m[1], m[2], m[3])
-	}
-	for _, situation := range slices.Sorted(maps.Keys(unscripted)) {
-		add(situation, string(flink.Running), matches(t, "flink/plan/words.go", unscripted[situation]+` += "(.*)"`)[0][1])
-	}
-	for _, glob := range []string{"flink/plan/words.go", "flink/failure/rows.go", "agent/kube/seal.go"} {
-		for _, m := range matches(t, glob, "`waterwheel [^`]*`") {
-			add("StartImpossible", string(flink.Failed), "Stopped. Run "+strings.Replace(m[0], "%s", "clicks", 1))
+	states := map[string][]flink.JobState{}
+	for _, m := range matches(t, "flink/plan/testdata/*.txtar", `(?m)^[\d:.]{11} ([A-Z]\w+) (\w+) `) {
+		if state := flink.JobState(m[2]); !slices.Contains(states[m[1]], state) {
+			states[m[1]] = append(states[m[1]], state)
 		}
 	}
-	for _, m := range matches(t, "flink/plan/*.go", `\bSituation += "(\w+)"`) {
-		if !seen[m[1]] {
-			t.Errorf("no script in flink/plan/testdata shows the situation %s, so its advice is not tested", m[1])
+	for _, s := range report.Situations() {
+		if states[s.Name] == nil {
+			states[s.Name] = []flink.JobState{flink.Running}
+		}
+		for _, state := range states[s.Name] {
+			if state != flink.Finished {
+				all = append(all, reportOf(s.Name, state, s.Name, s.Remedies...))
+			}
 		}
 	}
+	released := reportOf("StartImpossible", flink.Failed, "StartImpossible")
+	released.Message, released.Explanation = cannotStart.Message, nil
 
-	return all
+	return append(all, released, reportOf("Finished", flink.Finished, "Finished", flink.RemedyRestart),
+		reportOf("Finished", flink.Finished, flink.ReasonNoStateLeft, flink.RemedyRestartEmpty))
+}
+
+func reportOf(situation string, state flink.JobState, reason string, remedies ...flink.RemedyKind) flink.Status {
+	st := running()
+	st.Situation, st.State, st.Explanation = situation, state, &flink.Explanation{Remedies: flink.Remedies(remedies...)}
+	for i, kind := range remedies {
+		if kind == flink.RemedyRestartFromSnapshot {
+			st.Explanation.Remedies[i].Target = otherSnapshot
+		}
+	}
+	st.Conditions = []flink.Condition{{Type: flink.ConditionReady, Status: flink.False, Reason: reason}}
+	st.Transitions = []flink.Transition{{Message: cannotStart.Message}}
+	st.Overrides = []flink.Override{{Field: flink.FieldParallelism, Spec: "2", Value: "4", Decision: 1}}
+	st.Decisions = []flink.Decision{{ID: 1, Outcome: flink.Proven, Changes: []flink.Change{{Field: flink.FieldParallelism, Before: "2", After: "4"}}}}
+
+	return st
 }
 
 // advice collects the commands that a state prints, and runs each of them in that state.
@@ -175,15 +167,19 @@ func (a advice) attempt(command string, st flink.Status) (code int, out string) 
 
 func (a advice) follow(printed string, st flink.Status) {
 	for _, command := range commandsIn(printed) {
+		if command == "edit clicks" {
+			command = "apply -f - <" + a.job().Spec.Cluster + " 3"
+		}
 		key := command
 		if strings.HasPrefix(command, "restart") && a.name == "at rest, as it is" { // only then the answer depends on the report
-			key += st.Situation + st.Message
+			key += st.Situation + st.Conditions[0].Reason
 		}
 		if a.tried[key] {
 			continue
 		}
 		a.tried[key] = true
-		if code, out := a.attempt(command, st); code != cli.ExitOK {
+		code, out := a.attempt(command, st)
+		if showsPlan := strings.Contains(out, "nothing was done: add --confirm-it-is-down"); code != cli.ExitOK && !showsPlan {
 			a.t.Errorf("%s, %s: `waterwheel %s` exits %d: %sIt is advised by:\n%s", a.name, st.Situation, command, code, out, printed)
 		}
 	}
@@ -194,7 +190,7 @@ func (a advice) check(all []flink.Status) {
 	probed, shown := map[bool]bool{}, map[string]bool{}
 	for _, st := range all {
 		finished := st.Conditions[0].Reason == flink.ReasonNoStateLeft
-		kind := fmt.Sprint(finished, commandsIn(st.Message))
+		kind := fmt.Sprint(finished, st.State == flink.Failed, st.Explained().Remedies)
 		if testing.Short() && a.name != "at rest, as it is" && shown[kind] {
 			continue
 		}
@@ -246,37 +242,6 @@ func TestAdviceNamesTheTenantThatWasAskedFor(t *testing.T) {
 			if _, out := f.run(line + " --tenant shop"); !strings.Contains(out, "`waterwheel move clicks --cancel --tenant shop`") {
 				f.t.Errorf("%s: %s", line, out)
 			}
-		}
-	})
-}
-
-func TestEachAdvisedCommandIsARemedy(t *testing.T) {
-	check := func(f *fixture, where string) {
-		j := new(flinkv1.Job)
-		f.check(protojson.Unmarshal([]byte(f.must("get job clicks -o json")), j))
-		var remedies []string
-		for _, r := range j.GetStatus().GetSummary().GetRemedies() {
-			remedies = append(remedies, commandsIn(strings.TrimSuffix(r.GetCommand(), " --tenant default"))...)
-		}
-		for _, command := range commandsIn(j.GetStatus().GetMessage()) {
-			if !slices.Contains(remedies, command) {
-				f.t.Errorf("%s: %q is not among %q: add it to the table in internal/summary", where, command, remedies)
-			}
-		}
-	}
-	all := reports(t)
-	withFixture(t, func(f *fixture) {
-		seen := map[string]bool{}
-		for _, st := range all {
-			if kind := fmt.Sprint(commandsIn(st.Message)); !seen[kind] {
-				seen[kind] = true
-				f.says(source, st)
-				check(f, st.Message)
-			}
-		}
-		for stage := range stages {
-			f.reach(stage)
-			check(f, stage)
 		}
 	})
 }

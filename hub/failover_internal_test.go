@@ -66,7 +66,7 @@ func TestABlockedFailoverHasWaysOut(t *testing.T) {
 				f.reach(stage)
 				why := f.must("why clicks")
 				for command := range strings.SplitSeq(c.commands, ";") {
-					if !strings.Contains(why, "`waterwheel "+strings.Fields(command)[0]) {
+					if !strings.Contains(why, "`waterwheel "+strings.Replace(strings.Fields(command)[0], "apply", "edit", 1)) {
 						f.t.Errorf("%s: why does not advise %s: %s", stage, command, why)
 					}
 					f.must(command)

@@ -244,6 +244,7 @@ func (h *Hub) wire(deps Deps) error {
 		return err
 	}
 	api.Webhooks = h.webhooks
+	h.exportHealth(registry, api)
 	h.people = newAdminServer(source, domain, admin.Handler(api), h.log)
 	h.people.RegisterOnShutdown(sync.OnceFunc(func() { close(stopping) }))
 	h.addConsole(callers, source)

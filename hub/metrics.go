@@ -12,7 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
-// newFigures keeps what agents measure, and exports it with the state of jobs and clusters.
+// newFigures keeps what agents measure, and exports it.
 func (h *Hub) newFigures(registry prometheus.Registerer) *figures.Keep {
 	measured := figures.New(func(uid string) bool {
 		view := h.store.View()
@@ -25,7 +25,7 @@ func (h *Hub) newFigures(registry prometheus.Registerer) *figures.Keep {
 
 		return status
 	}
-	registry.MustRegister(figures.Export{Keep: measured, Called: h.called}, figures.Health{Jobs: h.eachJob, Clusters: h.eachCluster})
+	registry.MustRegister(figures.Export{Keep: measured, Called: h.called})
 
 	return measured
 }
@@ -58,12 +58,20 @@ func (h *Hub) liveStatus(view store.View, uid string) (store.Cluster, flink.Stat
 	return c, row.Status
 }
 
-func (h *Hub) eachJob(yield func(figures.Job) bool) {
+// exportHealth exports the state of jobs and clusters, as an API with that configuration reports it.
+func (h *Hub) exportHealth(registry prometheus.Registerer, api admin.Config) {
+	registry.MustRegister(figures.Health{Jobs: func(yield func(figures.Job) bool) { h.eachJob(api, yield) }, Clusters: h.eachCluster})
+}
+
+func (h *Hub) eachJob(api admin.Config, yield func(figures.Job) bool) {
 	view := h.store.View()
+	reportOf := admin.Reports(api, &view)
 	for _, tenant := range view.Tenants() {
 		for _, j := range view.Jobs(tenant.Name, "", 0) {
 			c, status := h.liveStatus(view, j.UID)
+			r, _ := reportOf(j)
 			if !yield(figures.Job{
+				Reason: r.Reason, Severity: r.Severity,
 				Name: figures.Name{Tenant: j.Tenant, Job: j.Name, Cluster: c.Name}, Status: fallback.Shown(j.Job, status),
 				Wanted: !j.Deleting && j.Spec.State != flink.StateSuspended, MaxLag: j.Spec.Autoscale.LagLimit(),
 			}) {

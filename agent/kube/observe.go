@@ -185,18 +185,23 @@ func (x *seen) processes(d *appsv1.Deployment, component string, wanted int) []f
 	if d == nil {
 		return append(ended, alive...)
 	}
-	words, wantsRoom := "no pod yet", false
+	reason, words, wantsRoom := "Waiting", "no pod yet", false
 	switch {
 	case d.DeletionTimestamp != nil:
-		words = "its Deployment has been terminating since " + clock(deletedAt(d))
+		reason, words = "Ending", "its Deployment has been terminating since "+clock(deletedAt(d))
 		wanted = max(len(alive), 1) // it exists until the Deployment does not
 	default:
 		if c := podsRefused(d); c != nil {
 			words, wantsRoom = limited("its pod cannot be created: "+c.Message), quotaFull(c.Message)
+			if reason = "PodRefused"; strings.Contains(c.Message, "quota") {
+				reason = "Quota"
+			}
 		}
 	}
 	for len(alive) < wanted {
-		alive = append(alive, flink.Process{State: flink.ProcessRunning, StartedAt: d.CreationTimestamp.Time, Waiting: words, WantsRoom: wantsRoom})
+		alive = append(alive, flink.Process{
+			State: flink.ProcessRunning, StartedAt: d.CreationTimestamp.Time, Waiting: words, WaitingReason: reason, WantsRoom: wantsRoom,
+		})
 	}
 	return append(ended, alive...)
 }
@@ -209,7 +214,9 @@ func (r *Runtime) lookUp(ctx context.Context, pods []*corev1.Pod, procs []flink.
 		}
 		for _, p := range pods {
 			if since := creating(p); p.Name == procs[i].ID && !since.IsZero() && time.Since(since) > creatingLimit {
-				procs[i].Waiting = cmp.Or(r.events.why(ctx, p), "its container has been starting since "+clock(since))
+				event := r.events.why(ctx, p)
+				reason, _, _ := strings.Cut(event, ": ") // as Kubernetes names the event
+				procs[i].WaitingReason, procs[i].Waiting = cmp.Or(reason, "Waiting"), cmp.Or(event, "its container has been starting since "+clock(since))
 			}
 		}
 	}
@@ -270,7 +277,8 @@ func (r *Runtime) secretMissing(x *seen) bool {
 		if s.State.Running != nil || p.DeletionTimestamp != nil {
 			return false
 		}
-		return strings.Contains(waiting(p), missing) || strings.Contains(r.events.last(p.UID), missing)
+		_, words := waiting(p)
+		return strings.Contains(words, missing) || strings.Contains(r.events.last(p.UID), missing)
 	})
 }
 

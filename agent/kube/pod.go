@@ -52,7 +52,8 @@ func processOf(p *corev1.Pod) flink.Process {
 		}
 		return proc
 	}
-	proc.Waiting, proc.WantsRoom = waiting(p), nodesFull(p)
+	proc.WaitingReason, proc.Waiting = waiting(p)
+	proc.WantsRoom = nodesFull(p)
 	proc.Ended = p.DeletionTimestamp == nil && nodeLost(p) == "" &&
 		(s.State.Terminated != nil || s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff")
 	return proc
@@ -69,24 +70,24 @@ func deletedAt(o metav1.Object) time.Time {
 }
 
 // waiting says why a pod does not work, as far as the pod itself tells.
-func waiting(p *corev1.Pod) string {
+func waiting(p *corev1.Pod) (reason, words string) {
 	if p.DeletionTimestamp != nil {
 		on := ""
 		if p.Spec.NodeName != "" {
 			on = " on node " + p.Spec.NodeName
 		}
-		return fmt.Sprintf("its pod has been terminating%s since %s", on, clock(deletedAt(p)))
+		return "Ending", fmt.Sprintf("its pod has been terminating%s since %s", on, clock(deletedAt(p)))
 	}
 	if c := condition(p, corev1.PodScheduled); c != nil && c.Status == corev1.ConditionFalse {
-		return limited("no node can run it: " + cmp.Or(c.Message, c.Reason))
+		return "Unschedulable", limited("no node can run it: " + cmp.Or(c.Message, c.Reason))
 	}
 	if words := nodeLost(p); words != "" {
-		return words
+		return flink.WaitsForNode, words
 	}
 	for i := range p.Status.InitContainerStatuses {
 		s := &p.Status.InitContainerStatuses[i]
-		if words := containerWaits(s, imageOf(p.Spec.InitContainers, s.Name)); words != "" {
-			return words
+		if reason, words := containerWaits(s, imageOf(p.Spec.InitContainers, s.Name)); words != "" {
+			return reason, words
 		}
 	}
 	s := mainStatus(p)
@@ -116,27 +117,27 @@ func allReady(p *corev1.Pod) bool {
 }
 
 // containerWaits says why a container does not run.
-func containerWaits(s *corev1.ContainerStatus, image string) string {
+func containerWaits(s *corev1.ContainerStatus, image string) (reason, words string) {
 	if t := s.State.Terminated; t != nil && t.ExitCode != 0 {
-		return limited(fmt.Sprintf("container %s %s", s.Name, ending(t)))
+		return "CrashLoop", limited(fmt.Sprintf("container %s %s", s.Name, ending(t)))
 	}
 	w := s.State.Waiting
 	if w == nil {
-		return ""
+		return "", ""
 	}
 	switch w.Reason {
 	case "", "ContainerCreating", "PodInitializing":
-		return ""
+		return "", ""
 	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable", "InvalidImageName":
-		return limited(fmt.Sprintf("image %s cannot be pulled: %s", image, cmp.Or(w.Message, w.Reason)))
+		return "ImagePull", limited(fmt.Sprintf("image %s cannot be pulled: %s", image, cmp.Or(w.Message, w.Reason)))
 	case "CrashLoopBackOff":
 		if last := s.LastTerminationState.Terminated; last != nil {
-			return limited(fmt.Sprintf("container %s keeps crashing, %d times so far: it %s", s.Name, s.RestartCount, ending(last)))
+			return "CrashLoop", limited(fmt.Sprintf("container %s keeps crashing, %d times so far: it %s", s.Name, s.RestartCount, ending(last)))
 		}
 	case "CreateContainerConfigError":
-		return limited(fmt.Sprintf("container %s cannot be created: %s", s.Name, w.Message))
+		return "ContainerConfig", limited(fmt.Sprintf("container %s cannot be created: %s", s.Name, w.Message))
 	}
-	return limited(fmt.Sprintf("container %s is waiting: %s: %s", s.Name, w.Reason, w.Message))
+	return "Waiting", limited(fmt.Sprintf("container %s is waiting: %s: %s", s.Name, w.Reason, w.Message))
 }
 
 // ending says how a container ended, with its last words.

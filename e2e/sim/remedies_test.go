@@ -57,7 +57,7 @@ func (s *scenario) spareCluster() string {
 
 // obey runs a command that a text advises. It must be accepted, at the latest after what its own refusal advises.
 func (s *scenario) obey(remedy, text string) {
-	if remedy == "apply -f FILE" {
+	if remedy == "apply -f FILE" || remedy == "edit "+jobName {
 		s.setBack(text)
 		return
 	}

@@ -166,10 +166,8 @@ func (p *facts) endless(l LeftRecord) string {
 	if l.Tries == 0 || p.now.Sub(l.Since) <= waitingLong {
 		return ""
 	}
-	for _, words := range waiting(nil, p.lookAt(l.Run)) {
-		if reasonOf(words) == "NodeLost" {
-			return "NodeLost"
-		}
+	if slices.Contains(waitingReasons(nil, p.lookAt(l.Run)), flink.WaitsForNode) {
+		return flink.WaitsForNode
 	}
 	return "Ending"
 }

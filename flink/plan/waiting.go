@@ -41,6 +41,24 @@ func waiting(r *RunRecord, s flink.RunObserved) []string {
 	return words
 }
 
+// waitingReasons are the reasons of the processes that waiting tells of, in its order.
+func waitingReasons(r *RunRecord, s flink.RunObserved) []string {
+	var reasons []string
+	switch {
+	case jobManagerWaits(r, s) == "":
+	case s.JobManager.Waiting == "":
+		reasons = append(reasons, "CrashLoop")
+	default:
+		reasons = append(reasons, s.JobManager.WhyWaiting())
+	}
+	for _, t := range s.TaskManagers {
+		if t.Waiting != "" && t.Exists() {
+			reasons = append(reasons, t.WhyWaiting())
+		}
+	}
+	return reasons
+}
+
 // jobManagerWaits is why a run's JobManager does not work. One that ends again and again while its run is warmed seems to work
 // in between.
 func jobManagerWaits(r *RunRecord, s flink.RunObserved) string {
@@ -87,51 +105,9 @@ func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 	msg += fmt.Sprintf(notWorking, who, age(since), bounded(strings.Join(words, "; ")))
 	s.about.Why, s.about.Quote = who+isNotUp, flink.Quote{Text: bounded(strings.Join(words, "; "))}
 	if since > waitingLong && s.stalled == "" && s.action == nil {
-		s.stalled = reasonOf(words[0])
+		s.stalled = waitingReasons(r, seen)[0]
 	}
 	return msg, s
-}
-
-// phrases are what a place says of processes that wait, and the condition reason for it.
-var phrases = []struct{ says, reason string }{
-	{"quota", "Quota"},
-	{"no node can run it", "Unschedulable"},
-	{"cannot be pulled", "ImagePull"},
-	{"pod cannot be created", "PodRefused"},
-	{"cannot be created", "ContainerConfig"},
-	{"keeps crashing", "CrashLoop"},
-	{"exited with code", "CrashLoop"},
-	{"mount", "Mount"},
-	{"its node", "NodeLost"},
-	{"terminating", "Ending"},
-	{"being deleted", "Ending"},
-}
-
-// reasonOf is the condition reason for why a process waits: the word that it
-// begins with, or what is known of it.
-func reasonOf(words string) string {
-	if head, _, ok := strings.Cut(words, ":"); ok && isReason(head) {
-		return head
-	}
-	for _, p := range phrases {
-		if strings.Contains(words, p.says) {
-			return p.reason
-		}
-	}
-	return "Waiting"
-}
-
-// isReason reports whether a word has the form of a condition reason.
-func isReason(word string) bool {
-	if word == "" || len(word) > 40 || word[0] < 'A' || word[0] > 'Z' {
-		return false
-	}
-	for _, r := range word {
-		if (r < 'A' || r > 'Z') && (r < 'a' || r > 'z') {
-			return false
-		}
-	}
-	return true
 }
 
 // bounded is somebody else's words, not too many of them.

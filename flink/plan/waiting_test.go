@@ -23,7 +23,7 @@ func TestWhatAProcessWaitsForHasAReason(t *testing.T) {
 		"lower: and more":                      "Waiting",
 		strings.Repeat("A", 41) + ": too long": "Waiting",
 	} {
-		if got := reasonOf(words); got != want {
+		if got := (flink.Process{Waiting: words}).WhyWaiting(); got != want {
 			t.Errorf("%q: %s, want %s", words, got, want)
 		}
 	}

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -116,9 +115,7 @@ func (p *facts) warmFor(r *RunRecord) time.Duration {
 
 // pulls reports whether a run waits for an image, or for its containers to be made of it.
 func (p *facts) pulls(r *RunRecord) bool {
-	return slices.ContainsFunc(waiting(r, p.look(r)), func(words string) bool {
-		return strings.HasPrefix(words, "Pulling:") || strings.Contains(words, "is being created")
-	})
+	return slices.Contains(waitingReasons(r, p.look(r)), flink.WaitsForImage)
 }
 
 // wantsRoom reports whether all that a run waits for is room, which its predecessor may have.

@@ -37,7 +37,7 @@ The first reason that applies is 'status.summary.reason'. It is *critical* if th
 | 'Disconnected' | a change waits for the cluster |
 | 'ClusterLost' | the cluster has had no connection for 10 s, so whether the job runs is not known |
 | 'AutoFailoverRefused' | automatic failover is not proven to be safe for the job |
-| 'Lagging' | the job is further behind than 'maxLag' |
+| 'Lagging' | the job is further behind than 'spec.autoscale.maxLag', or without one than a minute |
 
 ## What the agent reports
 

@@ -99,7 +99,7 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 		"just edited":            {[]change{edited}, "", "The agent has not confirmed the last change yet"},
 		"reconnecting":           {[]change{reconnects}, "", "Whether the job runs is not known: cluster east is not connected"},
 		"lost":                   {[]change{lost}, "warning:ClusterLost plan-failover", "Whether the job runs is not known: cluster east is lost"},
-		"lost, for its owner":    {[]change{lost, byOperator}, "warning:ClusterLost", "Last report: Running since"},
+		"lost, for its owner":    {[]change{lost, byOperator}, "warning:ClusterLost", "Last report: Running"},
 		"edited while lost":      {[]change{lost, edited}, "warning:Disconnected plan-failover", ""},
 		"suspended while lost":   {[]change{lost, suspended, reported(flink.Suspended, "Suspended", "", flink.Explanation{})}, "resume", "Cluster east is lost"},
 		"one failure":            {[]change{failsOnce}, "", "Failing since 2026-01-02 12:00:00Z, once"},
@@ -117,9 +117,10 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 			"critical:MoveBlocked edit rollback-to restart restart-from-path restart-empty move cancel-move delete",
 			"The failover is blocked: cluster east is lost, and west cannot run the job yet",
 		},
-		"behind":              {[]change{lags}, "ready done warning:Lagging edit", "The job is at least 1m30s behind its sources: maxLag of 1m0s is exceeded"},
-		"unclear":             {[]change{stateMissing, unclear}, "critical:Stalled accept", "The cluster lacks the job"},
-		"unclear, for owners": {[]change{unclear, byOperator}, "critical:Stalled", ""},
+		"behind":                  {[]change{lags}, "ready done warning:Lagging edit", "The job is at least 1m30s behind its sources: maxLag of 1m0s is exceeded"},
+		"behind, without a limit": {[]change{func(f *report.Facts) { f.Lag.Seconds = 61 }}, "ready done warning:Lagging edit", "The job is 1m1s behind"},
+		"unclear":                 {[]change{stateMissing, unclear}, "critical:Stalled accept", "The cluster lacks the job"},
+		"unclear, for owners":     {[]change{unclear, byOperator}, "critical:Stalled", ""},
 	} {
 		r := report.Of(facts(c.changes...))
 		if got := conclusionOf(r); got != c.want || !strings.Contains(r.Headline, c.headline) {

@@ -31,7 +31,9 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 	case f.Job.Deleting && f.reported.State != flink.Deleting:
 		frame = fmt.Sprintf("Waiting for cluster %s to delete the job. Last report: ", f.Cluster.Name)
 	case f.Cluster.Freshness != Live:
-		frame = "Last report: "
+		if frame = "Last report: "; holds(f.reported, flink.ConditionReady) {
+			found.says = string(f.reported.State)
+		}
 	case f.Move.awaitsTarget(), f.Move.isUndecided() && f.reported.State == flink.Suspended:
 		found.says = "" // the hub has suspended the job for the move, and its owner has not
 	case !f.knowsNewestOrder() && f.Nack == nil:

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -189,9 +190,13 @@ func jobMoves(f *Facts, _ *flink.Explanation) (finding, bool) {
 	if !m.isUnderWay() {
 		return finding{}, false
 	}
-	found := finding{says: fmt.Sprintf("Moving from %s to %s (%s)", m.From, m.To, m.Phase), place: first}
+	found := finding{says: fmt.Sprintf("Moving from %s to %s", m.From, m.To), place: first}
 	if m.Failover {
-		found.says = fmt.Sprintf("Failover: %s; the job continues in %s (%s)", failoverCause(m), m.To, m.Phase)
+		found.says = fmt.Sprintf("Failover: %s; the job continues in %s", failoverCause(m), m.To)
+	}
+	found.detail = fmt.Sprintf("%s (%s)", found.says, m.Phase)
+	if m.Phase == returning {
+		found.says = fmt.Sprintf("The move to %s is given up, and the job returns to %s", m.To, m.From)
 	}
 	if f.Job.Deleting || f.Cluster.Freshness == Frozen {
 		return found, true
@@ -264,8 +269,11 @@ func failoverIsRefused(f *Facts, _ *flink.Explanation) (finding, bool) {
 	}, true
 }
 
+// usualLagLimit is for a job whose spec has none.
+const usualLagLimit = time.Minute
+
 func jobLags(f *Facts, _ *flink.Explanation) (finding, bool) {
-	if f.Lag.Limit == 0 || !(f.Lag.Seconds > f.Lag.Limit.Seconds()) { // NaN too
+	if !(f.Lag.Seconds > cmp.Or(f.Lag.Limit, usualLagLimit).Seconds()) { // NaN too
 		return finding{}, false
 	}
 	lag := (time.Duration(min(math.Ceil(f.Lag.Seconds), math.MaxInt32)) * time.Second).String()
@@ -275,6 +283,9 @@ func jobLags(f *Facts, _ *flink.Explanation) (finding, bool) {
 	found := finding{
 		reason: Lagging, says: fmt.Sprintf("The job is %s behind its sources: maxLag of %s is exceeded", lag, f.Lag.Limit), place: beforeReport,
 		remedies: f.allowed(flink.Remedies(flink.RemedyEdit)),
+	}
+	if f.Lag.Limit == 0 {
+		found.says = fmt.Sprintf("The job is %s behind its sources. If that is as it should be, set spec.autoscale.maxLag", lag)
 	}
 	for _, d := range f.Status.Decisions {
 		if unheeded := d.Outcome == flink.Advised && d.EndedAt.IsZero(); unheeded && d.By == flink.ByAutoscale && d.Why != "" {

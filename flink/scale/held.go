@@ -2,7 +2,6 @@ package scale
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -47,14 +46,11 @@ func (f facts) useless(p pace, tasks int32) (rule, why string) {
 const vainWords = "More tasks did not help lately. Check whether a sink or an external service is slow"
 
 func (f facts) vainWords() string {
-	switch why := f.undoneOf(MoreTasks).Why; {
-	case why == "":
+	why := f.undoneOf(MoreTasks).Why
+	if why == "" {
 		return vainWords
-	case strings.HasSuffix(why, noHelp):
-		return vainWords + ". " + why
-	default:
-		return "The last try with more tasks was undone: " + why
 	}
+	return "The last try with more tasks was undone: " + why + ". If they did not help, check whether a sink or an external service is slow"
 }
 
 func (f facts) roomWords() string {

@@ -39,9 +39,6 @@ const watched = 2 * time.Minute
 // gained is how many times as much a job must be able to do at least with more tasks.
 const gained = 1.07
 
-// noHelp ends the reason why tasks are taken back that ran and brought nothing.
-const noHelp = "more tasks do not help"
-
 // loadFell is why tasks are taken back that had no chance to help. It does not count against the next try.
 const loadFell = "The load fell before the added tasks showed a gain"
 
@@ -66,7 +63,7 @@ func (f facts) judgeMore(d flink.Decision, late bool) (flink.Outcome, string) {
 		return flink.Undone, loadFell
 	}
 	before, after := tasksOf(d)
-	return flink.Undone, fmt.Sprintf("%d tasks read %s records/s, and %d tasks %s: "+noHelp,
+	return flink.Undone, fmt.Sprintf("%d tasks read %s records/s, and %d tasks %s: more tasks do not help",
 		after, rateText(rate), before, rateText(then))
 }
 

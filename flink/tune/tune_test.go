@@ -106,7 +106,7 @@ func TestADecisionWithWhichTheJobCannotRunIsTakenBack(t *testing.T) {
 	j := newJob(t, nil)
 	got := j.falls(6, outOfHeap)
 	j.Memory.Refused = &plan.RefusedRecord{Generation: 1, Tuned: got.Version, Reason: "NoRoom", Message: "no room"}
-	if got := j.look(); len(got.Overrides) != 0 || j.newest().Outcome != flink.Undone || j.newest().Why != "no room" {
+	if got := j.look(); len(got.Overrides) != 0 || j.newest().Outcome != flink.Undone || j.newest().Why != "the job did not run with it: no room" {
 		t.Errorf("%+v", got)
 	}
 }

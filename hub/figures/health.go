@@ -22,21 +22,24 @@ type Job struct {
 	Wanted bool          // it is neither suspended nor being deleted
 	MaxLag time.Duration // 0: it has none
 	Status flink.Status  // zero: its cluster is not connected
+	// Reason is why it needs a person, as package report has it; empty: it needs none.
+	Reason, Severity string
 }
 
 var (
-	jobState    = describe("state", "1 for the job's state. It is Unknown while the job's cluster is not connected.", "state")
-	jobDown     = describe("down", "1 if the job should run and does not.")
-	jobStalled  = describe("stalled", "1 if the job's condition Stalled is True.")
-	jobStopped  = describe("stopped", "1 while healing keeps the job stopped, with the rule that decided it.", "rule")
-	jobFailedAt = describe("last_failure_timestamp_seconds", "When the job last began to fail, in any run.")
-	jobMaxLag   = describe("max_lag_seconds", "How far the job may fall behind: spec.autoscale.maxLag.")
-	connected   = prometheus.NewDesc("waterwheel_cluster_connected", "1 if the agent of a cluster that has joined is connected.", []string{"cluster"}, nil)
+	jobState       = describe("state", "1 for the job's state. It is Unknown while the job's cluster is not connected.", "state")
+	jobDown        = describe("down", "1 if the job should run and does not.")
+	jobStalled     = describe("stalled", "1 if the job's condition Stalled is True.")
+	jobNeedsPerson = describe("needs_person", "1 while the job needs a person, with the reason and severity of its summary.", "reason", "severity")
+	jobStopped     = describe("stopped", "1 while healing keeps the job stopped, with the rule that decided it.", "rule")
+	jobFailedAt    = describe("last_failure_timestamp_seconds", "When the job last began to fail, in any run.")
+	jobMaxLag      = describe("max_lag_seconds", "How far the job may fall behind: spec.autoscale.maxLag.")
+	connected      = prometheus.NewDesc("waterwheel_cluster_connected", "1 if the agent of a cluster that has joined is connected.", []string{"cluster"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (Health) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobStopped, jobFailedAt, jobMaxLag, connected} {
+	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFailedAt, jobMaxLag, connected} {
 		to <- d
 	}
 }
@@ -47,11 +50,15 @@ func (h Health) Collect(to chan<- prometheus.Metric) {
 	for name, up := range h.Clusters {
 		to <- prometheus.MustNewConstMetric(connected, prometheus.GaugeValue, oneIf(up), name)
 	}
-	count := map[bool]int{}
+	count, inNeed := map[bool]int{}, map[string]int{}
 	for j := range h.Jobs {
 		unhealthy := j.down() || j.stalled()
 		if count[unhealthy]++; count[unhealthy] <= MaxExported {
 			j.collect(to)
+		}
+		if j.Reason != "" && inNeed[j.Severity] < MaxExported {
+			inNeed[j.Severity]++
+			to <- j.gauge(jobNeedsPerson, 1, j.Reason, j.Severity)
 		}
 	}
 }

@@ -143,7 +143,7 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 // the status 404.
 func unknownCall(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
-	return ok && (call.Code() == connect.CodeUnimplemented || call.IsRemote() && strings.Contains(call.Message(), "is not an allowed method"))
+	return ok && (call.Code() == connect.CodeUnimplemented || call.IsRemote() && flink.SaysMethodIsUnknown(call.Message()))
 }
 
 func orNone(text string) string {
