@@ -271,8 +271,8 @@ scenario("a failure is one click from its cause and two from its log, and HTML s
   await click(page, "link", "Show in the log");
   await see(page, "JobManager of run t1/r1");
   await see(page, "The failure is no longer in the part of this log that is kept");
-  await page.goto("/jobs/default/broken/logs?run=t1/r1&process=0&text=has started");
-  await page.locator(".log .found", { hasText: "run t1/r1 has started" }).waitFor();
+  await page.goto("/jobs/default/broken/logs?run=t1/r1&process=0&text=record 1");
+  await page.locator(".log .found", { hasText: html }).waitFor();
   await page.goto("/jobs/default/broken/logs?run=t9/r9");
   await see(page, "the log of that run is gone");
   await click(page, "link", "Logs");
