@@ -279,7 +279,7 @@ scenario("a failure is one click from its cause and two from its log, and HTML s
   await page.getByRole("log").getByText(html).first().waitFor();
   assert.equal(await page.locator("main img").count(), 0);
   await click(page, "link", "Versions");
-  await page.locator("pre", { hasText: "<img src=x" }).waitFor();
+  await page.locator("pre.pad", { hasText: "<img src=x" }).waitFor();
   await page.goto("/new?jar=1");
   await type(page, "Manifest", `apiVersion: waterwheel.dev/v1\nkind: Job\nmetadata: {name: '${html}', labels: {a: '${html}'}}\n`);
   await page.getByRole("alert").getByText("<img src=x").first().waitFor();
