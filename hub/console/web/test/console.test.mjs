@@ -284,6 +284,11 @@ scenario("a failure is one click from its cause and two from its log, and HTML s
   await type(page, "Manifest", `apiVersion: waterwheel.dev/v1\nkind: Job\nmetadata: {name: '${html}', labels: {a: '${html}'}}\n`);
   await page.getByRole("alert").getByText("<img src=x").first().waitFor();
   assert.equal(await page.locator("main img").count(), 0);
+  const spec = '{cluster: eu-1, flinkVersion: "2.3", jar: {uri: "local:///opt/flink/usrlib/job.jar", entryClass: com.example.Main}}';
+  await type(page, "Manifest", `apiVersion: waterwheel.dev/v1\nkind: Job\nmetadata: {name: broken}\nspec: ${spec}\n`);
+  await see(page, "A job with this name exists");
+  await type(page, "Manifest", "# \u202e");
+  await page.locator(".cm-line mark", { hasText: "\\u202e" }).waitFor();
 });
 
 scenario("clusters are invited and drained, and tokens are created and audited", async (page) => {

@@ -1,3 +1,4 @@
+import { Code, ConnectError } from "@connectrpc/connect";
 import { useEffect, useState } from "preact/hooks";
 import { api, may } from "../api";
 import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
@@ -137,6 +138,8 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
   const faults = call.faults?.length ? call.faults : (answer?.faults ?? noFaults);
   const other = id && answer?.name && (answer.name !== id.name || answer.tenant !== id.tenant);
   const ready = preview.data?.of === manifest && !preview.error && faults.length === 0 && !other && !call.busy;
+  const error = call.error ?? preview.error;
+  const nameIsTaken = !id && !!error && ConnectError.from(error).code === Code.Aborted;
   const canCheck = current && current.checkState !== "NotNeeded" && !current.checkUnavailable && !checking;
   const edit = (language: "yaml" | "sql") => (text: string) => {
     setManifest((last) => ({ ...last, [language]: text }));
@@ -191,7 +194,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
           {other ? (
             <Problem error="A job keeps its name and tenant. Use New job to create another one." />
           ) : (
-            <Problem error={call.error ?? preview.error} />
+            <Problem error={nameIsTaken ? "A job with this name exists. Choose another name, or change that job on its page." : error} />
           )}
           {answer?.preview && !preview.error && faults.length === 0 && (
             <div class={current ? "stack" : "stack outdated"}>

@@ -65,7 +65,7 @@ function Tiles({ of: { jobCounts: j, clusterCounts: c, tenants } }: { of: GetOve
       </Tile>
       {c.memoryTotal > 0 && (
         <Tile to="/clusters" label="Memory in use" value={bytes(c.memoryUsed)}>
-          <Bar used={c.memoryUsed} total={c.memoryTotal} /> of {bytes(c.memoryTotal)}
+          <Bar used={c.memoryUsed} total={c.memoryTotal} /> <span class="nowrap">of {bytes(c.memoryTotal)}</span>
         </Tile>
       )}
     </div>

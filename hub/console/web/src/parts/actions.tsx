@@ -208,15 +208,22 @@ function CommandOf({ remedy }: { remedy: Remedy }) {
   );
 }
 
+/** More remedies than this would hide the usual ones. */
+const remediesAtFirst = 4;
+
 /** The hub names only what the caller may do now, the usual choice first. */
 export function Remedies({ job, limit }: { job: Job; limit?: number }) {
+  const [allShown, setAllShown] = useState(false);
+  const remedies = job.status?.summary?.remedies.slice(0, limit) ?? [];
+  const folded = !allShown && remedies.length > remediesAtFirst;
   return (
     <>
-      {job.status?.summary?.remedies.slice(0, limit).map((remedy, i) => (
+      {remedies.slice(0, folded ? remediesAtFirst - 1 : undefined).map((remedy, i) => (
         <Button key={remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={clickOf(job, remedy)}>
           {remedy.title}
         </Button>
       ))}
+      {folded && <Button onClick={() => setAllShown(true)}>{remedies.length - remediesAtFirst + 1} more…</Button>}
     </>
   );
 }

@@ -97,7 +97,7 @@ export function Chart(props: Props) {
           {
             ...axis,
             size: 26,
-            space: 70,
+            space: 48,
             incrs: [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800],
             values: (_, ticks) => ticks.map(clock),
           },

@@ -25,9 +25,10 @@ export function FenceBadge({ on }: { on?: boolean }) {
 }
 
 export function State({ job }: { job: Job }) {
-  const { state = "Unknown", freshness, summary } = job.status ?? {};
+  const { state = "Unknown", freshness, summary, move } = job.status ?? {};
+  const reason = summary?.reason === "MoveBlocked" && move?.failover ? "FailoverBlocked" : (summary?.reason ?? "");
   const old = freshness === "stale" || freshness === "frozen";
-  const more = summary?.needsPerson && summary.reason !== state ? words(summary.reason).toLowerCase() : old ? freshness : "";
+  const more = summary?.needsPerson && reason !== state ? words(reason).toLowerCase() : old ? freshness : "";
   return <Badge tone={toneOf(job)}>{`${old ? "Was " : ""}${old ? state.toLowerCase() : state}${more && `, ${more}`}`}</Badge>;
 }
 
@@ -73,6 +74,7 @@ export function MoveSteps({ move }: { move: Move }) {
 }
 
 export function Spark({ values }: { values: number[] }) {
+  if (values.length === 0) return null;
   const step = 60 / Math.max(3, values.length - 1);
   const top = Math.max(1, ...values);
   const path = values.map((v, i) =>

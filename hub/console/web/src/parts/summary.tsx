@@ -77,7 +77,7 @@ function LastMove({ job, move }: { job: Job; move: Move }) {
         (stepsMatter || whyNot) && <p class="muted">{what}</p>
       )}
       {(stepsMatter || whyNot) && <MoveSteps move={move} />}
-      {whyNot && <p class="detail">{move.message}</p>}
+      {whyNot && <p class="detail">Reason: {move.message}</p>}
     </>
   );
 }
