@@ -37,13 +37,16 @@ try {
   apply("backfill", "dev-2", "shop INT", "SELECT shop FROM events", { state: "suspended" });
   for (const name of ["payments", "revenue"]) waterwheel(`wait job/${name} --for condition=Ready --timeout 10m`);
 
-  const page = await browser.newPage({ viewport: { width: 1360, height: 760 }, colorScheme: "light" });
+  const page = await browser.newPage({ viewport: { width: 1360, height: 720 }, colorScheme: "light" });
   page.setDefaultTimeout(600_000);
   await page.goto(waterwheel("console --no-browser").match(/http\S+/)[0]);
   revenue("product"); // its state does not fit another key
   await page.locator(".needs li", { hasText: "revenue" }).waitFor();
   payments("CAST(CONCAT(CAST(cents AS STRING), ' EUR') AS INT)");
-  await page.locator(".needs li", { hasText: "payments" }).locator(".quote").waitFor();
+  await page
+    .locator(".needs li", { hasText: "payments", has: page.locator(".badge.bad") })
+    .locator(".quote")
+    .waitFor();
   await page.screenshot({ path: process.argv[2], fullPage: true });
 } finally {
   await browser.close();
