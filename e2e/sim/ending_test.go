@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
 // patience is how long a job may take to come to rest: longer than each phase of a move may take.
@@ -93,7 +94,9 @@ func (s *scenario) stuck() bool {
 	return s.current() && st.GetState() == string(flink.Failed) && !triesAgain || strings.Contains(st.GetMessage(), "cannot run the job yet")
 }
 
-func (s *scenario) isLost() bool { return strings.Contains(s.job.GetStatus().GetMessage(), " is lost") }
+func (s *scenario) isLost() bool {
+	return s.job.GetStatus().GetMove().GetFailover() && report.UnderWay(s.job.GetStatus().GetMove().GetPhase())
+}
 
 // recovers checks that the last good version runs: by itself, or by the printed remedies where only a person may choose the state.
 func (s *scenario) recovers() bool {

@@ -106,11 +106,10 @@ func (f *RefusedRecord) explained(o flink.Order) flink.Explanation {
 func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanation {
 	c := p.m.Current
 	recovers := c != nil && (st == flink.Failing || st == flink.Starting || st == flink.Upgrading)
-	returns := recovers && p.refused() && (c.Generation < p.order.Generation || p.returns())
 	switch {
-	case returns && st != flink.Failing && !p.m.Instability.lasts():
+	case recovers && p.leavesFailedEdit(c, st):
 		refusal := p.m.Refused.explained(p.order)
-		e.AfterEdit, e.Why, e.Quote = true, refusal.Why, refusal.Quote
+		e.AfterEdit, e.FailingSince, e.Why, e.Quote = true, p.m.Refused.At, refusal.Why, refusal.Quote
 	case recovers:
 		e = p.withFailures(c, e)
 	}
@@ -122,6 +121,18 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 		e.OlderSnapshot, e.OlderFlink = old.Path, old.Version
 	}
 	return e
+}
+
+// leavesFailedEdit reports whether the job is on its way back from an edit that failed, and the version before has not failed too.
+func (p *facts) leavesFailedEdit(c *RunRecord, st flink.JobState) bool {
+	switch {
+	case !p.refused():
+		return false
+	case c.Generation < p.order.Generation:
+		return st != flink.Failing && !p.m.Instability.lasts()
+	}
+	isEdit := p.m.Stable == nil || p.m.Stable.Generation < c.Generation
+	return isEdit && (p.returns() || c.leaves() && p.unsettled(c))
 }
 
 // withFailures counts how often the job has failed in a row: in Flink, or with its whole run.

@@ -11,7 +11,8 @@ import (
 // ofWorking explains a run that works: where it came from, and what its owner should know all the same.
 func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 	var e flink.Explanation
-	switch {
+	switch isFirstStart := c.Run.Term == 1 && c.Run.Run == 1; {
+	case !p.recent(c.PhaseSince), isFirstStart && c.Intended == "": // the message has it
 	case c.Intended != "":
 		e.Why = continuedFrom + kindOfSnapshot(c.Intended)
 	case c.StartReason == adopted:
@@ -36,6 +37,7 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 		e.Quote = flink.Quote{Text: p.lossWords()}
 		e = advising(e, flink.RemedyRestartFromPath)
 	}
+	e.Why = strings.TrimPrefix(e.Why, ". ")
 	return e
 }
 

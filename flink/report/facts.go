@@ -79,6 +79,7 @@ const (
 	releasing = "Releasing"
 	starting  = "Starting"
 	returning = "Returning"
+	moved     = "Moved"
 )
 
 // UnderWay reports whether a job in this phase of a move does not work in its final cluster yet.

@@ -128,6 +128,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 		}
 	}
 	a.Command = "waterwheel " + strings.Join(words, " ")
+	if r.Kind == flink.RemedyCancelMove && f.Move.Failover {
+		a.Title = "Cancel the failover"
+	}
 	if r.Kind != flink.RemedyAllowChange {
 		return a
 	}

@@ -21,8 +21,8 @@ func facts(changes ...change) report.Facts {
 		Job: report.Job{Name: "clicks", Tenant: "shop", Generation: 2}, Cluster: report.Cluster{Name: "east", Freshness: report.Live},
 		Status: flink.Status{
 			State: flink.Running, Situation: "InSync", ObservedGeneration: 2, RecordedGeneration: 2, Message: "Run t1/r2 works",
-			Conditions:  []flink.Condition{{Type: flink.ConditionReady, Status: flink.True, LastTransitionTime: noon}},
-			Explanation: &flink.Explanation{},
+			Conditions:  []flink.Condition{{Type: flink.ConditionReady, Status: flink.True}},
+			Explanation: &flink.Explanation{}, Flink: flink.FlinkStatus{StartTime: noon},
 		},
 		Caller: report.AllRights(), Now: noon.Add(time.Hour),
 	}
@@ -97,8 +97,8 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 	}{
 		"running":                {nil, "ready done", "Running since 2026-01-02 12:00:00Z"},
 		"just edited":            {[]change{edited}, "", "The agent has not confirmed the last change yet"},
-		"reconnecting":           {[]change{reconnects}, "", "Whether the job runs is not known: cluster east is not connected"},
-		"lost":                   {[]change{lost}, "warning:ClusterLost plan-failover", "Whether the job runs is not known: cluster east is lost"},
+		"reconnecting":           {[]change{reconnects}, "", "Cluster east is not connected, so whether the job runs is not known"},
+		"lost":                   {[]change{lost}, "warning:ClusterLost plan-failover", "Cluster east is lost since 2026-01-02 12:00:00Z, so whether"},
 		"lost, for its owner":    {[]change{lost, byOperator}, "warning:ClusterLost", "Last report: Running"},
 		"edited while lost":      {[]change{lost, edited}, "warning:Disconnected plan-failover", ""},
 		"suspended while lost":   {[]change{lost, suspended, reported(flink.Suspended, "Suspended", "", flink.Explanation{})}, "resume", "Cluster east is lost"},
@@ -116,6 +116,12 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 			[]change{lost, blockedFailover},
 			"critical:MoveBlocked edit rollback-to restart restart-from-path restart-empty move cancel-move delete",
 			"The failover is blocked: cluster east is lost, and west cannot run the job yet",
+		},
+		"failed over": {
+			[]change{func(f *report.Facts) {
+				f.Move = &report.Move{From: "west", Phase: "Moved", Failover: true, Since: f.Now}
+			}},
+			"ready done", "A failover brought the job from west",
 		},
 		"behind":                  {[]change{lags}, "ready done warning:Lagging edit", "The job is at least 1m30s behind its sources: maxLag of 1m0s is exceeded"},
 		"behind, without a limit": {[]change{func(f *report.Facts) { f.Lag.Seconds = 61 }}, "ready done warning:Lagging edit", "The job is 1m1s behind"},

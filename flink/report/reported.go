@@ -30,11 +30,13 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 	switch {
 	case f.Job.Deleting && f.reported.State != flink.Deleting:
 		frame = fmt.Sprintf("Waiting for cluster %s to delete the job. Last report: ", f.Cluster.Name)
+	case f.Move.awaitsTarget():
+		return finding{reason: found.reason, since: found.since, remedies: found.remedies}, true // the report is of the lost cluster
 	case f.Cluster.Freshness != Live:
 		if frame = "Last report: "; holds(f.reported, flink.ConditionReady) {
 			found.says = string(f.reported.State)
 		}
-	case f.Move.awaitsTarget(), f.Move.isUndecided() && f.reported.State == flink.Suspended:
+	case f.Move.isUndecided() && f.reported.State == flink.Suspended:
 		found.says = "" // the hub has suspended the job for the move, and its owner has not
 	case !f.knowsNewestOrder() && f.Nack == nil:
 		found.says = sentences(found.says, "The agent has not confirmed the last change yet")
@@ -63,7 +65,7 @@ func reasonOfReport(f *Facts, e *flink.Explanation) (reason string, since time.T
 	case e.Failures > 1, e.Failures > 0 && e.AfterEdit:
 		return Failing, e.FailingSince
 	case e.AfterEdit:
-		return NotApplied, time.Time{}
+		return NotApplied, e.FailingSince
 	}
 	return "", time.Time{}
 }
@@ -122,7 +124,9 @@ func headline(s flink.Status, e *flink.Explanation) string {
 	case editIsRefused:
 		why = refusedEditWords(s, e.Why)
 	case e.AfterEdit && e.Failures == 0:
-		why = sentences("The last edit has failed, and the version before it takes its place", capitalized(e.Why))
+		why = sentences(strings.TrimSuffix("The last edit has failed: "+e.Why, ": "), "The version before it takes its place")
+	case e.Why == "" && e.Failures > 0 && isStep(s.Situation):
+		why = "It is being started again" // the steps of that would only flicker
 	}
 	retry := ""
 	if !e.RetryAt.IsZero() {
@@ -133,7 +137,6 @@ func headline(s flink.Status, e *flink.Explanation) string {
 
 // effect is what a status means for the stream.
 func effect(s flink.Status, e *flink.Explanation) string {
-	ready := s.Condition(flink.ConditionReady)
 	switch {
 	case e.Failures > 0 && e.AfterEdit:
 		return "Failing since the last edit, " + Times(int(e.Failures))
@@ -141,8 +144,8 @@ func effect(s flink.Status, e *flink.Explanation) string {
 		return "Failing, " + Times(int(e.Failures))
 	case e.Failures > 0:
 		return fmt.Sprintf("Failing since %s, %s", moment(e.FailingSince), Times(int(e.Failures)))
-	case s.State == flink.Running && ready.Status == flink.True && !ready.LastTransitionTime.IsZero():
-		return "Running since " + moment(ready.LastTransitionTime)
+	case s.State == flink.Running && holds(s, flink.ConditionReady) && !s.Flink.StartTime.IsZero():
+		return "Running since " + moment(s.Flink.StartTime)
 	case s.State == flink.Running && s.Situation == preflightRefused:
 		return "Running, but without the last change"
 	}
@@ -157,15 +160,15 @@ var effects = map[flink.JobState]string{
 }
 
 func refusedEditWords(s flink.Status, why string) string {
-	outcome := "refused"
+	outcome, instead := "refused", "keeps running"
 	if s.Condition(flink.ConditionStalled).Reason == "RolledBack" {
-		outcome = "rolled back"
+		outcome, instead = "rolled back", "runs again"
 	}
 	words := fmt.Sprintf("Generation %d was %s", s.RecordedGeneration, outcome)
 	if why != "" {
 		words += ": " + why
 	}
-	return sentences(words, fmt.Sprintf("Generation %d keeps running", s.ObservedGeneration))
+	return sentences(words, fmt.Sprintf("Generation %d %s", s.ObservedGeneration, instead))
 }
 
 // Times is a count for people.

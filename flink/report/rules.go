@@ -36,6 +36,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	outputMayBeLost,
 	hubRefusesAgent,
 	jobMoves,
+	jobFailedOver,
 	clusterIsSilent,
 	storageShowsSign,
 	failoverIsRefused,
@@ -75,6 +76,8 @@ func restoreBlocks(f *Facts, _ *flink.Explanation) (finding, bool) {
 	return found, true
 }
 
+const asksAgain = "The hub asks again, so the failover continues once the cause is gone"
+
 func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 	m := f.Move
 	if !m.awaitsTarget() || m.Obstacle == "" && m.TargetIsLive {
@@ -88,7 +91,8 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 		found.says += " is not connected"
 	}
 	if m.Obstacle != "" {
-		found.quote.Text, found.detail = m.Obstacle, fmt.Sprintf("%s: %s. The hub asks again", found.says, m.Obstacle)
+		found.quote.Text, found.detail = m.Obstacle, sentences(found.says+": "+m.Obstacle, asksAgain)
+		found.says = sentences(found.says, asksAgain)
 	}
 	switch {
 	case f.Job.Deleting:
@@ -237,14 +241,26 @@ func clusterIsSilent(f *Facts, _ *flink.Explanation) (finding, bool) {
 }
 
 func silenceWords(c Cluster, rests bool) string {
-	silence := fmt.Sprintf("cluster %s is not connected", c.Name)
+	silence := fmt.Sprintf("Cluster %s is not connected", c.Name)
 	if c.Lost && !c.LastSeen.IsZero() {
-		silence = fmt.Sprintf("cluster %s is lost, and was last heard at %s", c.Name, moment(c.LastSeen))
+		silence = fmt.Sprintf("Cluster %s is lost since %s", c.Name, moment(c.LastSeen))
 	}
 	if rests {
-		return capitalized(silence)
+		return silence
 	}
-	return "Whether the job runs is not known: " + silence + ". If it is only cut off, its agent keeps the job running"
+	return silence + ", so whether the job runs is not known. If the cluster is only cut off, its agent keeps the job running"
+}
+
+// failoverIsNewsFor is how long a report tells of a failover that is over.
+const failoverIsNewsFor = time.Hour
+
+func jobFailedOver(f *Facts, _ *flink.Explanation) (finding, bool) {
+	m := f.Move
+	if m == nil || !m.Failover || m.Phase != moved || f.Now.Sub(m.Since) > failoverIsNewsFor {
+		return finding{}, false
+	}
+	says := fmt.Sprintf("A failover brought the job from %s at %s, so the input after its last snapshot there is processed again", m.From, moment(m.Since))
+	return finding{says: says}, f.Cluster.Freshness == Live && f.Status.State == flink.Running
 }
 
 func storageShowsSign(f *Facts, _ *flink.Explanation) (finding, bool) {

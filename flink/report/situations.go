@@ -22,7 +22,7 @@ type Situation struct {
 	Remedies         []flink.RemedyKind
 }
 
-// Situations are all that an agent reports: first those of a job's ordinary life.
+// Situations are all that an agent reports.
 func Situations() []Situation { return slices.Clone(situations) }
 
 // situationNamed is zero for the situation of a later release.
@@ -33,7 +33,14 @@ func situationNamed(name string) Situation {
 	return Situation{}
 }
 
-var situations = []Situation{
+var situations = slices.Concat(steps, troubles)
+
+func isStep(name string) bool {
+	return slices.ContainsFunc(steps, func(s Situation) bool { return s.Name == name })
+}
+
+// steps are the situations of a job's ordinary life.
+var steps = []Situation{
 	{Name: "InSync", Means: "The job runs its newest spec"},
 	{Name: "Trying", Says: "A new spec is being checked beside it"},
 	{
@@ -44,14 +51,14 @@ var situations = []Situation{
 	{Name: "CheckingSnapshot", Says: "The agent looks for the snapshot to start from"},
 	{
 		Name: "Warming", Says: "Its Flink is starting",
-		SaysWhileRunning: "A new version is prepared beside it",
+		SaysWhileRunning: "A new version is being prepared beside it",
 		Helps:            "If it lasts, the cause says what a process waits for",
 	},
-	{Name: "Checking", Says: "Its program is being checked", SaysWhileRunning: "A new version is checked beside it"},
+	{Name: "Checking", Says: "Its program is being checked", SaysWhileRunning: "A new version is being checked beside it"},
 	{Name: "Submitting", Says: "Its program is starting"},
 	{Name: "Starting", Says: "Its tasks are starting"},
-	{Name: "SpecChanged", Says: "The agent applies an edit", SaysWhileRunning: "A new version is prepared beside it"},
-	{Name: "RestartAsked", Says: "The agent carries out a restart", SaysWhileRunning: "A restart is prepared beside it"},
+	{Name: "SpecChanged", Says: "The agent applies an edit", SaysWhileRunning: "A new version is being prepared beside it"},
+	{Name: "RestartAsked", Says: "The agent carries out a restart", SaysWhileRunning: "A restart is being prepared beside it"},
 	{
 		Name: "Tuning", Says: "The agent changes its settings",
 		SaysWhileRunning: "The agent prepares other settings beside it",
@@ -59,7 +66,7 @@ var situations = []Situation{
 	},
 	{Name: "TakingSavepoint", Says: "It stops with a savepoint", Remedies: []flink.RemedyKind{flink.RemedyRestartUnsaved}},
 	{Name: "Canceling", Says: "It is being canceled"},
-	{Name: "Switching", Says: "The next version takes over", SaysWhileRunning: "A new version is prepared beside it"},
+	{Name: "Switching", Says: "The next version takes over", SaysWhileRunning: "A new version is being prepared beside it"},
 	{Name: "Ended", Says: "Its last start has ended"},
 	{Name: "OldRunNotEnded", Says: "Its old processes are being stopped"},
 	{
@@ -77,6 +84,9 @@ var situations = []Situation{
 	},
 	{Name: "Deleting", Says: "Its processes are being stopped"},
 	{Name: "Gone", Says: "Nothing of it is left in its cluster"},
+}
+
+var troubles = []Situation{
 	{
 		Name: preflightRefused, Says: "The last change was refused",
 		Means:    "The last change was refused or rolled back, and the version before it keeps running",

@@ -140,9 +140,9 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			case notFound(err):
 			case err != nil && passing(err), err == nil && (m.GetBeganAt().AsTime().Before(began) || !arrived(j)):
 				still = append(still, p)
-				if why := sentence(j.GetStatus()); summaryOf(j).GetReason() == reports.MoveBlocked && waits[p] != why {
+				if why := inBlocks(j); summaryOf(j).GetReason() == reports.MoveBlocked && waits[p] != why {
 					waits[p] = why
-					cmd.PrintErrf("job/%s: %s\n", p.GetName(), withFlag(oneLine(why), "--tenant", p.GetTenant()))
+					cmd.PrintErrf("job/%s: %s\n", p.GetName(), why)
 				}
 			case err != nil:
 				return false, err

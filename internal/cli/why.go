@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,20 +34,22 @@ func (a *app) whyCmd() *cobra.Command {
 // explain is the lines of `why`: the headline, what others said, and the remedies.
 func (a *app) explain(j *flinkv1.Job) []string {
 	s := j.GetStatus()
-	age := ""
-	if s.GetFreshness() != freshnessLive {
-		age = " (" + freshness(a.now(), s) + ")"
-	}
-	summary := s.GetSummary()
+	summary, isLive := s.GetSummary(), s.GetFreshness() == freshnessLive
 	if summary.GetHeadline() == "" { // such a hub has all in one sentence
-		text := orElse(sentence(s), "No report from its cluster yet") + age
+		text := orElse(sentence(s), "No report from its cluster yet")
+		if !isLive {
+			text += " (" + freshness(a.now(), s) + ")"
+		}
 		return []string{a.scoped(oneLine(strings.Join(append([]string{text}, clusterNotes(j)...), ". ")))}
 	}
-	lines := []string{oneLine(summary.GetHeadline()) + age}
+	lines := []string{oneLine(summary.GetHeadline())}
+	if !isLive && s.HasAsOf() {
+		lines[0] += fmt.Sprintf(" (%s, reported %s ago)", s.GetFreshness(), age(a.now(), s.GetAsOf()))
+	}
 	for _, note := range clusterNotes(j) {
 		lines = append(lines, a.scoped(note))
 	}
-	for _, block := range [][]string{causeLines(summary.GetCause()), a.remedyLines(j)} {
+	for _, block := range [][]string{causeLines(summary.GetCause()), remedyLines(j, a.tenant, a.context)} {
 		if len(block) > 0 {
 			lines = append(append(lines, ""), block...)
 		}
@@ -73,15 +76,16 @@ func causeLines(c *flinkv1.Cause) []string {
 	return lines
 }
 
-func (a *app) remedyLines(j *flinkv1.Job) (lines []string) {
+// remedyLines have the flags --tenant and --context of this command; empty: it has none.
+func remedyLines(j *flinkv1.Job, tenant, context string) (lines []string) {
 	summary := j.GetStatus().GetSummary()
 	for _, r := range summary.GetRemedies() {
 		command := r.GetCommand()
-		if a.tenant == "" { // then the command finds the same tenant as this one
+		if tenant == "" { // then the command finds the same tenant as this one
 			command = strings.TrimSuffix(command, " --tenant "+shell.Word(j.GetMetadata().GetTenant()))
 		}
-		if a.context != "" {
-			command += " --context " + shell.Word(a.context)
+		if context != "" {
+			command += " --context " + shell.Word(context)
 		}
 		lines = append(lines, fmt.Sprintf("%s: `%s`", oneLine(r.GetTitle()), oneLine(command)))
 		for _, more := range []string{r.GetNote(), r.GetWarning()} {
@@ -94,6 +98,16 @@ func (a *app) remedyLines(j *flinkv1.Job) (lines []string) {
 		lines = append(lines, oneLine(summary.GetReferral()))
 	}
 	return lines
+}
+
+// inBlocks is the sentence about a job for a command that reports on it, with cause and remedies on lines of their own.
+func inBlocks(j *flinkv1.Job) string {
+	summary, tenant := j.GetStatus().GetSummary(), j.GetMetadata().GetTenant()
+	if summary.GetHeadline() == "" {
+		return withFlag(oneLine(sentence(j.GetStatus())), "--tenant", tenant)
+	}
+	lines := slices.Concat([]string{oneLine(summary.GetHeadline())}, causeLines(summary.GetCause()), remedyLines(j, tenant, ""))
+	return strings.Join(lines, "\n  ")
 }
 
 // headline is what a table shows of a job: our own words, and then the start of what they quote.
