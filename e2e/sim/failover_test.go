@@ -217,7 +217,7 @@ func TestTheFenceStopsAJobThatIsOnlyCutOff(t *testing.T) {
 		f.start("j", "north", manual)
 		f.link("north").Cut()
 		sleep(time.Minute)
-		f.plans("north --to south", "job/j: still running, last sign ", " ago. Fenced.", "nothing is written twice", "the fence stops it there", "!runs twice")
+		f.plans("north --to south", "job/j: still running, last sign ", " ago. It has a fence.", "nothing is written twice", "the fence stops it there", "!runs twice")
 		f.stays("j")
 		f.run("failover north --to south --confirm-it-is-down")
 		sleep(15 * time.Second)
@@ -240,7 +240,7 @@ func TestAPlanThatNobodyConfirmsLeavesNothing(t *testing.T) {
 		sleep(3 * time.Minute)
 		f.plans("north --to south --witness=false", "job/j: not known; its agent is silent for 3m")
 		f.hasRuns("south", 0)
-		f.plans("north --to south", "job/j: silent for 3m", "Fenced.")
+		f.plans("north --to south", "job/j: silent for 3m", "It has a fence.")
 		sleep(11 * time.Minute)
 		f.stays("j")
 		f.hasRuns("south", 0)
@@ -573,7 +573,7 @@ func TestSwitchingTheModeRestartsNothing(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("j", "north", manual)
 		f.start("j", "north")
-		f.shows("describe job j", "auto after 2m. Nothing is written twice.")
+		f.shows("describe job j", "auto after 2m. It has a fence. Nothing is written twice.")
 		f.start("j", "north", func(s *flink.Spec) { s.Failover.After = "45s" })
 		f.shows("dr j --check", "south", "auto after 45s", "!copy")
 		if f.runsIn("j", "north"); len(f.starts("j")) != 1 {

@@ -88,7 +88,7 @@ func TestAFailingJobIsStoppedAndReturnsByItself(t *testing.T) {
 				if len(s.staysStalled(7*time.Minute)) == 0 {
 					s.t.Errorf("not stopped: %s", s.job.GetStatus().GetMessage())
 				}
-				s.says("at table src")
+				s.says("in table src")
 				s.returnsAlone()
 			}).check(t)
 		})
@@ -123,7 +123,7 @@ func TestAJobWaitsForKafka(t *testing.T) {
 				if stops := s.staysStalled(8 * time.Minute); len(stops) > 0 {
 					s.t.Errorf("stopped for %v", stops)
 				}
-				s.says("Kafka does not answer; check the brokers and bootstrap.servers (at table src")
+				s.says("Kafka does not answer; check the brokers and bootstrap.servers\n\nCause, in table src")
 				s.returnsAlone()
 			}).check(t)
 		})
@@ -138,7 +138,7 @@ func TestAnEditWaitsForItsCatalog(t *testing.T) {
 		s.setFault(catalogDown)
 		s.deploy(sim.Works)
 		s.wait(2 * time.Minute)
-		s.says("Generation 1 keeps running; next try at")
+		s.says("Generation 1 keeps running. The agent tries again at")
 		if s.returnsAlone(); !sim.Ready(s.job) {
 			s.t.Errorf("the edit is not carried out: %s", s.job.GetStatus().GetMessage())
 		}

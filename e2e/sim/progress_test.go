@@ -96,7 +96,7 @@ func TestAnOlderFenceProvesNeitherSinksNorProgress(t *testing.T) {
 		f.loseAllButTheJobManager(uid)
 		sleep(3 * time.Minute)
 		f.has("j", flink.ConditionFailoverWaits, why)
-		f.plans("north --to south", "job/j: progress not known", "Fenced.", why, "!nothing is written twice")
+		f.plans("north --to south", "job/j: progress not known", "It has a fence.", why, "!nothing is written twice")
 		f.run("failover north --to south --confirm-it-is-down")
 		f.rest()
 		f.runsIn("j", "south")

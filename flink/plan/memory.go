@@ -35,8 +35,6 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
-	FailureLog *flink.FailureLog `json:",omitempty"` // counted elsewhere, and never read here; nil: the job has not failed
-
 	StartedFrom int32 // the restart whose named snapshot a run has started from
 
 	Said Said // what was said last, for the times in conditions and transitions
@@ -51,8 +49,10 @@ type Starts struct {
 	Savepoint SavepointRecord // attempts at stopping Current with a savepoint
 }
 
-// Warnings are what a person is told until a later run makes it untrue.
+// Warnings are what a person is told beside the situation, most of it until a later run makes it untrue.
 type Warnings struct {
+	FailureLog *flink.FailureLog `json:",omitempty"` // counted elsewhere, and never read here; nil: the job has not failed
+
 	Instability Instability `json:",omitzero"`
 	Fencing     Fencing     `json:",omitzero"`
 

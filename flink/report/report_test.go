@@ -49,7 +49,7 @@ func moves(m report.Move) change {
 }
 
 func edited(f *report.Facts)       { f.Job.Generation = 3 }
-func firstSettled(f *report.Facts) { f.Status.Settled = []int32{1} }
+func firstSettled(f *report.Facts) { f.Status.Settled, f.Job.HasOtherVersion = []int32{1}, true }
 func firstRuns(f *report.Facts)    { f.Status.ObservedGeneration = 1 }
 func reconnects(f *report.Facts)   { f.Cluster.Freshness = report.Stale }
 func removed(f *report.Facts)      { f.Cluster.Freshness = report.Frozen }

@@ -88,7 +88,8 @@ func hasBetterVersion(f *Facts) bool {
 	if earlierRuns := s.ObservedGeneration > 0 && s.ObservedGeneration < newest; earlierRuns && s.State == flink.Running {
 		return true
 	}
-	return len(s.Settled) > 0 && !slices.Contains(s.Settled, newest) && s.State != flink.Finished
+	newestNeverWorked := len(s.Settled) > 0 && !slices.Contains(s.Settled, newest)
+	return newestNeverWorked && f.Job.HasOtherVersion && s.State != flink.Finished
 }
 
 // waysOfChange decide about a change that is refused because of the job's state: to undo it, and then each way to allow it.

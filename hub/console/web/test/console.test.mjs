@@ -340,7 +340,7 @@ scenario("a lost cluster is on its page and on its jobs, and a failover warns of
   await page.locator(".events li", { hasText: "Its agent went silent" }).waitFor();
   await accessible(page, "cluster-lost");
   await click(page, "link", "billing");
-  await page.locator(".verdict.warn .headline", { hasText: "cluster ap-2 is lost" }).waitFor();
+  await page.locator(".verdict.warn .headline", { hasText: "Cluster ap-2 is lost" }).waitFor();
   assert.equal(await page.locator(":is(.head, .verdict) .good").count(), 0);
   await accessible(page, "job-lost");
   await click(page, "button", "Plan a failover");
