@@ -54,7 +54,8 @@ func (s *service) wireError(err error) *connect.Error {
 	case errors.Is(err, access.ErrTooManyCalls):
 		return connect.NewError(connect.CodeResourceExhausted, err.Error())
 	case errors.Is(err, store.ErrUnknown) && errors.Is(err, store.ErrNoDatabase):
-		return connect.NewError(connect.CodeUnknown, "the hub's database did not confirm the change, so it may or may not have been saved. Jobs keep running. Check when the database is back")
+		return connect.NewError(connect.CodeUnknown, "the hub's database did not confirm the change, so it may or may not have been saved. "+
+			"Jobs keep running. The next call names the cause; check the change when the database works again")
 	case errors.Is(err, store.ErrUnknown):
 		return connect.NewError(connect.CodeUnknown, "the change may or may not have been saved: check before you repeat it")
 	case errors.Is(err, store.ErrNoSpace):

@@ -47,7 +47,7 @@ func (s *Store) begin(number int64) error {
 		err = s.save(changes)
 	}
 	if err != nil {
-		return fmt.Errorf("start epoch %d: %w", number, err)
+		return fmt.Errorf("start an epoch: %w", err)
 	}
 	putHead(txn, &next)
 	txn.Commit()
