@@ -42,7 +42,7 @@ func TestABackupMayTakeLongerThanOtherCalls(t *testing.T) {
 				t.Fatal(err1, err2)
 			}
 			server := newAdminServer(source, "td", admin.Handler(admin.Config{
-				Logger: log, Explain: explain,
+				Logger: log,
 				Backup: func(context.Context) (io.ReadSeekCloser, store.Revision, error) {
 					time.Sleep(3 * requestTimeout)
 

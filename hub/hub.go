@@ -16,7 +16,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"google.golang.org/grpc"
 
-	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/auth"
@@ -210,25 +209,14 @@ func (h *Hub) wire(deps Deps) error {
 	})
 	desired.Choose, desired.Away, h.fleet = all.Choose, all.Away, all
 	h.backups = h.newSchedule(registry)
-	changes := traced{desired, h.traces}
 	callers, err := auth.New(h.cfg.Access, h.store, h.log)
 	if err != nil {
 		return err
 	}
 	stopping := make(chan struct{})
 	api := admin.Config{
-		Store: h.store, Jobs: desired, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress,
-		Apply: changes.Apply, Notes: desired.Notes,
-		Preview: func(ctx context.Context, who string, want flink.Job, expect *int32) (admin.Preview, error) {
-			p, err := desired.Preview(ctx, who, want, expect)
-
-			return admin.Preview{Result: string(p.Result), Changes: p.Changes, Effects: p.Effects, Lines: p.Lines, Outcome: p.Outcome}, err
-		},
-		Check: desired.Check, Delete: changes.Delete, Restart: changes.Restart, RestartUnsaved: changes.RestartUnsaved,
-		Move: changes.Move, CancelMove: desired.CancelMove, Try: desired.Try, Fleet: all, Decisions: desired, Recovery: desired,
-		TakeSnapshot: desired.TakeSnapshot, ExportSnapshot: desired.ExportSnapshot, DeleteSnapshots: desired.DeleteSnapshots, PruneSnapshots: desired.PruneSnapshots,
-		CreateTenant: desired.CreateTenant, SetTenantRules: desired.SetTenantRules,
-		InviteFor: h.invite, Tenancy: desired,
+		Store: h.store, Jobs: desired, Traces: h.traces, Fleet: all, Decisions: desired, Recovery: desired, Tenancy: desired,
+		Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress, InviteFor: h.invite,
 		Remove: func(ctx context.Context, who, name string, force bool) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
 		},
@@ -236,7 +224,7 @@ func (h *Hub) wire(deps Deps) error {
 		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
 		Session: h.session,
 		Now:     measured.Now, Past: measured.Past,
-		Explain: explain, Started: time.Now(), Stopping: stopping, CallAgent: h.sessions.Call,
+		Started: time.Now(), Stopping: stopping, CallAgent: h.sessions.Call,
 		Count:  func(method, code string) { metrics.AdminRequests.Inc(method, code) },
 		Logger: h.log,
 	}

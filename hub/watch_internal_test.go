@@ -24,7 +24,7 @@ func TestAWatchOutlastsTheTimeoutsOfTheAdminPort(t *testing.T) {
 		withFixture(t, func(f *fixture) {
 			authority, port := identitytest.New(f.t, "td"), nettest.Listen(1<<20)
 			server := newAdminServer(authority.Source(authority.Hub(time.Hour)), "td", admin.Handler(admin.Config{
-				Store: f.hub.store, Session: f.hub.session, Logger: f.hub.log, Explain: explain,
+				Store: f.hub.store, Session: f.hub.session, Logger: f.hub.log,
 				Now: func(string) (flink.Figures, bool) { return flink.Figures{}, false },
 			}), f.hub.log)
 			go server.ServeTLS(port, "", "")

@@ -1,7 +1,7 @@
 // Package admin is the API for people and machines, over Connect: gRPC, gRPC-Web and JSON with curl.
 //
-// Its handlers only translate: reads come from a view of the store and from what the sessions know, writes are the
-// funcs of Config. It also holds the one table of who may call which method of the hub, on either port; what is not in
+// Its handlers only translate: reads come from a view of the store and from what the sessions know, writes go to
+// hub/jobs and the other parts of the hub. It also holds the one table of who may call which method of the hub, on either port; what is not in
 // it is refused.
 //
 // It promises that the caller is the one of the token or the client certificate, and sees nothing of a tenant in which it
@@ -20,5 +20,5 @@
 //	PermissionDenied    the caller lacks the role
 //	Internal            a fault of the hub; its log says more
 //
-// It imports hub/store, the admin part of proto/gen, internal/{access,choose,identity,manifest,summary,telemetry,wire}, flink and Connect.
+// It imports the other parts of the hub, the admin part of proto/gen, internal/{access,choose,identity,manifest,summary,telemetry,wire}, flink and Connect.
 package admin

@@ -29,7 +29,12 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
 	want, expect := wire.JobFromProto(req.GetJob())
-	job, result, err := s.cfg.Apply(ctx, whoIs(ctx), want, expect)
+	var result string
+	job, err := s.cfg.Traces.Change(ctx, "apply", want.Tenant, want.Name, func() (job store.Job, err error) {
+		job, result, err = s.cfg.Apply(ctx, whoIs(ctx), want, expect)
+
+		return job, err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +181,9 @@ func (s *service) DeleteJob(ctx context.Context, req *adminv1.DeleteJobRequest) 
 		expect = new(req.GetGeneration())
 	}
 	tenant := orDefault(req.GetTenant())
-	job, err := s.cfg.Delete(ctx, whoIs(ctx), tenant, req.GetName(), policy, expect)
+	job, err := s.cfg.Traces.Change(ctx, "delete", tenant, req.GetName(), func() (store.Job, error) {
+		return s.cfg.Delete(ctx, whoIs(ctx), tenant, req.GetName(), policy, expect)
+	})
 	if err != nil {
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
@@ -191,12 +198,13 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 	if err != nil {
 		return nil, s.wireError(err)
 	}
-	var job store.Job
-	if req.GetNoSavepoint() {
-		job, err = s.cfg.RestartUnsaved(ctx, whoIs(ctx), tenant, req.GetName())
-	} else {
-		job, err = s.cfg.Restart(ctx, whoIs(ctx), tenant, req.GetName(), from)
-	}
+	job, err := s.cfg.Traces.Change(ctx, "restart", tenant, req.GetName(), func() (store.Job, error) {
+		if req.GetNoSavepoint() {
+			return s.cfg.RestartUnsaved(ctx, whoIs(ctx), tenant, req.GetName())
+		}
+
+		return s.cfg.Restart(ctx, whoIs(ctx), tenant, req.GetName(), from)
+	})
 	if err != nil {
 		return nil, s.withNear(err, tenant, req.GetName())
 	}

@@ -28,7 +28,9 @@ func (s *service) MoveJob(ctx context.Context, req *adminv1.MoveJobRequest) (*ad
 	case req.GetDryRun():
 		return s.tryMove(ctx, tenant, req)
 	default:
-		job, err = s.cfg.Move(ctx, whoIs(ctx), tenant, req.GetName(), req.GetCluster())
+		job, err = s.cfg.Traces.Change(ctx, "move", tenant, req.GetName(), func() (store.Job, error) {
+			return s.cfg.Move(ctx, whoIs(ctx), tenant, req.GetName(), req.GetCluster())
+		})
 	}
 	if err != nil {
 		return nil, s.withNear(err, tenant, req.GetName())

@@ -16,6 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/hub/traces"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 )
@@ -23,11 +24,14 @@ import (
 // MaxRequestBytes bounds a request, a compressed one after decompression.
 const MaxRequestBytes = 512 << 10
 
-// Config is what the handlers translate to. Every field is required but Count and Callers. The funcs may be called from many
-// goroutines at once; who is the caller's name for audit records.
+// Config is what the handlers translate to. Every field is required, unless Jobs replaces it or its comment says what nil means.
+// The funcs may be called from many goroutines at once; who is the caller's name for audit records.
 type Config struct {
 	Store *store.Store
-	Jobs  *jobs.Service
+	// Jobs makes all changes of jobs and tenants. If it is set, the funcs that have the name of one of its methods are not used.
+	Jobs *jobs.Service
+	// Traces follows the changes that people ask for; nil: nothing does.
+	Traces *traces.Traces
 
 	// Callers finds out who calls; nil: admins by their certificates, and nobody else.
 	Callers     Callers
@@ -100,7 +104,7 @@ type Config struct {
 	Now  func(uid string) (f flink.Figures, ok bool)
 	Past func(uid string) (hour, day []flink.Figures)
 
-	// Explain says what kind of refusal an error of the funcs above is.
+	// Explain says what kind of refusal an error of the funcs above is; nil: RefusalOf.
 	Explain func(error) Refusal
 
 	// Started is when the hub began to serve agents. They get some seconds to connect until their jobs warn.
@@ -109,7 +113,7 @@ type Config struct {
 	// Stopping is closed when the server shuts down. That ends the watches. nil: they end with their connections.
 	Stopping <-chan struct{}
 
-	// Count is told the code of every call, "ok" or as Connect spells it.
+	// Count is told the code of every call, "ok" or as Connect spells it; nil: nobody is.
 	Count  func(method, code string)
 	Logger *slog.Logger
 }
@@ -157,13 +161,7 @@ type Session struct {
 
 // Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.
 func Handler(cfg Config) http.Handler {
-	if cfg.Count == nil {
-		cfg.Count = func(string, string) {}
-	}
-	if cfg.Callers == nil {
-		cfg.Callers = certificatesOnly{}
-	}
-	s := &service{cfg: cfg, noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards(), parsing: make(chan struct{}, 1)}
+	s := &service{cfg: cfg.withDefaults(), noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards(), parsing: make(chan struct{}, 1)}
 	server := connect.NewServer(s.guard)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
