@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	released "github.com/waterwheel-io/waterwheel/agent/policy"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
@@ -15,7 +16,7 @@ import (
 
 // PolicyConfig is what the owner of the cluster says about all jobs.
 type PolicyConfig struct {
-	policy.Lists `yaml:",inline"`
+	released.Lists `yaml:",inline"`
 
 	// FailureTexts is what the hub gets of the texts of failures: TextsMasked, which empty means too, or TextsClass.
 	FailureTexts string `yaml:"failureTexts"`
@@ -33,7 +34,7 @@ func (c PolicyConfig) validate() error {
 func (c Config) ownerPolicy() policy.Owner {
 	logsMayLeave := c.Jobs.FailureTexts != TextsClass
 	o := policy.Owner{
-		Lists: c.Jobs.Lists, Root: c.StateStorage.Root, FailureTexts: cmp.Or(c.Jobs.FailureTexts, TextsMasked),
+		Lists: policy.Lists(c.Jobs.Lists), Root: c.StateStorage.Root, FailureTexts: cmp.Or(c.Jobs.FailureTexts, TextsMasked),
 		Logs: c.Inspect.Logs && logsMayLeave, FlinkUI: c.Inspect.FlinkUI && logsMayLeave,
 	}
 	if k := c.Runtime.Kubernetes; c.Runtime.Kind == kindKubernetes {
