@@ -25,7 +25,7 @@ func TestFailoverThatIsBlocked(t *testing.T) {
 	job.Spec.State, job.Spec.Class = "running", "org.example.Missing"
 	env.RunWith(t, job.Manifest(), "apply", "-f", "-")
 	reconnect()
-	job.WaitWhy(t, "`waterwheel apply -f FILE`")
+	job.WaitWhy(t, "`waterwheel edit JOB`")
 
 	env.Run(t, "restart", job.Name, "--from", savepoint+"-absent")
 	job.Spec.Class = class

@@ -22,7 +22,8 @@ func TestFenceWithOpenFilesOfAJar(t *testing.T) {
 	startWithOpenFile(t, env, job)
 
 	heal, thaw := env.Partition(t, env.Clusters[0]), env.Freeze(t, env.Clusters[0])
-	job.WaitWhy(t, "the automatic failover waits for a person. A file sink "+openFileLimit)
+	job.WaitWhy(t, "the automatic failover waits for a person")
+	job.WaitWhy(t, "A file sink "+openFileLimit)
 	plan, _ := env.Client.Run(t.Context(), "", "failover", env.Clusters[0], "--witness=false") // fails, since it is not confirmed
 	if !strings.Contains(plan, "OnCheckpointRollingPolicy") || strings.Contains(plan, "nothing is written twice") {
 		t.Errorf("the plan is: %s", plan)
@@ -97,7 +98,8 @@ func startWithOpenFile(t *testing.T, env *framework.Env, job *framework.Job) {
 	t.Helper()
 	job.Spec.Extra = autoFailover
 	waitFenced(t, job.Start(t))
-	job.WaitWhy(t, "Automatic failover is refused. A file sink "+openFileLimit)
+	job.WaitWhy(t, "Automatic failover is refused")
+	job.WaitWhy(t, "A file sink "+openFileLimit)
 	for _, command := range [][]string{{"dr"}, {"describe", "job", job.Name}} {
 		report, _ := env.Client.Run(t.Context(), "", command...)
 		if !strings.Contains(report, openFileLimit) || strings.Contains(report, "Nothing is written twice") {

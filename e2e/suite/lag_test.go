@@ -65,7 +65,8 @@ FROM src /*+ OPTIONS('properties.max.poll.records' = '20', 'scan.topic-partition
 
 	broker.Produce(t, "in", 30)
 	waitMetrics(t, env, job, time.Minute, func(m jobMetrics) bool { return m.Records > 0 && m.Lag >= 0 && m.LagSeconds > 0 })
-	job.WaitWhy(t, "maxLag of 30s is exceeded. The source has 2 Kafka partitions")
+	job.WaitWhy(t, "maxLag of 30s is exceeded")
+	job.WaitWhy(t, "The source has 2 Kafka partitions")
 	job.WaitReady(t)
 	changes := slices.DeleteFunc(job.Status.Decisions, func(d framework.Decision) bool { return len(d.Changes) == 0 })
 	t.Log(env.Run(t, "decisions", job.Name, "-o", "wide"), env.Run(t, "top", "jobs"), env.Run(t, "why", job.Name))

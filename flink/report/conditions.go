@@ -95,7 +95,7 @@ func hubConditions(f *Facts) (all []flink.Condition) {
 	}
 	switch {
 	case f.failoverWaits():
-		add(flink.ConditionFailoverWaits, flink.ConditionFailoverWaits, failoverWaitsWords(f))
+		add(flink.ConditionFailoverWaits, flink.ConditionFailoverWaits, sentences(failoverWaitsWords(f), f.Auto.Waits))
 	case f.failoverIsRefused():
 		add(flink.ConditionAutoFailoverRefused, flink.ConditionAutoFailoverRefused, failoverRefusedWords(f))
 	}

@@ -101,7 +101,7 @@ type Restore struct {
 
 // AutoFailover is what stands against the automatic failover that a spec asks for, and what a witness sees.
 type AutoFailover struct {
-	Waits  string   // why it waits for a person; empty: it does not
+	Waits  string   // why it waits for a person, which can name sinks; empty: it does not
 	Limits []string // sentences that say why it is refused; they can name sinks
 	Sign   string   // what the state storage shows of the job; empty: nobody looks
 }

@@ -147,7 +147,7 @@ func (f *Facts) failoverWaits() bool {
 }
 
 func failoverWaitsWords(f *Facts) string {
-	return fmt.Sprintf("Cluster %s is silent, and the automatic failover waits for a person. %s", f.Cluster.Name, f.Auto.Waits)
+	return fmt.Sprintf("Cluster %s is silent, and the automatic failover waits for a person", f.Cluster.Name)
 }
 
 func failoverWaits(f *Facts, _ *flink.Explanation) (finding, bool) {
@@ -155,7 +155,8 @@ func failoverWaits(f *Facts, _ *flink.Explanation) (finding, bool) {
 		return finding{}, false
 	}
 	return finding{
-		reason: flink.ConditionFailoverWaits, says: failoverWaitsWords(f), place: first, remedies: flink.Remedies(flink.RemedyPlanFailover),
+		reason: flink.ConditionFailoverWaits, says: failoverWaitsWords(f), detail: sentences(failoverWaitsWords(f), f.Auto.Waits), place: first,
+		quote: flink.Quote{Text: f.Auto.Waits}, remedies: flink.Remedies(flink.RemedyPlanFailover),
 	}, true
 }
 
