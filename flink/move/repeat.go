@@ -99,9 +99,6 @@ const reasonSnapshotMissing = "SnapshotMissing"
 // snapshotMissing reports whether a status says that the job could not read the snapshot to start from.
 func snapshotMissing(st flink.Status) bool {
 	q := st.Explained().Quote
-	v := failure.Verdict{ID: q.ID}
-	if q.ID == "" {
-		v = failure.ClassifyCause(&flink.Cause{Class: q.Exception, Message: q.Text}, failure.AtRestore)
-	}
-	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing || v.OfSnapshot()
+	atRestore := failure.ClassifyCause(&flink.Cause{Class: q.Exception, Message: q.Text}, failure.AtRestore)
+	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing || failure.Verdict{ID: q.ID}.OfSnapshot() || atRestore.OfSnapshot()
 }
