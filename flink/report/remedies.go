@@ -148,9 +148,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 
 func (f Form) infinitive() string { return strings.ToLower(f.Title[:1]) + f.Title[1:] }
 
-// sentence has no backticks but our own: a warning can name the job's operators.
+// sentence has no command but our own: a warning can name the job's operators.
 func (a Advice) sentence() string {
-	warning := strings.TrimSuffix(strings.ReplaceAll(a.Warning, "`", "'"), ".")
+	warning := strings.TrimSuffix(withoutCommands(a.Warning), ".")
 	return sentences(fmt.Sprintf("To %s: `%s`", a.infinitive(), a.Command), a.Note, warning)
 }
 

@@ -132,9 +132,14 @@ func (r *Report) tell(f *Facts, found []finding) {
 func (r *Report) Message() string {
 	quote := r.Quote.String()
 	if quote != "" {
-		quote = "Cause: " + strings.ReplaceAll(quote, "`", "'")
+		quote = "Cause: " + withoutCommands(quote)
 	}
 	return sentences(r.Headline, r.adviceInWords(), quote)
+}
+
+// withoutCommands is a text of others in which no client finds one of our commands.
+func withoutCommands(text string) string {
+	return strings.ReplaceAll(text, "`waterwheel", "'waterwheel")
 }
 
 // adviceInWords leaves out how to resume: a suspended job is as its owner wants it.

@@ -80,7 +80,7 @@ func (s *service) CheckJob(ctx context.Context, req *adminv1.CheckJobRequest) (*
 	}
 	want, _ := wire.JobFromProto(req.GetJob())
 	check := s.cfg.Check
-	if req.GetAnyJob() {
+	if req.GetAnyJob() && s.cfg.Jobs != nil {
 		check = s.cfg.Jobs.StartCheck
 	}
 	id, err := check(ctx, whoIs(ctx), want, moment(req.GetNotAfter()))

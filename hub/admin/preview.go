@@ -13,6 +13,9 @@ import (
 
 // PreviewAction implements PreviewService.
 func (s *service) PreviewAction(ctx context.Context, req *adminv1.PreviewActionRequest) (*adminv1.PreviewActionResponse, error) {
+	if s.cfg.Jobs == nil {
+		return nil, Refusal{Kind: State, Text: "this hub cannot preview actions: its Config has no Jobs"}
+	}
 	tenant, name := orDefault(req.GetTenant()), req.GetName()
 	var outcome preview.Outcome
 	var err error

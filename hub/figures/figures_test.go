@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -68,8 +69,8 @@ func TestMetricsHaveOnlyWhatIsKnown(t *testing.T) {
 	if got := scrape(t, e); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
-	if BytesPerJob > 16<<10 {
-		t.Errorf("the figures of a job take %d bytes", BytesPerJob)
+	if size := int(reflect.TypeFor[series]().Size()); size > BytesPerJob*11/10 {
+		t.Errorf("the figures of a job take %d bytes, and BytesPerJob says %d", size, BytesPerJob)
 	}
 }
 

@@ -2,7 +2,6 @@ package figures
 
 import (
 	"time"
-	"unsafe"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -17,7 +16,7 @@ const (
 )
 
 // BytesPerJob is about what the figures of one job take.
-const BytesPerJob = int(unsafe.Sizeof(series{}))
+const BytesPerJob = int(10192)
 
 // series are the figures of one job.
 type series struct {
