@@ -346,7 +346,7 @@ scenario("a lost cluster is on its page and on its jobs, and a failover warns of
   await click(page, "button", "Plan a failover");
   await page.getByLabel("To cluster").selectOption("eu-1");
   await page.locator("dialog .notice.warn", { hasText: "billing still runs there" }).waitFor();
-  await see(page, "Has a fence");
+  await see(page.locator("dialog"), "Has a fence");
   await accessible(page, "failover");
   await page.getByLabel("ap-2 is down").check();
   await click(page, "button", "Fail over");

@@ -20,7 +20,7 @@ export function toneOf({ status }: Job): Tone {
 export const headlineOf = ({ status }: Job) => withLocalTimes(status?.summary?.headline ?? "");
 
 /** "Fenced" is only the job that a failover has stopped. */
-export function FenceBadge({ on }: { on?: boolean }) {
+export function FenceBadge({ on }: { on: boolean }) {
   return <Badge tone={on ? "idle" : "warn"}>{on ? "Has a fence" : "No fence"}</Badge>;
 }
 

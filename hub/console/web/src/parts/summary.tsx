@@ -105,7 +105,8 @@ function FailoverMode({ job }: { job: Job }) {
   if (!failover) return null;
   return (
     <p class="muted">
-      <FenceBadge on={fence?.on} /> Failover is {failover.automatic ? `automatic after ${job.spec?.failover?.after || "2m"}` : "manual"}.{" "}
+      {fence && <FenceBadge on={fence.on} />} Failover is{" "}
+      {failover.automatic ? `automatic after ${job.spec?.failover?.after || "2m"}` : "manual"}.{" "}
       {failover.limits.join(" ") || "It writes nothing twice."}
     </p>
   );
