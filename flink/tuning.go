@@ -266,6 +266,7 @@ type Asked struct{ Generation, Restart int32 }
 type Hopeless struct {
 	Run     Run
 	Why     string    // and what to do, in one sentence
+	Rule    string    `json:",omitzero"` // of healing
 	Advice  string    `json:",omitzero"` // the part of Why that the rule says
 	Said    string    `json:",omitzero"` // and the part that it quotes
 	Stops   int       `json:",omitzero"` // in a row, with this one

@@ -8,7 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 )
 
 // patience is how long a job may take to come to rest: longer than each phase of a move may take.
@@ -95,7 +95,7 @@ func (s *scenario) stuck() bool {
 }
 
 func (s *scenario) isLost() bool {
-	return s.job.GetStatus().GetMove().GetFailover() && report.UnderWay(s.job.GetStatus().GetMove().GetPhase())
+	return s.job.GetStatus().GetMove().GetFailover() && summary.Moving(s.job.GetStatus())
 }
 
 // recovers checks that the last good version runs: by itself, or by the printed remedies where only a person may choose the state.

@@ -57,7 +57,7 @@ func (p *facts) ofHopeless() flink.Explanation {
 	if h.Advice == "" {
 		return e
 	}
-	e.Why, e.Quote.Text = stoppedByHealing+h.Advice, h.Said
+	e.Why, e.Quote.Text = fmt.Sprintf(stoppedByHealing, h.Rule, h.Advice), h.Said
 	if f := p.m.Instability; f.Count > 0 && !ofProcess(f.Cause) {
 		e.Quote = failure.QuoteOf(f.Cause, failure.AtRunning)
 	}

@@ -77,7 +77,7 @@ const (
 	startsOnceItFits   = "It starts as soon as it fits: lower its memory, or raise the limit"
 	cannotStartChange  = "Cannot start: %s. The job is stopped. Change %s restart it"
 	stoppedForNow      = "Stopped: %s. The agent tries again at %s"
-	stoppedByHealing   = "healing has stopped it, since "
+	stoppedByHealing   = "the healing rule %s has stopped it: %s"
 	specOrAgent        = "the spec or the agent's configuration, or"
 	agentCapacity      = "the agent's capacity.memory"
 	runTooLarge        = "one run needs %s of memory, more than %s of %s"

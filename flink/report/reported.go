@@ -54,7 +54,7 @@ func reasonOfReport(f *Facts, e *flink.Explanation) (reason string, since time.T
 	case s.State == flink.Failed:
 		return Failed, stalled.LastTransitionTime
 	case s.State == flink.Failing && stalled.Status == flink.True:
-		return Failing, stalled.LastTransitionTime
+		return Failing, cmp.Or(e.FailingSince, stalled.LastTransitionTime)
 	case s.Situation == preflightRefused:
 		return NotApplied, stalled.LastTransitionTime
 	case stalled.Status == flink.True:

@@ -55,7 +55,8 @@ func (b *book) stop(d flink.Decision, m heal.Remedy) {
 		stops += h.Stops
 	}
 	b.t.Hopeless = &flink.Hopeless{
-		Run: b.run.Run, Why: m.Stop, Advice: m.Advice, Said: m.Said, Stops: stops, RetryAt: m.Retry.At(b.c.Now, stops), Gives: b.c.Seen.Room.Gives,
+		Run: b.run.Run, Why: m.Stop, Rule: m.Rule, Advice: m.Advice, Said: m.Said,
+		Stops: stops, RetryAt: m.Retry.At(b.c.Now, stops), Gives: b.c.Seen.Room.Gives,
 	}
 	if last := b.decision(b.t.Last); stops > 1 && last != nil && last.Outcome == flink.Stopped && last.Rule == d.Rule {
 		return
