@@ -34,7 +34,7 @@ var disguises = []string{
 }
 
 func TestNoTextOfAJobPassesAsItsClass(t *testing.T) {
-	random := rand.New(rand.NewPCG(39, 2)) //nolint:gosec // seeded
+	random := rand.New(rand.NewPCG(39, 2))
 	for range 300 {
 		var text string
 		for range 1 + random.IntN(6) {

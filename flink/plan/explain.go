@@ -138,10 +138,10 @@ func (p *facts) leavesFailedEdit(c *RunRecord, st flink.JobState) bool {
 // withFailures counts how often the job has failed in a row: in Flink, or with its whole run.
 func (p *facts) withFailures(c *RunRecord, e flink.Explanation) flink.Explanation {
 	if f := p.m.Instability; f.lasts() {
-		e.Failures, e.FailingSince = int32(f.Count), f.Since //nolint:gosec // a count of failures
+		e.Failures, e.FailingSince = int32(f.Count), f.Since
 	}
 	if down := !live(c) || c.Phase != PhaseProven; down && !c.Replaced && p.m.Failures > int(e.Failures) {
-		e.Failures = int32(p.m.Failures) //nolint:gosec // a count of failures
+		e.Failures = int32(p.m.Failures)
 	}
 	stable := p.m.Stable
 	edited := stable != nil && stable.Generation < c.Generation && !flink.SameRun(stable.Spec, c.Spec) ||

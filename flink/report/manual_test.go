@@ -65,7 +65,7 @@ func manual() string {
 func TestTheManualIsUpToDate(t *testing.T) {
 	const file = "../../docs/situations.md"
 	if *update {
-		if err := os.WriteFile(file, []byte(manual()), 0o644); err != nil { //nolint:gosec // a page of the manual
+		if err := os.WriteFile(file, []byte(manual()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

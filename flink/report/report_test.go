@@ -186,7 +186,7 @@ func TestInAnyMixOfFactsAReportKeepsItsPromises(t *testing.T) {
 		edited, firstSettled, firstRuns, reconnects, removed, deleted, suspended, lags, byOperator, byViewer, lost, unclear,
 		failsOnce, failsAfterEdit, crashLoop, refusedEdit, stateMissing, blockedFailover, moves(report.Move{Phase: "Releasing"}),
 	}
-	random := rand.New(rand.NewPCG(39, 1)) //nolint:gosec // seeded
+	random := rand.New(rand.NewPCG(39, 1))
 	for range 5000 {
 		f := facts(all[random.IntN(len(all))], all[random.IntN(len(all))], all[random.IntN(len(all))], all[random.IntN(len(all))])
 		r := report.Of(f)

@@ -28,7 +28,7 @@ type checkKey struct {
 }
 
 func keyOf(o outcome, want flink.Job) checkKey {
-	text, _ := json.Marshal(want.Spec) // the store saves specs this way
+	text, _ := json.Marshal(want.Spec) //nolint:errchkjson // the store saves specs this way
 	return checkKey{
 		tenant: want.Tenant, name: want.Name, clusterUID: o.home.UID, jobUID: o.have.UID,
 		generation: o.have.Generation, restart: o.have.Restart, spec: sha256.Sum256(text),

@@ -69,9 +69,9 @@ func (s *Store) logDiskChanges(ctx context.Context) error {
 		switch {
 		case now.IsFull() == before.IsFull() && now.IsLow() == before.IsLow():
 		case now.IsFull():
-			s.logger.Error(now.Warning(), "dir", s.dir)
+			s.logger.Error("the hub refuses changes", "why", now.Warning(), "dir", s.dir)
 		case now.IsLow():
-			s.logger.Warn(now.Warning(), "dir", s.dir)
+			s.logger.Warn("the hub will soon refuse changes", "why", now.Warning(), "dir", s.dir)
 		default:
 			s.logger.Info("the hub's disk has room again", "dir", s.dir)
 		}

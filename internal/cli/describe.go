@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,32 +35,8 @@ func (a *app) describeCmd() *cobra.Command {
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 				p := &sheet{now: a.now()}
-				if kind == "clusters" {
-					resp, err := h.clusters.GetCluster(cmd.Context(), adminv1.GetClusterRequest_builder{Name: name}.Build())
-					if err != nil {
-						return err
-					}
-					jobs, err := h.allJobs(cmd.Context(), name)
-					if err != nil {
-						return err
-					}
-					p.cluster(resp.GetCluster(), jobs)
-				} else {
-					j, err := h.job(cmd.Context(), name)
-					if err != nil {
-						return err
-					}
-					if kind == "moves" {
-						p.moves(j)
-					} else {
-						p.job(j)
-						if err := p.figures(cmd.Context(), h, j); err != nil {
-							return err
-						}
-						if err := p.past(cmd.Context(), h, name); err != nil {
-							return err
-						}
-					}
+				if err := p.describe(cmd.Context(), h, kind, name); err != nil {
+					return err
 				}
 				_, err := fmt.Fprint(cmd.OutOrStdout(), asText(a.scoped(p.String())))
 				return err
@@ -72,6 +49,33 @@ func (a *app) describeCmd() *cobra.Command {
 type sheet struct {
 	bytes.Buffer
 	now time.Time
+}
+
+func (p *sheet) describe(ctx context.Context, h *hub, kind, name string) error {
+	if kind == "clusters" {
+		resp, err := h.clusters.GetCluster(ctx, adminv1.GetClusterRequest_builder{Name: name}.Build())
+		if err != nil {
+			return err
+		}
+		jobs, err := h.allJobs(ctx, name)
+		if err == nil {
+			p.cluster(resp.GetCluster(), jobs)
+		}
+		return err
+	}
+	j, err := h.job(ctx, name)
+	if err != nil {
+		return err
+	}
+	if kind == "moves" {
+		p.moves(j)
+		return nil
+	}
+	p.job(j)
+	if err := p.figures(ctx, h, j); err != nil {
+		return err
+	}
+	return p.past(ctx, h, name)
 }
 
 // field writes one line, or nothing for an empty value.

@@ -111,13 +111,13 @@ func OfMove(j *Job, from, to Cluster, forbidden string) Outcome {
 		return o
 	}
 	o.addShortages(j.RunningSpec(), to)
-	o.sayMove(j, j.RunningSpec(), from, to)
+	o.sayMove(j.RunningSpec(), from, to)
 	o.say("Not checked yet: whether %s can run the job.", to.Name)
 	o.sayOutage(j)
 	return o
 }
 
-func (o *Outcome) sayMove(j *Job, spec flink.Spec, from, to Cluster) {
+func (o *Outcome) sayMove(spec flink.Spec, from, to Cluster) {
 	o.waitFor(to.Delay())
 	switch {
 	case from.Absence == NotJoined:

@@ -119,7 +119,7 @@ func (e Edit) sayAction(o *Outcome) {
 	j := e.Job
 	switch {
 	case o.Action == Move:
-		o.sayMove(j, e.Want, *e.From, e.Cluster)
+		o.sayMove(e.Want, *e.From, e.Cluster)
 	case o.Action == Restart:
 		e.sayRestart(o)
 	case o.Action == Stop && (j.hasEnded() || !j.MayHaveRun):

@@ -58,7 +58,7 @@ func (j *job) edit(fields ...string) *job {
 
 func (j *job) does(steps ...string) *job {
 	st := &j.status
-	for _, step := range strings.Fields(strings.Join(steps, " ")) {
+	for step := range strings.FieldsSeq(strings.Join(steps, " ")) {
 		step, isNewRun := strings.CutPrefix(step, "+")
 		if isNewRun {
 			st.Run++
