@@ -214,3 +214,25 @@ func TestTheHubChoosesTheVersionOfARollback(t *testing.T) {
 		v.refused(operator, line, "only an admin of the hub")
 	}
 }
+
+func TestRemediesAreThoseOfTheCallerInEveryView(t *testing.T) {
+	v := newShop(t)
+	v.must(v.root, "suspend acme-job --tenant acme")
+	for c, want := range map[*client.Client]int{v.client(""): 1, v.acme("operator"): 1, v.acme("viewer"): 0} {
+		one, err := c.Jobs.GetJob(t.Context(), adminv1.GetJobRequest_builder{Tenant: "acme", Name: "acme-job"}.Build())
+		check(t, err)
+		list, err := c.Jobs.ListJobs(t.Context(), adminv1.ListJobsRequest_builder{Tenant: "acme", Light: true}.Build())
+		check(t, err)
+		overview, err := c.Fleet.GetOverview(t.Context(), adminv1.GetOverviewRequest_builder{Tenant: "acme"}.Build())
+		check(t, err)
+		views := append(append(list.GetItems(), overview.GetJobs()...), one.GetJob())
+		if len(views) != 3 {
+			t.Fatalf("%d views of the job, want 3", len(views))
+		}
+		for _, j := range views {
+			if got := j.GetStatus().GetSummary().GetRemedies(); len(got) != want {
+				t.Errorf("remedies %v, want %d", got, want)
+			}
+		}
+	}
+}

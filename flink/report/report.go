@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // Report is what a caller is told of a job.
@@ -22,7 +23,7 @@ type Report struct {
 	Reason   string // why it needs a person; empty: it needs none
 	Severity string // with Reason
 	Since    time.Time
-	MayPass  bool // with Reason: the agent tries again by itself, and the cause is young
+	MayPass  bool // with Reason: an outage that has just begun may end without a person
 
 	Headline string // what it means for the stream, then why. It has no command and no text of the job
 	Quote    flink.Quote
@@ -100,13 +101,13 @@ func severity(f *Facts) string {
 // passesWithin is how long an outage of a storage or a service may last before the job counts as stopped.
 const passesWithin = 3 * time.Minute
 
+// mayPass reports whether the agent waits for a storage or a service, and has not done so for long.
 func mayPass(f *Facts, e *flink.Explanation, since time.Time) bool {
-	stalled := f.Status.Condition(flink.ConditionStalled)
-	triesAgain := !e.RetryAt.IsZero() && stalled.Reason != "Unrecoverable" || f.Status.State == flink.Failing && isOutage(stalled.Reason)
-	return triesAgain && f.Now.Sub(since) < passesWithin
+	reason := f.Status.Condition(flink.ConditionStalled).Reason
+	isOutage := reason == "Unreachable" || reason == "SnapshotsUnread" || failure.Verdict{ID: e.Quote.ID}.OfStorage()
+	triesAgain := f.Status.State == flink.Failing || !e.RetryAt.IsZero() && reason != "Unrecoverable"
+	return isOutage && triesAgain && f.Now.Sub(since) < passesWithin
 }
-
-func isOutage(reason string) bool { return reason == "Unreachable" || reason == "SnapshotsUnread" }
 
 // tell puts the findings into words.
 func (r *Report) tell(f *Facts, found []finding) {

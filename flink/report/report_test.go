@@ -150,6 +150,9 @@ func TestAShortOutageMayPass(t *testing.T) {
 	if f.Now = f.Now.Add(3 * time.Minute); report.Of(f).MayPass {
 		t.Error("it may still pass after three minutes")
 	}
+	if report.Of(facts(reported(flink.Failed, "StartImpossible", "StartFailed", flink.Explanation{Quote: bug, RetryAt: noon}))).MayPass {
+		t.Error("a fault of the program may pass")
+	}
 }
 
 func TestAnAgentCannotAdviseWhatOnlyTheHubMay(t *testing.T) {
