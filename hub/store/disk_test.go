@@ -32,9 +32,9 @@ func TestADiskThatFillsIsToldOnceAtEachStep(t *testing.T) {
 			line    string
 			refuses bool
 		}{
-			{256 << 20, `WARN msg="The hub's disk is almost full: 256 MiB are free`, false}, // the store's size counts too
+			{256 << 20, `WARN msg="the hub will soon refuse changes" why="The hub's disk is almost full: 256 MiB are free`, false}, // the store's size counts too
 			{64 << 20, "", false},
-			{63 << 20, `ERROR msg="The hub's disk is full`, true},
+			{63 << 20, `ERROR msg="the hub refuses changes" why="The hub's disk is full`, true},
 			{1 << 30, "has room again", false},
 		} {
 			synctest.Wait()
