@@ -105,7 +105,8 @@ func (f *RefusedRecord) explained(o flink.Order) flink.Explanation {
 // explain completes the explanation of a status by what is true in every situation.
 func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanation {
 	c := p.m.Current
-	recovers := c != nil && (st == flink.Failing || st == flink.Starting || st == flink.Upgrading)
+	isComingUp := st == flink.Failing || st == flink.Starting || st == flink.Upgrading
+	recovers := c != nil && isComingUp
 	switch {
 	case recovers && p.leavesFailedEdit(c, st):
 		refusal := p.m.Refused.explained(p.order)
@@ -132,7 +133,8 @@ func (p *facts) leavesFailedEdit(c *RunRecord, st flink.JobState) bool {
 		return st != flink.Failing && !p.m.Instability.lasts()
 	}
 	isEdit := p.m.Stable == nil || p.m.Stable.Generation < c.Generation
-	return isEdit && (p.returns() || c.leaves() && p.unsettled(c))
+	isCanceledToReturn := c.leaves() && p.unsettled(c)
+	return isEdit && (p.returns() || isCanceledToReturn)
 }
 
 // withFailures counts how often the job has failed in a row: in Flink, or with its whole run.
@@ -140,14 +142,21 @@ func (p *facts) withFailures(c *RunRecord, e flink.Explanation) flink.Explanatio
 	if f := p.m.Instability; f.lasts() {
 		e.Failures, e.FailingSince = int32(f.Count), f.Since
 	}
-	if down := !live(c) || c.Phase != PhaseProven; down && !c.Replaced && p.m.Failures > int(e.Failures) {
+	works := live(c) && c.Phase == PhaseProven
+	if startsFail := !works && !c.Replaced; startsFail && p.m.Failures > int(e.Failures) {
 		e.Failures = int32(p.m.Failures)
 	}
-	stable := p.m.Stable
-	edited := stable != nil && stable.Generation < c.Generation && !flink.SameRun(stable.Spec, c.Spec) ||
-		stable == nil && c.Generation > 1 && !p.arrived()
-	e.AfterEdit = e.Failures > 0 && edited
+	e.AfterEdit = e.Failures > 0 && p.isUnsettledEdit(c)
 	return e
+}
+
+// isUnsettledEdit reports whether a run is of an edit that has not settled. A move counts up the generation too, and is no edit.
+func (p *facts) isUnsettledEdit(c *RunRecord) bool {
+	stable := p.m.Stable
+	if stable == nil {
+		return c.Generation > 1 && !p.arrived()
+	}
+	return stable.Generation < c.Generation && !flink.SameRun(stable.Spec, c.Spec)
 }
 
 // lastTrouble is the newest thing that others have said against the job or its next run. down: the job does not work.
