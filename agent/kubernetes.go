@@ -37,7 +37,7 @@ type KubernetesConfig struct {
 	Images          map[string]string `yaml:"images"` // by Flink version, such as "2.3"
 	ImagePullPolicy string            `yaml:"imagePullPolicy"`
 	ServiceAccounts AccountNames      `yaml:"serviceAccounts"`
-	CPULimitFactor  float64           `yaml:"cpuLimitFactor"` // by how much a process may exceed its declared CPU; default 1
+	CPULimitFactor  float64           `yaml:"cpuLimitFactor"` // by how much a process may exceed its declared CPU; default: up to two cores
 	ClusterUser     bool              `yaml:"clusterUser"`    // the cluster chooses as whom pods run, as OpenShift does; default: user 9999
 	Lease           LeaseConfig       `yaml:"lease"`          // of JobManagers
 	PodTemplate     PodTemplates      `yaml:"podTemplate"`

@@ -143,7 +143,7 @@ func (e *ensuring) anchor(ctx context.Context) (*corev1.ConfigMap, error) {
 			return e.adopt(ctx, cm)
 		}
 	}
-	rendered, err := render.Run(e.launch, e.place)
+	rendered, err := render.Run(e.launch, e.placeForNewRun(ctx))
 	if err != nil {
 		return nil, err
 	}

@@ -282,14 +282,19 @@ func (r *Runtime) secretMissing(x *seen) bool {
 	})
 }
 
-// room is what the namespace's quotas leave.
-func (s *space) room() flink.Room {
+func (s *space) resourceQuotas() []*corev1.ResourceQuota {
 	var quotas []*corev1.ResourceQuota
 	for _, o := range s.quotas.GetStore().List() {
 		if q, ok := o.(*corev1.ResourceQuota); ok {
 			quotas = append(quotas, q)
 		}
 	}
+	return quotas
+}
+
+// room is what the namespace's quotas leave.
+func (s *space) room() flink.Room {
+	quotas := s.resourceQuotas()
 	if len(quotas) == 0 {
 		return flink.Room{}
 	}

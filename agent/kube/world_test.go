@@ -95,7 +95,7 @@ func newCluster(t testing.TB) *cluster {
 		rbacv1.PolicyRule{APIGroups: []string{"networking.k8s.io"}, Resources: []string{"networkpolicies"}, Verbs: all},
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"create"}},
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"pods", "resourcequotas"}, Verbs: []string{"get", "list", "watch"}},
-		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"events"}, Verbs: []string{"list"}})
+		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"events", "limitranges"}, Verbs: []string{"list"}})
 	return c
 }
 

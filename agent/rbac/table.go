@@ -80,6 +80,7 @@ func Grants() []Grant {
 		tenant("", "pods", nil, []string{"get", "list", "watch"}, "to report why a process does not start, restarts or was killed"),
 		tenant("", "events", nil, []string{"list"}, "the same, for causes that only events show: scheduling, quota, mounts"),
 		tenant("", "resourcequotas", nil, []string{"get", "list", "watch"}, "to check whether the quota has room for the next run beside the current one"),
+		tenant("", "limitranges", nil, []string{"list"}, "to check whether pods may have a CPU limit above their request"),
 		tenant("", "serviceaccounts", []string{string(JobManager), string(TaskManager)}, []string{"get"},
 			"to report a missing account that the pods need"),
 

@@ -30,6 +30,8 @@ type Place struct {
 	// what a job gets the same on a busy and an idle node. A JVM that starts wants
 	// far more than one that runs, so small jobs start many times faster with more.
 	CPULimitFactor float64
+	// CPUBurst raises each lower CPU limit to two cores.
+	CPUBurst bool `json:",omitzero"`
 
 	StateRoot string            // default of spec.stateStorage.root
 	Settings  map[string]string // Flink settings that a spec may override

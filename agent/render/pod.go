@@ -210,8 +210,16 @@ func (r *rendering) resources(declared flink.Resources) corev1.ResourceRequireme
 		}
 		return l
 	}
-	return corev1.ResourceRequirements{Requests: list(1), Limits: list(r.place.CPULimitFactor)}
+	limits := list(r.place.CPULimitFactor)
+	if r.place.CPUBurst && limits.Cpu().MilliValue() < burstMilliCPU {
+		limits[corev1.ResourceCPU] = *resource.NewMilliQuantity(burstMilliCPU, resource.DecimalSI)
+	}
+	return corev1.ResourceRequirements{Requests: list(1), Limits: limits}
 }
+
+// burstMilliCPU is what a starting JVM can use: one core loads classes, and one compiles. It is still a limit: without one the JVM
+// would size its threads and Netty's arenas for all cores of the node, which a small memory cannot hold.
+const burstMilliCPU = 2000
 
 func port(name string, n int32) corev1.ContainerPort {
 	return corev1.ContainerPort{Name: name, ContainerPort: n, Protocol: corev1.ProtocolTCP}

@@ -82,8 +82,9 @@ flink:
   # Image for each Flink version, such as {"2.2": flink:2.2-java21}. Empty: flink:VERSION-java17 for all supported versions.
   images: {}
   imagePullPolicy: IfNotPresent
-  # CPU limit of a process, as a multiple of its request.
-  cpuLimitFactor: 1
+  # CPU limit of a process, as a multiple of its request. auto: the request, but at least two cores, unless a quota or a LimitRange
+  # of the namespace bounds CPU limits.
+  cpuLimitFactor: auto
   # Namespaces whose pods may read Flink's metrics. Empty: all.
   metricsNamespaces: []
   # Flink options for all jobs; a job's own options override them.

@@ -64,7 +64,7 @@ runtime:
       {{ $version | quote }}: {{ $image | quote }}
       {{- end }}
     imagePullPolicy: {{ .Values.flink.imagePullPolicy }}
-    {{- if ne (float64 .Values.flink.cpuLimitFactor) 1.0 }}
+    {{- if ne (toString (.Values.flink.cpuLimitFactor | default "auto")) "auto" }}
     cpuLimitFactor: {{ .Values.flink.cpuLimitFactor }}
     {{- end }}
     {{- if include "agent.openshift" . }}

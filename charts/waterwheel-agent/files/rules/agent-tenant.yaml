@@ -31,6 +31,10 @@
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [get, list, watch]
+# to check whether pods may have a CPU limit above their request
+- apiGroups: [""]
+  resources: [limitranges]
+  verbs: [list]
 # to report a missing account that the pods need
 - apiGroups: [""]
   resources: [serviceaccounts]
