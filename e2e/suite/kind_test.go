@@ -4,6 +4,7 @@ package suite
 
 import (
 	"context"
+	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -21,10 +22,15 @@ const (
 	agentPass = 15 * time.Second
 )
 
-var kube *kind.Platform
+var (
+	keep   = flag.Bool("keep", false, "use one cluster for hub, agent and jobs, and keep it for the next run")
+	second = flag.Bool("second", false, "with -keep: add the cluster that moves and failovers need")
+
+	kube *kind.Platform
+)
 
 func onPlatform(ctx context.Context, runTests func()) error {
-	return kind.Run(ctx, flinkVersion, func(p *kind.Platform) {
+	return kind.Run(ctx, kind.Options{Version: flinkVersion, Keep: *keep}, func(p *kind.Platform) {
 		kube = p
 		runTests()
 	})
@@ -33,6 +39,9 @@ func onPlatform(ctx context.Context, runTests func()) error {
 // setup gives the test the clusters to itself: tests on kind run one after another.
 func setup(t *testing.T) *framework.Env {
 	t.Helper()
+	if *second {
+		framework.Must(t, kube.SecondCluster(framework.Context(t)))
+	}
 	return kube.New(t)
 }
 

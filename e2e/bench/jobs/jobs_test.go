@@ -42,7 +42,7 @@ type setting struct {
 func TestMain(m *testing.M) {
 	if flag.Parse(); *onHost {
 		m.Run()
-	} else if err := kind.Run(context.Background(), *version, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
+	} else if err := kind.Run(context.Background(), kind.Options{Version: *version}, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -102,5 +102,5 @@ func setup(t *testing.T, s setting) (*framework.Env, *kafka.Broker) {
 		kube.UpgradeAgent(t, kube.Name(i), map[string]any{"flink": map[string]any{"cpuLimitFactor": s.cpuLimitFactor}})
 	}
 	env := kube.New(t)
-	return env, kube.StartKafka(t, env, options)
+	return env, kube.StartKafka(t, options)
 }

@@ -53,8 +53,8 @@ func (p *Platform) KillHub(t *testing.T) {
 // Partition implements framework.Platform.
 func (p *Platform) Partition(t *testing.T, cluster string) func() {
 	t.Helper()
-	framework.Must(t, p.Node(cluster).Block(framework.Context(t), p.Vendor.NodeIP))
-	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).Unblock(framework.Context(t), p.Vendor.NodeIP)) })
+	framework.Must(t, p.Node(cluster).Block(framework.Context(t), p.AgentsAddress()))
+	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).Unblock(framework.Context(t))) })
 }
 
 // Crash implements framework.Platform. When the node is back, high availability starts its jobs again.
@@ -65,11 +65,12 @@ func (p *Platform) Crash(t *testing.T, cluster string) (back func()) {
 	return p.Freeze(t, cluster)
 }
 
-// Freeze implements framework.Platform: it stops the cluster's node.
+// Freeze implements framework.Platform: it stops all nodes of the cluster.
 func (p *Platform) Freeze(t *testing.T, cluster string) (thaw func()) {
 	t.Helper()
-	framework.Must(t, p.Node(cluster).Pause(framework.Context(t)))
-	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).Unpause(framework.Context(t))) })
+	c := p.Node(cluster)
+	framework.Must(t, c.Pause(framework.Context(t), c.Nodes()...))
+	return framework.Undo(t, func() { framework.Must(t, c.Unpause(framework.Context(t), c.Nodes()...)) })
 }
 
 // StopAPIServer takes the API server of a cluster away.

@@ -17,7 +17,7 @@ import (
 )
 
 // StartKafka starts a broker on this machine, where pods reach it as they reach the storage. Its password is in a Secret.
-func (p *Platform) StartKafka(t *testing.T, env *framework.Env, o kafka.Options) *kafka.Broker {
+func (p *Platform) StartKafka(t *testing.T, o kafka.Options) *kafka.Broker {
 	t.Helper()
 	host, err := cluster.HostAddress(t.Context(), p.Engine)
 	framework.Must(t, err)
@@ -30,7 +30,7 @@ func (p *Platform) StartKafka(t *testing.T, env *framework.Env, o kafka.Options)
 		p.mirror = &httptest.Server{Listener: lis, Config: &http.Server{Handler: http.FileServer(http.Dir(dir))}}
 		p.mirror.Start()
 	}
-	for _, name := range env.Clusters {
+	for _, name := range p.Names() {
 		p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
 		framework.Eventually(t, "the end of the agent without a mirror", func(ctx context.Context) error {
 			ending, err := p.Node(name).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}")

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,27 +32,60 @@ type Platform struct {
 	mirror  *httptest.Server // serves connectors until the tests end, so that pods need no internet
 }
 
-// Run creates the clusters for a Flink version such as 2.3, calls tests, and removes the clusters.
-func Run(ctx context.Context, version string, tests func(*Platform)) error {
+// Options say which clusters tests get.
+type Options struct {
+	Version string // of Flink, such as 2.3
+	// Compact makes only the first customer's cluster, with the hub on its control plane. See Platform.SecondCluster.
+	Compact bool
+	// Keep is Compact with a cluster that outlasts the tests. Each run empties it, and installs its own hub and agent.
+	Keep bool
+}
+
+// Run creates the clusters, calls tests, and removes the clusters.
+func Run(ctx context.Context, o Options, tests func(*Platform)) error {
 	root, err := source.Root(ctx)
 	if err != nil {
 		return err
 	}
-	artifacts := filepath.Join(root, "artifacts", "kind-"+version)
-	base, err := fleet.Open(ctx, fleet.Options{Name: "e2e", Version: version, Anew: true, Artifacts: artifacts, Progress: os.Stdout})
+	artifacts := filepath.Join(root, "artifacts", "kind-"+o.Version)
+	world := fleet.Options{Name: "e2e", Version: o.Version, Anew: true, Workers: 2, Compact: o.Compact, Artifacts: artifacts, Progress: os.Stdout}
+	if o.Keep {
+		world.Name, world.Anew, world.Compact = "kept", false, true
+	}
+	base, err := fleet.Open(ctx, world)
 	if err != nil {
 		return err
 	}
 	f, err := base.Fleet(ctx)
-	p := &Platform{Fleet: f, version: version, clients: map[string]*http.Client{}}
-	if err != nil {
-		return errors.Join(fmt.Errorf("%w\nlogs: %s", err, artifacts), p.SaveLogs(ctx, artifacts), f.Close(ctx))
+	p := &Platform{Fleet: f, version: o.Version, clients: map[string]*http.Client{}}
+	if err == nil {
+		for i, name := range f.Names() {
+			p.clients[name] = flinkClient(f.Customers[i])
+		}
+		tests(p)
+	} else {
+		err = errors.Join(fmt.Errorf("%w\nlogs: %s", err, artifacts), p.SaveLogs(ctx, artifacts))
 	}
-	for i, c := range f.Customers {
-		p.clients[f.Name(i)] = flinkClient(c)
+	if !o.Keep {
+		return errors.Join(err, f.Close(ctx))
 	}
-	tests(p)
-	return f.Close(ctx)
+	if err == nil {
+		fmt.Printf("The cluster stays until `make clean-e2e`. To use it:\n  export KUBECONFIG=%s WATERWHEEL_CONFIG=%s PATH=%s:$PATH\n",
+			f.Vendor.Kubeconfig, f.Client.Config, f.Client.Bin)
+	}
+	return errors.Join(err, f.RemoveSecond())
+}
+
+// SecondCluster makes the second customer's cluster if it is missing. It stays until the tests end.
+func (p *Platform) SecondCluster(ctx context.Context) error {
+	if p.Customers[1] != nil {
+		return nil
+	}
+	if err := p.AddSecond(ctx); err != nil {
+		return err
+	}
+	p.clients[p.Name(1)] = flinkClient(p.Customers[1])
+	return nil
 }
 
 // New returns the clusters as one test sees them.
@@ -63,7 +97,7 @@ func (p *Platform) New(t *testing.T) *framework.Env {
 		Output:   p.Root(), StateRoot: p.Root() + "/state",
 	}
 	env.Begin(t, "kind-"+p.version)
-	for _, name := range env.Clusters { // the test before may have ended a fault just now
+	for _, name := range p.Names() { // the test before may have ended a fault just now
 		framework.Eventually(t, "a connection of "+name, func(ctx context.Context) error {
 			view, err := p.AgentView(ctx, name)
 			return framework.Unless(view.Hub.State == "connected", err, "the hub is %s", view.Hub.State)
@@ -149,14 +183,13 @@ func (p *Platform) Python(t *testing.T) (image, executable string) {
 	t.Helper()
 	archive, err := p.FlinkImage(framework.Context(t), true)
 	framework.Must(t, err)
-	_, err = p.Customers[0].LoadImage(framework.Context(t), archive.Path)
-	framework.Must(t, err)
+	framework.Must(t, p.Load(framework.Context(t), p.Customers[0], archive, p.Workers()))
 	return archive.Ref, "python3"
 }
 
 // SaveLogs implements framework.Platform.
 func (p *Platform) SaveLogs(ctx context.Context, dir string) (err error) {
-	for _, c := range append(p.Customers[:], p.Vendor) {
+	for _, c := range slices.Compact([]*cluster.Cluster{p.Vendor, p.Customers[0], p.Customers[1]}) {
 		if c != nil {
 			err = errors.Join(err, c.DumpArtifacts(ctx, filepath.Join(dir, c.Name)))
 		}

@@ -23,22 +23,25 @@ import (
 // Prefix begins the name of every cluster that this package makes.
 const Prefix = "ww-"
 
-// Cluster is a running cluster of one node.
+// Cluster is a running cluster: one node, or a control plane with workers.
 type Cluster struct {
 	// Name is kind's name for it, with the prefix.
 	Name string
 	// Kubeconfig is a file that reaches the API server from this machine.
 	Kubeconfig string
-	// NodeName is the node's name in Kubernetes and its container's in Docker.
+	// NodeName is the control plane's name in Kubernetes and its container's in Docker.
 	NodeName string
-	// NodeIP is the node's address for pods of other clusters and for this
+	// NodeIP is the control plane's address for pods of other clusters and for this
 	// machine.
 	NodeIP netip.Addr
+	// Workers names the other nodes.
+	Workers []string
 
-	engine   *engine.Engine
-	provider *cluster.Provider
-	dir      string
-	progress func(string)
+	addresses map[string]netip.Addr // of each node
+	engine    *engine.Engine
+	provider  *cluster.Provider
+	dir       string
+	progress  func(string)
 }
 
 // Options say what cluster to make.
@@ -47,6 +50,8 @@ type Options struct {
 	Name string
 	// Image of the node; see NodeImage.
 	Image string
+	// Workers is the number of nodes beside the control plane, which then takes only pods that tolerate it.
+	Workers int
 	// Artifacts is where to put what tells why making it failed; empty: nowhere.
 	Artifacts string
 	// Progress is told what goes on, a line at a time; nil for silence.
@@ -234,6 +239,9 @@ func (c *Cluster) create(ctx context.Context, o Options) error {
 	if err := c.locate(ctx); err != nil {
 		return err
 	}
+	if err := c.prepareWorkers(ctx); err != nil {
+		return err
+	}
 	return c.WaitReady(ctx)
 }
 
@@ -266,17 +274,30 @@ func (c *Cluster) abandon(ctx context.Context, o Options) error {
 	return c.Delete()
 }
 
-// locate finds out where the node is.
+// locate finds out which nodes there are, and where.
 func (c *Cluster) locate(ctx context.Context) error {
-	out, err := c.engine.Docker(ctx, "inspect", "-f", `{{(index .NetworkSettings.Networks "`+network+`").IPAddress}}`, c.NodeName)
+	nodes, err := c.provider.ListInternalNodes(c.Name)
 	if err != nil {
 		return err
 	}
-	ip, err := netip.ParseAddr(out)
-	if err != nil {
-		return fmt.Errorf("address of node %s (is it running?): %w", c.NodeName, err)
+	c.Workers = nil
+	for _, node := range nodes {
+		if node.String() != c.NodeName {
+			c.Workers = append(c.Workers, node.String())
+		}
 	}
-	c.NodeIP = ip
+	slices.Sort(c.Workers)
+	c.addresses = map[string]netip.Addr{}
+	for _, node := range c.Nodes() {
+		out, err := c.engine.Docker(ctx, "inspect", "-f", `{{(index .NetworkSettings.Networks "`+network+`").IPAddress}}`, node)
+		if err != nil {
+			return err
+		}
+		if c.addresses[node], err = netip.ParseAddr(out); err != nil {
+			return fmt.Errorf("address of node %s (is it running?): %w", node, err)
+		}
+	}
+	c.NodeIP = c.addresses[c.NodeName]
 	return nil
 }
 

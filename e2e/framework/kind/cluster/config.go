@@ -33,6 +33,9 @@ func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
 	}
 	conf.KubeadmConfigPatchesJSON6902 = []v1alpha4.PatchJSON6902{controlPlanePatch()}
 	conf.Nodes = []v1alpha4.Node{node}
+	for range o.Workers {
+		conf.Nodes = append(conf.Nodes, v1alpha4.Node{Role: v1alpha4.WorkerRole})
+	}
 	return conf
 }
 

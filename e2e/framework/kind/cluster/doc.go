@@ -1,6 +1,6 @@
-// Package cluster makes real Kubernetes clusters of one node by kind's library,
+// Package cluster makes real Kubernetes clusters by kind's library,
 // and does to them what tests need done: load images, read the audit log, cut
-// links, take the API server away, pause and restart the node, keep what tells
+// links, take the API server away, drain, pause and restart nodes, keep what tells
 // why something failed.
 //
 // A cluster that Create returns works: DNS answers and Services are routed, not

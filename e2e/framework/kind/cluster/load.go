@@ -6,38 +6,47 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/kind/pkg/cluster/nodeutils"
 )
 
 // LoadImage makes the images of an archive (as docker save writes them) known to
-// the node. Those that the node has already, by content, are not sent again;
-// sent says whether they were.
-func (c *Cluster) LoadImage(ctx context.Context, archive string) (sent bool, err error) {
+// some nodes. Those that a node has already, by content, are not sent again;
+// sent says whether any were.
+func (c *Cluster) LoadImage(ctx context.Context, archive string, to []string) (sent bool, err error) {
 	manifest, err := tarball.LoadManifest(func() (io.ReadCloser, error) { return os.Open(archive) })
-	if err == nil && c.hasAll(ctx, manifest) {
-		return false, nil
+	if err != nil {
+		return false, fmt.Errorf("read %s: %w", archive, err)
 	}
 	nodes, err := c.provider.ListInternalNodes(c.Name)
 	if err != nil {
 		return false, err
 	}
+	var group errgroup.Group
 	for _, node := range nodes {
-		f, err := os.Open(archive)
-		if err != nil {
-			return false, err
+		if !slices.Contains(to, node.String()) || c.hasAll(ctx, node.String(), manifest) {
+			continue
 		}
-		err = nodeutils.LoadImageArchive(node, f)
-		_ = f.Close()
-		if err != nil {
-			return false, fmt.Errorf("load %s into %s: %w", archive, c.Name, err)
-		}
+		sent = true
+		group.Go(func() error {
+			f, err := os.Open(archive)
+			if err != nil {
+				return err
+			}
+			defer func() { _ = f.Close() }()
+			if err := nodeutils.LoadImageArchive(node, f); err != nil {
+				return fmt.Errorf("load %s into %s: %w", archive, node, err)
+			}
+			return nil
+		})
 	}
-	return true, nil
+	return sent, group.Wait()
 }
 
-func (c *Cluster) hasAll(ctx context.Context, manifest tarball.Manifest) bool {
+func (c *Cluster) hasAll(ctx context.Context, node string, manifest tarball.Manifest) bool {
 	if len(manifest) == 0 {
 		return false
 	}
@@ -46,7 +55,7 @@ func (c *Cluster) hasAll(ctx context.Context, manifest tarball.Manifest) bool {
 			return false
 		}
 		for _, tag := range image.RepoTags {
-			id, err := c.imageID(ctx, tag)
+			id, err := c.imageID(ctx, node, tag)
 			if err != nil || id != image.Config {
 				return false
 			}
@@ -55,9 +64,9 @@ func (c *Cluster) hasAll(ctx context.Context, manifest tarball.Manifest) bool {
 	return true
 }
 
-// imageID returns the digest of the configuration of an image in the node.
-func (c *Cluster) imageID(ctx context.Context, ref string) (string, error) {
-	out, err := c.Exec(ctx, "crictl", "inspecti", "-o", "json", ref)
+// imageID returns the digest of the configuration of an image in a node.
+func (c *Cluster) imageID(ctx context.Context, node, ref string) (string, error) {
+	out, err := c.ExecOn(ctx, node, "crictl", "inspecti", "-o", "json", ref)
 	if err != nil {
 		return "", err
 	}

@@ -5,36 +5,59 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/client-go/rest"
 )
 
-// Exec runs a command in the node and returns its output.
+// Exec runs a command in the control plane's node and returns its output.
 func (c *Cluster) Exec(ctx context.Context, args ...string) (string, error) {
-	return c.engine.Docker(ctx, append([]string{"exec", c.NodeName}, args...)...)
+	return c.ExecOn(ctx, c.NodeName, args...)
 }
 
-// Pause freezes the node with all that runs in it.
-func (c *Cluster) Pause(ctx context.Context) error {
-	_, err := c.engine.Docker(ctx, "pause", c.NodeName)
+// ExecOn runs a command in a node and returns its output.
+func (c *Cluster) ExecOn(ctx context.Context, node string, args ...string) (string, error) {
+	return c.engine.Docker(ctx, append([]string{"exec", node}, args...)...)
+}
+
+// Pause freezes nodes with all that runs in them.
+func (c *Cluster) Pause(ctx context.Context, nodes ...string) error {
+	_, err := c.engine.Docker(ctx, append([]string{"pause"}, nodes...)...)
 	return err
 }
 
-// Unpause lets a paused node go on.
-func (c *Cluster) Unpause(ctx context.Context) error {
-	_, err := c.engine.Docker(ctx, "unpause", c.NodeName)
+// Unpause lets paused nodes go on.
+func (c *Cluster) Unpause(ctx context.Context, nodes ...string) error {
+	_, err := c.engine.Docker(ctx, append([]string{"unpause"}, nodes...)...)
 	return err
 }
 
-// Restart restarts the node, as a machine is restarted: every pod with it. It
-// returns when the node runs again; what is in it takes longer (see WaitReady).
+// awake names the nodes that are not paused.
+func (c *Cluster) awake(ctx context.Context) ([]string, error) {
+	out, err := c.engine.Docker(ctx, append([]string{"inspect", "-f", "{{if not .State.Paused}}{{.Config.Hostname}}{{end}}"}, c.Nodes()...)...)
+	return strings.Fields(out), err
+}
+
+// Restart restarts all nodes, as machines are restarted: every pod with them. It
+// returns when the nodes run again; what is in them takes longer (see WaitReady).
 func (c *Cluster) Restart(ctx context.Context) error {
-	if _, err := c.engine.Docker(ctx, "restart", "-t", "10", c.NodeName); err != nil {
+	nodes := c.Nodes()
+	if _, err := c.engine.Docker(ctx, append([]string{"stop", "-t", "10"}, nodes...)...); err != nil {
 		return err
 	}
-	return c.locate(ctx)
+	// Docker gives out the lowest free address: in this order each node gets its own again.
+	slices.SortFunc(nodes, func(a, b string) int { return c.addresses[a].Compare(c.addresses[b]) })
+	for _, node := range nodes {
+		if _, err := c.engine.Docker(ctx, "start", node); err != nil {
+			return err
+		}
+	}
+	if err := c.locate(ctx); err != nil {
+		return err
+	}
+	return c.connectPods(ctx)
 }
 
 const (

@@ -6,17 +6,32 @@ import (
 	"net/netip"
 )
 
-// Block drops every packet between the node, with its pods, and an address. Connections stay open and hear nothing. The
-// rules are inside the node's container, so they need no root on this machine and go with the node.
-func (c *Cluster) Block(ctx context.Context, peer netip.Addr) error { return c.filter(ctx, "-I", peer) }
+// blocked is the chain of the rules. They are inside the nodes' containers, so they need no root on this machine and go
+// with the nodes.
+const blocked = "WATERWHEEL-BLOCKED"
 
-// Unblock ends one Block.
-func (c *Cluster) Unblock(ctx context.Context, peer netip.Addr) error {
-	return c.filter(ctx, "-D", peer)
+// Block drops every packet of the connections from pods to an address, also where that is a port of their own node.
+// Connections stay open and hear nothing.
+func (c *Cluster) Block(ctx context.Context, peer netip.AddrPort) error {
+	const script = `if iptables -w -N %[1]s; then iptables -w -I FORWARD -j %[1]s; fi
+iptables -w -A %[1]s -p tcp -m conntrack --ctorigdst %[2]s --ctorigdstport %[3]d -j DROP`
+	return c.onAwakeNodes(ctx, fmt.Sprintf(script, blocked, peer.Addr(), peer.Port()))
 }
 
-func (c *Cluster) filter(ctx context.Context, verb string, peer netip.Addr) error {
-	const script = `for rule in "INPUT -s" "OUTPUT -d" "FORWARD -s" "FORWARD -d"; do iptables -w %s $rule %s -j DROP; done`
-	_, err := c.Exec(ctx, "sh", "-ec", fmt.Sprintf(script, verb, peer))
-	return err
+// Unblock ends every Block.
+func (c *Cluster) Unblock(ctx context.Context) error {
+	return c.onAwakeNodes(ctx, fmt.Sprintf("if iptables -w -S %[1]s; then iptables -w -F %[1]s; fi", blocked))
+}
+
+func (c *Cluster) onAwakeNodes(ctx context.Context, script string) error {
+	nodes, err := c.awake(ctx)
+	if err != nil {
+		return err
+	}
+	for _, node := range nodes {
+		if _, err := c.ExecOn(ctx, node, "sh", "-ec", script); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// WaitReady returns when the cluster works: its node is ready, DNS answers and
+// WaitReady returns when the cluster works: its nodes are ready, DNS answers and
 // Services are routed. Kind's own word is for the node alone.
 func (c *Cluster) WaitReady(ctx context.Context) error {
 	conf, err := c.Config()
@@ -54,7 +54,7 @@ func works(ctx context.Context, client kubernetes.Interface) error {
 	if err != nil {
 		return err
 	}
-	if dns.Status.ObservedGeneration != dns.Generation || dns.Status.AvailableReplicas == 0 {
+	if dns.Status.ObservedGeneration != dns.Generation || dns.Status.AvailableReplicas == 0 || dns.Status.UpdatedReplicas != dns.Status.Replicas {
 		return errors.New("coredns is not ready")
 	}
 	return nil

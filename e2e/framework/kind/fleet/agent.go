@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -88,9 +89,11 @@ func (f *Fleet) GiveCredentials(ctx context.Context, c *cluster.Cluster) error {
 
 // AgentValues is what a customer says of its cluster.
 func (f *Fleet) AgentValues() map[string]any {
-	return map[string]any{
+	values := map[string]any{
 		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
 		"inspect":      map[string]any{"logs": true, "flinkUI": true},
 	}
+	maps.Copy(values, cluster.OnControlPlane())
+	return values
 }

@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -25,6 +26,8 @@ type Options struct {
 	Name      string    // of the world: its storage is kept apart by it
 	Version   string    // of Flink, such as 2.3
 	Anew      bool      // remove first what an earlier world of the name left
+	Workers   int       // of the first customer's cluster
+	Compact   bool      // only that cluster, with the hub on its control plane; one that exists is emptied and used again
 	Artifacts string    // directory for logs; made if missing
 	Progress  io.Writer // told what goes on
 }
@@ -69,10 +72,14 @@ func Open(ctx context.Context, o Options) (*Base, error) {
 	if b.Engine, err = engine.Open(ctx, engine.Options{Progress: b.Say}); err != nil {
 		return nil, err
 	}
-	if o.Anew {
-		if err := b.removeLeft(ctx); err != nil {
-			return nil, err
-		}
+	switch {
+	case o.Anew:
+		err = b.removeLeft(ctx)
+	case o.Compact:
+		err = errors.Join(b.removeSecond(), forget(ctx, o.Name))
+	}
+	if err != nil {
+		return nil, err
 	}
 	group, each := errgroup.WithContext(ctx)
 	group.SetLimit(2)
@@ -105,26 +112,26 @@ func (b *Base) store(ctx context.Context) error {
 	return err
 }
 
-// Cluster makes a cluster, or opens the one of that name, and loads images into it.
-func (b *Base) Cluster(ctx context.Context, o cluster.Options, images ...image.Archive) (*cluster.Cluster, error) {
-	o.Image, o.Progress, o.Artifacts = b.node, b.Say, b.o.Artifacts
-	c, err := cluster.Open(ctx, b.Engine, o.Name)
+// cluster makes a cluster of this world, or opens the one of that name.
+func (b *Base) cluster(ctx context.Context, name string, workers int) (*cluster.Cluster, error) {
+	name = b.o.Name + "-" + name
+	if c, err := cluster.Open(ctx, b.Engine, name); err == nil {
+		return c, nil
+	}
+	return cluster.Create(ctx, b.Engine, cluster.Options{Name: name, Image: b.node, Workers: workers, Progress: b.Say, Artifacts: b.o.Artifacts})
+}
+
+// Load gives an image to some nodes of a cluster.
+func (b *Base) Load(ctx context.Context, c *cluster.Cluster, a image.Archive, nodes []string) error {
+	began := time.Now()
+	sent, err := c.LoadImage(ctx, a.Path, nodes)
 	if err != nil {
-		if c, err = cluster.Create(ctx, b.Engine, o); err != nil {
-			return nil, err
-		}
+		return fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
-	for _, a := range images {
-		began := time.Now()
-		sent, err := c.LoadImage(ctx, a.Path)
-		if err != nil {
-			return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
-		}
-		if sent {
-			b.Say(fmt.Sprintf("cluster %s has %s after %.1f s", c.Name, a.Ref, time.Since(began).Seconds()))
-		}
+	if sent {
+		b.Say(fmt.Sprintf("cluster %s has %s after %.1f s", c.Name, a.Ref, time.Since(began).Seconds()))
 	}
-	return c, nil
+	return nil
 }
 
 // Say tells one line of what goes on.

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -36,50 +38,89 @@ const (
 type Fleet struct {
 	*Base
 	Vendor    *cluster.Cluster
-	Customers [2]*cluster.Cluster // c1 and c2
+	Customers [2]*cluster.Cluster // c1 and c2; a compact fleet has no c2 until AddSecond
 	Client    framework.Client
 
 	home string // of the one who types: configuration, binaries
 }
 
-// Fleet makes the clusters side by side, and installs hub and agents.
+// Fleet makes the clusters, and installs hub and agents.
 func (b *Base) Fleet(ctx context.Context) (*Fleet, error) {
 	f := &Fleet{Base: b}
 	if err := f.prepare(ctx); err != nil {
 		return f, err
 	}
+	if b.o.Compact {
+		return f, f.makeCompact(ctx)
+	}
 	f.Say("next: three clusters side by side, which takes a minute or two")
 	group, each := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		return b.task("the vendor's cluster", func() (err error) {
-			f.Vendor, err = b.Cluster(each, cluster.Options{Name: b.o.Name + "-vendor"}, b.Hub)
-			return err
+			if f.Vendor, err = b.cluster(each, "vendor", 0); err != nil {
+				return err
+			}
+			return f.Load(each, f.Vendor, f.Hub, f.Vendor.Nodes())
 		})
 	})
-	for i := range f.Customers {
-		group.Go(func() error {
-			return b.task("cluster "+f.Name(i), func() (err error) {
-				f.Customers[i], err = b.Cluster(each, cluster.Options{Name: fmt.Sprintf("%s-%s", b.o.Name, f.Name(i))}, b.Agent, b.Flink)
-				return err
-			})
-		})
-	}
+	group.Go(func() error { return f.makeCustomer(each, 0, b.o.Workers) })
+	group.Go(func() error { return f.makeCustomer(each, 1, 0) })
 	if err := group.Wait(); err != nil {
 		return f, err
 	}
+	return f, f.install(ctx)
+}
+
+// makeCustomer makes or opens a customer's cluster, with the images of agent and Flink.
+func (f *Fleet) makeCustomer(ctx context.Context, i, workers int) error {
+	return f.task("cluster "+f.Name(i), func() error {
+		c, err := f.cluster(ctx, f.Name(i), workers)
+		if err != nil {
+			return err
+		}
+		f.Customers[i] = c
+		if f.o.Compact {
+			if err := c.Reset(ctx); err != nil {
+				return err
+			}
+		}
+		if err := f.Load(ctx, c, f.Agent, c.Nodes()); err != nil {
+			return err
+		}
+		return f.Load(ctx, c, f.Flink, c.JobNodes())
+	})
+}
+
+// install installs the hub, and an agent in each customer's cluster.
+func (f *Fleet) install(ctx context.Context) error {
 	if err := f.linkKubectl(ctx); err != nil {
-		return f, err
+		return err
 	}
 	f.Say("next: the hub and its customers' agents, by helm")
 	if err := f.task("hub", func() error { return f.InstallHub(ctx) }); err != nil {
-		return f, fmt.Errorf("install the hub: %w", err)
+		return fmt.Errorf("install the hub: %w", err)
 	}
-	for i := range f.Customers {
-		if err := f.task("agent of "+f.Name(i), func() error { return f.Join(ctx, i) }); err != nil {
-			return f, fmt.Errorf("install the agent of %s: %w", f.Name(i), err)
+	for i, name := range f.Names() {
+		if err := f.task("agent of "+name, func() error { return f.Join(ctx, i) }); err != nil {
+			return fmt.Errorf("install the agent of %s: %w", name, err)
 		}
 	}
-	return f, nil
+	return nil
+}
+
+// AgentsAddress is where agents reach the hub.
+func (f *Fleet) AgentsAddress() netip.AddrPort {
+	return netip.AddrPortFrom(f.Vendor.NodeIP, agentsPort)
+}
+
+// Names lists the customers' clusters that exist.
+func (f *Fleet) Names() (names []string) {
+	for i, c := range f.Customers {
+		if c != nil {
+			names = append(names, f.Name(i))
+		}
+	}
+	return names
 }
 
 // Name is what a customer's cluster is called at the hub.
@@ -136,7 +177,7 @@ func (f *Fleet) InstallHub(ctx context.Context) error {
 	values := map[string]any{
 		"agentImage":    map[string]any{"tag": agentTag}, // the invitation passes it on
 		"image":         map[string]any{"repository": repository, "tag": tag},
-		"agentsAddress": fmt.Sprintf("%s:%d", node, agentsPort), "adminAddress": fmt.Sprintf("%s:%d", node, adminPort),
+		"agentsAddress": f.AgentsAddress().String(), "adminAddress": fmt.Sprintf("%s:%d", node, adminPort),
 		"service": map[string]any{
 			"agents": map[string]any{"type": "NodePort", "nodePort": agentsPort},
 			"admin":  map[string]any{"type": "NodePort", "nodePort": adminPort},
@@ -144,6 +185,7 @@ func (f *Fleet) InstallHub(ctx context.Context) error {
 		"persistence": map[string]any{"storageClass": "standard"},
 		"metrics":     map[string]any{"enabled": true},
 	}
+	maps.Copy(values, cluster.OnControlPlane())
 	if err := f.helm(ctx, f.Vendor, "hub", values, "helm upgrade --install waterwheel-hub charts/waterwheel-hub --namespace "+HubNamespace+" --create-namespace"); err != nil {
 		return err
 	}
