@@ -29,7 +29,7 @@ import (
 const deletionLimit = 15 * time.Second
 
 // Ensure implements reconcile.Runtime. A run that exists is put back as it was
-// made, whatever this agent would make of the same launch today.
+// made, whatever this agent would make of the same launch today. Only the number of its TaskManagers follows the launch.
 func (r *Runtime) Ensure(ctx context.Context, l flink.Launch) error {
 	place, ok := r.place(l.Tenant)
 	if !ok {
@@ -71,6 +71,7 @@ func (e *ensuring) do(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	objects = e.space.withSize(objects, found.launch, e.launch)
 	objects = e.space.sized(objects, e.launch.Run, e.launch.Spec.TaskManagers())
 	// What pods need before the pods themselves.
 	var before, pods []func(context.Context) error
@@ -194,7 +195,7 @@ func (e *ensuring) adopt(ctx context.Context, cm *corev1.ConfigMap) (*corev1.Con
 	if err != nil {
 		return nil, err
 	}
-	if l.Tenant != e.launch.Tenant || !madeFor(l.Run, l.Spec, e.launch.Spec) {
+	if l.Tenant != e.launch.Tenant || !madeFor(l.Spec, e.launch.Spec) {
 		return nil, fmt.Errorf("ConfigMap %s was created for another spec of this job", cm.Name)
 	}
 	if maps.Equal(complete.Labels, have) {

@@ -124,6 +124,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	}
 	taskManagers := 0
 	if o.Launch = found.launched(); o.Launch != nil {
+		*o.Launch = s.resized(*o.Launch)
 		taskManagers = int(o.Launch.Spec.TaskManagers())
 	}
 	if share.Is(x.run.UID) {
@@ -242,6 +243,7 @@ func (r *Runtime) driftOf(s *space, x *seen, found *reading) ([]string, error) {
 	if err != nil {
 		return []string{err.Error()}, nil //nolint:nilerr // that is what is seen of the run
 	}
+	objects = s.withSize(objects, found.launch, s.resized(found.launch))
 	var out []string
 	for _, want := range s.sized(objects, x.run, 0) {
 		d, err := s.drift(want)

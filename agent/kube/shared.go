@@ -150,10 +150,8 @@ func (s *space) sized(objects []render.Object, run flink.Run, needs int32) []ren
 	return objects
 }
 
-// madeFor reports whether an anchor that records one spec was made for another. A shared Flink may have grown since.
-func madeFor(run flink.Run, recorded, asked flink.Spec) bool {
-	if share.Is(run.UID) {
-		recorded.Parallelism = asked.Parallelism
-	}
+// madeFor reports whether an anchor that records one spec was made for another. Its run may have been rescaled since.
+func madeFor(recorded, asked flink.Spec) bool {
+	recorded.Parallelism = asked.Parallelism
 	return flink.SameRun(recorded, asked)
 }

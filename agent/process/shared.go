@@ -161,11 +161,14 @@ func (r *Runtime) Shared(context.Context) ([]flink.Run, error) {
 	return runs, nil
 }
 
-// resize puts on record that a run with a living JobManager has another number of TaskManagers.
+// resize puts on record that a run with a living JobManager has another parallelism, or another number of TaskManagers.
 func (e *ensuring) resize() error {
 	rec, ok, err := e.dir.read()
-	if err != nil || !ok || rec.Launch.Spec.TaskManagers() == e.launch.Spec.TaskManagers() {
+	if err != nil || !ok {
 		return err
+	}
+	if was, is := rec.Launch.Spec, e.launch.Spec; was.TaskManagers() == is.TaskManagers() && was.Parallelism == is.Parallelism {
+		return nil
 	}
 	rec.Launch = e.launch
 	if err := e.dir.write(rec); err != nil {

@@ -17,6 +17,7 @@ type Runtime interface {
 	// Ensure starts what is missing of a run's Flink cluster: JobManager, as many living TaskManagers as the spec
 	// asks for, and the program's jar where its JobManager finds it. It does not wait until they are ready. Errors
 	// that are a definite no are *flink.Refusal: RefusedNoRoom, RefusedJar, RefusedVersion, RefusedPlace.
+	// The launch of a living run may have another parallelism and other slots than before: Observe reports that launch from then on.
 	Ensure(ctx context.Context, l flink.Launch) error
 	// End ends every process of the run and returns when none is left, or when ctx ends. Files stay, and so
 	// does whatever tells of its checkpoints.
