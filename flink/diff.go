@@ -55,6 +55,7 @@ func Changes(before, after Spec) []Change {
 	d = append(d, diffConfiguration(before.FlinkConfiguration, after.FlinkConfiguration)...)
 	add(&d, "spec.startFrom.snapshot", before.StartFrom.Snapshot, after.StartFrom.Snapshot)
 	add(&d, "spec.switch", before.Switch, after.Switch)
+	add(&d, "spec.rescale", before.Rescale, after.Rescale)
 	add(&d, "spec.allowNonRestoredState", before.AllowNonRestoredState, after.AllowNonRestoredState)
 	add(&d, "spec.stateChange.id", before.StateChange.ID, after.StateChange.ID)
 	add(&d, "spec.stateChange.state", before.StateChange.State, after.StateChange.State)

@@ -90,6 +90,8 @@ type Spec struct {
 	Failover Failover `json:",omitzero"`
 	// Autoscale has the job's agent choose its parallelism.
 	Autoscale Autoscale `json:",omitzero"`
+	// Rescale is RescaleMayRepeat, RescaleNewRun, or RescaleAuto, which empty means too.
+	Rescale string `json:",omitzero"`
 	// Healing is what the job's agent changes when the job fails.
 	Healing Healing `json:",omitzero"`
 	// Env are environment variables of all processes.
@@ -260,7 +262,7 @@ func SpecEqual(a, b Spec) bool {
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
-		a.StateChange == b.StateChange &&
+		a.StateChange == b.StateChange && a.Rescale == b.Rescale &&
 		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
 		a.Priority == b.Priority && a.Failover == b.Failover && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }
@@ -279,7 +281,7 @@ func sameRun(a, b Spec, equal func(a, b Spec) bool) bool {
 		s.State, s.UpgradeMode, s.Switch, s.StartFrom, s.Cluster, s.AllowNonRestoredState = "", "", "", StartFrom{}, "", false
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Failover, s.Autoscale, s.Healing = Placement{}, 0, Failover{}, Autoscale{}, Healing{}
-		s.StateChange = StateChange{}
+		s.StateChange, s.Rescale = StateChange{}, ""
 		s.Connectors = connector.Canonical(s.Connectors)
 	}
 	return equal(a, b)

@@ -94,6 +94,9 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 		f.location("spec.startFrom.snapshot", s.StartFrom.Snapshot)
 	}
 	f.oneOf("spec.switch", s.Switch, SwitchWarm, SwitchCold)
+	if s.Rescale != "" {
+		f.oneOf("spec.rescale", s.Rescale, RescaleAuto, RescaleMayRepeat, RescaleNewRun)
+	}
 	if s.StateChange != (StateChange{}) {
 		f.list = append(f.list, ValidateStateChange("spec.stateChange", s.StateChange)...)
 	}

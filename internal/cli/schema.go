@@ -119,6 +119,7 @@ func rules() map[string]manifest.Rule {
 		"JobSpec.upgradeMode":           {Default: plain.UpgradeMode, Values: []string{flink.UpgradeSavepoint, flink.UpgradeLastState, flink.UpgradeStateless}},
 		"JobSpec.switch":                {Default: plain.Switch, Values: []string{flink.SwitchWarm, flink.SwitchCold}},
 		"JobSpec.rollback":              {Default: flink.RollbackAuto, Values: []string{flink.RollbackAuto, flink.RollbackNever}},
+		"JobSpec.rescale":               {Default: flink.RescaleAuto, Values: []string{flink.RescaleAuto, flink.RescaleMayRepeat, flink.RescaleNewRun}},
 		"JobSpec.check":                 {Default: flink.CheckAuto, Values: []string{flink.CheckAuto, flink.CheckNever}},
 		"JobSpec.settle":                {Default: "2m", Range: "10s to 24h"},
 		"JobSpec.priority":              {Default: "0", Min: flink.MinPriority, Max: flink.MaxPriority},

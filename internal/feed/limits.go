@@ -26,6 +26,8 @@ const (
 	SeparateChecks uint64 = 512
 	// Failures is the feature of an agent that reports the failures of its jobs.
 	Failures uint64 = 1024
+	// RescalesInPlace is the feature of an agent that can change the parallelism of a job inside its run.
+	RescalesInPlace uint64 = 2048
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -32,6 +32,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 
 		Rollback: s.Rollback,
 		Settle:   s.Settle,
+		Rescale:  s.Rescale,
 
 		ShareWith:   s.ShareWith,
 		Connectors:  slices.Clone(s.Connectors),
@@ -120,6 +121,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 
 		Rollback: p.GetRollback(),
 		Settle:   p.GetSettle(),
+		Rescale:  p.GetRescale(),
 
 		Priority: p.GetPriority(),
 		Failover: flink.Failover{Mode: p.GetFailover().GetMode(), After: p.GetFailover().GetAfter()},

@@ -443,6 +443,7 @@ type JobSpec struct {
 	xxx_hidden_PythonFile            string                 `protobuf:"bytes,32,opt,name=python_file,json=pythonFile"`
 	xxx_hidden_ShareWith             string                 `protobuf:"bytes,33,opt,name=share_with,json=shareWith"`
 	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
+	xxx_hidden_Rescale               string                 `protobuf:"bytes,40,opt,name=rescale"`
 	xxx_hidden_Connectors            []string               `protobuf:"bytes,35,rep,name=connectors"`
 	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
 	xxx_hidden_StateChange           *StateChange           `protobuf:"bytes,37,opt,name=state_change,json=stateChange"`
@@ -719,6 +720,13 @@ func (x *JobSpec) GetCheck() string {
 	return ""
 }
 
+func (x *JobSpec) GetRescale() string {
+	if x != nil {
+		return x.xxx_hidden_Rescale
+	}
+	return ""
+}
+
 func (x *JobSpec) GetConnectors() []string {
 	if x != nil {
 		return x.xxx_hidden_Connectors
@@ -822,7 +830,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 37)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 38)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -875,6 +883,10 @@ func (x *JobSpec) SetShareWith(v string) {
 
 func (x *JobSpec) SetCheck(v string) {
 	x.xxx_hidden_Check = v
+}
+
+func (x *JobSpec) SetRescale(v string) {
+	x.xxx_hidden_Rescale = v
 }
 
 func (x *JobSpec) SetConnectors(v []string) {
@@ -1116,6 +1128,9 @@ type JobSpec_builder struct {
 	// auto: checks before a change or a move run main() up to its first execute(), beside the running job. never: they do not
 	// run the program; use it if main() changes data before execute(). Default auto.
 	Check string
+	// How the job gets another parallelism. auto: inside its run if no sink would write rows again, otherwise by a new run.
+	// may-repeat: inside its run, also if sinks write rows again. new-run: always by a new run. Default auto.
+	Rescale string
 	// Connectors, formats and drivers for the program, such as kafka, jdbc, postgres-cdc or paimon. The job gets their jars for
 	// its version of Flink from the cluster's Maven repository.
 	Connectors []string
@@ -1150,7 +1165,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 37)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 38)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1166,6 +1181,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_PythonFile = b.PythonFile
 	x.xxx_hidden_ShareWith = b.ShareWith
 	x.xxx_hidden_Check = b.Check
+	x.xxx_hidden_Rescale = b.Rescale
 	x.xxx_hidden_Connectors = b.Connectors
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_StateChange = b.StateChange
@@ -8440,7 +8456,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xba\x0e\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd4\x0e\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -8481,7 +8497,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"pythonFile\x12\x1d\n" +
 	"\n" +
 	"share_with\x18! \x01(\tR\tshareWith\x12\x14\n" +
-	"\x05check\x18\" \x01(\tR\x05check\x12\x1e\n" +
+	"\x05check\x18\" \x01(\tR\x05check\x12\x18\n" +
+	"\arescale\x18( \x01(\tR\arescale\x12\x1e\n" +
 	"\n" +
 	"connectors\x18# \x03(\tR\n" +
 	"connectors\x129\n" +
