@@ -50,6 +50,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.taskManager.cpu", before.TaskManager.CPU, after.TaskManager.CPU)
 	add(&d, "spec.taskManager.memory", before.TaskManager.Memory, after.TaskManager.Memory)
 	add(&d, "spec.taskManager.slots", before.TaskManager.Slots, after.TaskManager.Slots)
+	add(&d, "spec.standby", before.Standby, after.Standby)
 	add(&d, "spec.shareWith", before.ShareWith, after.ShareWith)
 	d = append(d, diffSurroundings(before, after)...)
 	d = append(d, diffConfiguration(before.FlinkConfiguration, after.FlinkConfiguration)...)

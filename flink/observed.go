@@ -58,15 +58,17 @@ func (r Room) Free() int64 {
 // data is left is seen too. A process that is being ended exists until it is gone.
 type RunObserved struct {
 	Run          Run
-	Launch       *Launch // as recorded beside its processes; nil when that cannot be read
-	JobManager   Process
+	Launch       *Launch   // as recorded beside its processes; nil when that cannot be read
+	JobManager   Process   // the one that leads, also while it is being ended; without a leader, the one most likely to lead next
+	Standbys     []Process // its other JobManagers that exist
+	Stranded     []Process // deleted, and their nodes do not end them; in no other list. Left out once the run can commit nothing
 	TaskManagers []Process // living and dead process starts of this run, newest last; bounded
 	Memory       int64     // declared bytes held by this run's existing processes
 	JarMissing   string    // why the program's jar cannot be used; empty: it can
 	Drift        []string  // what of it is missing or not as it was made, one object each, for people; Ensure puts it back
 	HA           *HAData   // nil: it has no high availability, a lost JobManager ends it
 	Entropy      string    // marker in its state paths that Flink leaves out when it names a checkpoint; empty: none
-	Endpoint     string    // base address of its REST, empty while unknown
+	Endpoint     string    // base address of the REST of JobManager, empty while unknown
 	Shared       *Sharing  // how its Flink is shared; nil: it has one to itself
 	Archive      string    // directory in which Flink writes how its job ended, before it deletes anything of the job; empty: none that can be read
 	REST         REST
@@ -94,7 +96,7 @@ type Hold struct {
 
 // Alive reports whether any process of the run exists or may exist.
 func (r RunObserved) Alive() bool {
-	if r.JobManager.Exists() {
+	if r.JobManager.Exists() || len(r.Standbys)+len(r.Stranded) > 0 {
 		return true
 	}
 	for _, p := range r.TaskManagers {
@@ -132,14 +134,16 @@ type Process struct {
 	State         ProcessState
 	ID            string // resource id of a TaskManager's start
 	StartedAt     time.Time
-	ExitCode      int    // valid when exited; 128+n for signal n; -1 when not known
-	Reason        string // last words: the cause found in its log; empty when none
-	Waiting       string // why it does not work, though it exists: no node has room, image cannot be pulled; empty: nothing known
-	WaitingReason string // Waiting as the reason of a condition; see WhyWaiting
-	WantsRoom     bool   // it waits for room that the end of another run would give back: CPU, memory, or places for pods, on nodes or in a quota. Only with Waiting
-	Restarts      int    // how often it was started again in place
-	Ended         bool   // it has ended, and is to be started again in place: it exists, and Waiting says so
-	Log           string // path of its log, or how to read it
+	ExitCode      int       // valid when exited; 128+n for signal n; -1 when not known
+	Reason        string    // last words: the cause found in its log; empty when none
+	Waiting       string    // why it does not work, though it exists: no node has room, image cannot be pulled; empty: nothing known
+	WaitingReason string    // Waiting as the reason of a condition; see WhyWaiting
+	WantsRoom     bool      // it waits for room that the end of another run would give back: CPU, memory, or places for pods, on nodes or in a quota. Only with Waiting
+	Restarts      int       // how often it was started again in place
+	Ended         bool      // it has ended, and is to be started again in place: it exists, and Waiting says so
+	Log           string    // path of its log, or how to read it
+	NodeLostAt    time.Time // when its node was found not to answer; zero: it answers
+	Node          string    // where it runs; empty: on a host, or nowhere yet
 }
 
 // Reasons for which a process waits that the planner tells apart.

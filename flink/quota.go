@@ -30,7 +30,7 @@ func (s Spec) QuotaMemory(tenantRules []HealingRule) int64 {
 	if s.ShareWith != "" {
 		return tm * int64(s.Parallelism) / int64(max(s.TaskManager.Slots, 1))
 	}
-	return jm + tm*int64(s.TaskManagers())
+	return jm + tm*int64(s.TaskManagers()) + (jm+tm)*int64(s.Spares())
 }
 
 // bytesOf is 0 for a quantity that is empty or not valid.

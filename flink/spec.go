@@ -106,6 +106,8 @@ type Spec struct {
 	PodTemplate string `json:",omitzero"`
 	// ShareWith names a Flink that the job shares with others of its tenant that say the same; empty: it has one to itself.
 	ShareWith string `json:",omitzero"`
+	// Standby keeps a second JobManager and a spare TaskManager, on other nodes where possible.
+	Standby bool `json:",omitzero"`
 	// Slots is how many task slots the job needs, as an agent learned from a run of it; 0: as many as Parallelism. It is set by
 	// agents for the runs that they start: no manifest and no message has it, and specs that differ in it alone are equal.
 	Slots int32 `json:",omitzero"`
@@ -152,7 +154,7 @@ func (s Spec) TaskManagers() int32 {
 	return (max(s.Parallelism, s.Slots, 1) + slots - 1) / slots
 }
 
-// MemoryBytes is the declared memory of one run: JobManager plus all
+// MemoryBytes is the declared memory of one run: all JobManagers and
 // TaskManagers. A run that shares a Flink declares none: who starts the Flink does. Unparsable quantities count as zero;
 // Validate refuses them before.
 func (s Spec) MemoryBytes() int64 {
@@ -161,7 +163,7 @@ func (s Spec) MemoryBytes() int64 {
 	}
 	jm, _ := ParseMemory(s.JobManager.Memory)
 	tm, _ := ParseMemory(s.TaskManager.Memory)
-	return jm + tm*int64(s.TaskManagers())
+	return jm + tm*int64(s.TaskManagers()) + (jm+tm)*int64(s.Spares())
 }
 
 // CheckpointInterval is the parsed interval, or the default when empty or unparsable.
@@ -262,7 +264,7 @@ func SpecEqual(a, b Spec) bool {
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
-		a.StateChange == b.StateChange && a.Rescale == b.Rescale &&
+		a.StateChange == b.StateChange && a.Rescale == b.Rescale && a.Standby == b.Standby &&
 		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
 		a.Priority == b.Priority && a.Failover == b.Failover && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }

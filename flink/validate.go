@@ -307,6 +307,7 @@ func (f *faults) shape(s Spec) {
 	f.cpu("spec.taskManager.cpu", s.TaskManager.CPU)
 	f.between("spec.taskManager.slots", s.TaskManager.Slots, 1, MaxSlots)
 	f.sharing(s)
+	f.standby(s)
 }
 
 func (f *faults) cpu(field, value string) {

@@ -62,6 +62,7 @@ type Runtime struct {
 	wake   wakes
 	kept   lastLogs
 	dying  chan joblog.Log // of pods that are being deleted
+	exited chan struct{}   // a JobManager's container has ended; size 1
 
 	memo memo
 
@@ -124,6 +125,7 @@ func New(cfg Config) (*Runtime, error) {
 	r.ring = keys.NewRing(r.masterSecret)
 	r.events = newEvents(client)
 	r.dying = make(chan joblog.Log, keptLogs)
+	r.exited = make(chan struct{}, 1)
 	for tenant, place := range cfg.Tenants {
 		if r.homes[tenant], err = homeIn(place); err != nil {
 			return nil, fmt.Errorf("tenant %s: %w", tenant, err)
@@ -137,8 +139,10 @@ func New(cfg Config) (*Runtime, error) {
 	return r, nil
 }
 
-// HTTPClient is for the REST of runs: it proves the agent to each with that run's keys.
-func (r *Runtime) HTTPClient(dial keys.Dial) *http.Client { return r.ring.HTTPClient(dial) }
+// HTTPClient is for the REST of runs: it proves the agent to each with that run's keys, and calls the JobManager that leads.
+func (r *Runtime) HTTPClient(dial keys.Dial) *http.Client {
+	return r.ring.DirectHTTPClient(dial, r.leaderAddress)
+}
 
 // home is where the runs of a tenant are made, and what they get there; see flink.Room.
 type home struct{ namespace, gives string }

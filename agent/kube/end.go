@@ -70,6 +70,9 @@ func (r *Runtime) deletePods(ctx context.Context, s *space, run flink.Run) error
 			return nil
 		}
 		last = left
+		if err := r.closeStranded(ctx, s, run, left); err != nil {
+			return err
+		}
 		for i := range left.deployments {
 			d := &left.deployments[i]
 			if d.DeletionTimestamp != nil {
@@ -102,7 +105,7 @@ func (r *Runtime) deletePods(ctx context.Context, s *space, run flink.Run) error
 // shows reports whether the watches still show a Deployment or pod of a run.
 func (s *space) shows(run flink.Run) bool {
 	return slices.ContainsFunc(s.seen(run.UID), func(x *seen) bool {
-		return x.run == run && (x.jobManager != nil || x.taskManager != nil || len(x.pods) > 0)
+		return x.run == run && x.hasProcesses()
 	})
 }
 
@@ -119,7 +122,7 @@ func (l remains) lives() bool {
 	return slices.ContainsFunc(l.deployments, func(d appsv1.Deployment) bool { return d.DeletionTimestamp == nil })
 }
 
-// left asks the API server for what there is of a run.
+// left asks the API server for what there is of a run. A closed run has nothing that counts.
 func (r *Runtime) left(ctx context.Context, s *space, run flink.Run) (remains, error) {
 	o := metav1.ListOptions{LabelSelector: selectRun(run)}
 	ds, err := r.client.AppsV1().Deployments(s.namespace).List(ctx, o)
@@ -129,6 +132,9 @@ func (r *Runtime) left(ctx context.Context, s *space, run flink.Run) (remains, e
 	pods, err := r.client.CoreV1().Pods(s.namespace).List(ctx, o)
 	if err != nil {
 		return remains{}, fmt.Errorf("list its pods: %w", err)
+	}
+	if s.isClosed(run, pointersTo(ds.Items), pointersTo(pods.Items)) {
+		return remains{}, nil
 	}
 	return remains{ds.Items, pods.Items}, nil
 }
@@ -167,7 +173,7 @@ func (r *Runtime) deleteHA(ctx context.Context, s *space, run flink.Run, chosen 
 	slices.SortStableFunc(list.Items, func(a, b corev1.ConfigMap) int { return order(run, &a) - order(run, &b) })
 	for i := range list.Items {
 		cm := &list.Items[i]
-		if !chosen(cm) {
+		if !chosen(cm) || isRevoked(cm) { // that one goes with its pods
 			continue
 		}
 		if err := maps.Delete(ctx, cm.Name, precisely(cm, metav1.DeletePropagationBackground)); err != nil && !over(err) {

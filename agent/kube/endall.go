@@ -149,7 +149,7 @@ func (s *space) living() []*seen {
 	var out []*seen
 	for _, uid := range slices.Sorted(maps.Keys(uids)) {
 		for _, x := range s.seen(uid) {
-			if x.anchor != nil || x.jobManager != nil || x.taskManager != nil || len(x.pods) > 0 {
+			if x.anchor != nil || x.hasProcesses() {
 				out = append(out, x)
 			}
 		}

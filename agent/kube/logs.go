@@ -35,7 +35,7 @@ func (r *Runtime) Logs(_ context.Context, uid string) ([]joblog.Log, error) {
 	logs := r.kept.of(uid)
 	for _, s := range spaces {
 		for _, x := range s.seen(uid) {
-			for _, p := range x.pods {
+			for _, p := range x.leaderFirst() {
 				logs = append(logs, r.logsOf(p, x.pods)...)
 			}
 		}

@@ -32,6 +32,7 @@ type seen struct {
 	jobManager  *appsv1.Deployment
 	taskManager *appsv1.Deployment
 	pods        []*corev1.Pod // oldest first
+	stranded    []*corev1.Pod // not in pods; see setStrandedAside
 	ha          []*corev1.ConfigMap
 }
 
@@ -109,7 +110,7 @@ func (s *space) seen(uid string) []*seen {
 			return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), strings.Compare(a.Name, b.Name))
 		})
 	}
-	return runs
+	return s.setStrandedAside(runs)
 }
 
 // observed puts together what is told of one run.
@@ -122,18 +123,20 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 			return o, err
 		}
 	}
-	taskManagers := 0
+	taskManagers, spares := 0, 0
 	if o.Launch = found.launched(); o.Launch != nil {
 		*o.Launch = s.resized(*o.Launch)
+		spares = int(o.Launch.Spec.Spares())
 		taskManagers = int(o.Launch.Spec.TaskManagers())
 	}
 	if share.Is(x.run.UID) {
 		taskManagers = 0 // as many as its Deployment has now
 	}
-	jms := x.processes(x.jobManager, render.JobManager, 1)
+	jms := x.processes(x.jobManager, render.JobManager, 1+spares)
 	r.lookUp(ctx, x.pods, jms)
-	if len(jms) > 0 {
-		o.JobManager = jms[len(jms)-1]
+	o.JobManager, o.Standbys = x.leaderAndStandbys(jms)
+	for _, p := range x.stranded {
+		o.Stranded = append(o.Stranded, processOf(p))
 	}
 	if o.Entropy = found.entropy; o.JobManager.Exists() {
 		o.Archive = found.archive // the agent has no credentials for it
@@ -141,7 +144,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	if d := x.taskManager; d != nil && taskManagers == 0 && d.Spec.Replicas != nil {
 		taskManagers = int(*d.Spec.Replicas)
 	}
-	o.TaskManagers = x.processes(x.taskManager, render.TaskManager, taskManagers)
+	o.TaskManagers = x.processes(x.taskManager, render.TaskManager, taskManagers+spares)
 	r.lookUp(ctx, x.pods, o.TaskManagers)
 	if o.HA = haOf(x.run, x.ha, found.ha); o.HA != nil {
 		o.HA.Renewed = r.memo.renewed(time.Now(), x.ha...)
@@ -302,7 +305,7 @@ func (s *space) room() flink.Room {
 	}
 	held := map[flink.Run]int64{} // by pods
 	for _, o := range s.pods.GetStore().List() {
-		if p, ok := o.(*corev1.Pod); ok {
+		if p, ok := o.(*corev1.Pod); ok && !s.stranded.has(p) { // its replacement needs room too
 			if run, ok := runOf(p); ok {
 				held[run] += memoryOf(p)
 			}

@@ -34,7 +34,10 @@ func processOf(p *corev1.Pod) flink.Process {
 	s := mainStatus(p)
 	proc := flink.Process{
 		State: flink.ProcessRunning, ID: p.Name, Restarts: int(s.RestartCount), StartedAt: p.CreationTimestamp.Time,
-		Log: logCommand(p),
+		Log: logCommand(p), Node: p.Spec.NodeName,
+	}
+	if nodeLost(p) != "" {
+		proc.NodeLostAt = condition(p, corev1.PodReady).LastTransitionTime.Time
 	}
 	if r := s.State.Running; r != nil {
 		proc.StartedAt = r.StartedAt.Time
@@ -71,6 +74,9 @@ func deletedAt(o metav1.Object) time.Time {
 
 // waiting says why a pod does not work, as far as the pod itself tells.
 func waiting(p *corev1.Pod) (reason, words string) {
+	if words := nodeLost(p); words != "" {
+		return flink.WaitsForNode, words
+	}
 	if p.DeletionTimestamp != nil {
 		on := ""
 		if p.Spec.NodeName != "" {
@@ -80,9 +86,6 @@ func waiting(p *corev1.Pod) (reason, words string) {
 	}
 	if c := condition(p, corev1.PodScheduled); c != nil && c.Status == corev1.ConditionFalse {
 		return "Unschedulable", limited("no node can run it: " + cmp.Or(c.Message, c.Reason))
-	}
-	if words := nodeLost(p); words != "" {
-		return flink.WaitsForNode, words
 	}
 	for i := range p.Status.InitContainerStatuses {
 		s := &p.Status.InitContainerStatuses[i]

@@ -17,13 +17,14 @@ import (
 )
 
 // releaseLeases frees the lease of each JobManager that has ended, until ctx ends. Its successor then need not wait for the
-// lease to expire. Flink records a checkpoint only while the lease names it, so a wrong release would cost a restart, not state.
+// lease to expire. A JobManager that finds another holder stops its job, so a wrong release would cost a restart.
 func (r *Runtime) releaseLeases(ctx context.Context) {
 	for tick := time.Tick(time.Second); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick:
+		case <-r.exited:
 		}
 		for _, place := range r.cfg.Tenants {
 			renewal := cmp.Or(place.Lease.RetryPeriod, config.DefaultLease().RetryPeriod)
@@ -36,8 +37,17 @@ func (r *Runtime) releaseLeases(ctx context.Context) {
 	}
 }
 
-// orphanedLeases are the leases that no container can hold, and that nobody has renewed for a time: the process of a pod that
-// was deleted by force may live on.
+// noteExit has the leases looked at as soon as the end of a JobManager's container is reported.
+func (r *Runtime) noteExit(o metav1.Object) {
+	if pod, ok := o.(*corev1.Pod); ok && isJobManager(pod) && terminated(mainStatus(pod)) != nil {
+		select {
+		case r.exited <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// orphanedLeases are the leases whose holders have ended.
 func (r *Runtime) orphanedLeases(s *space, silence time.Duration) (orphaned []*corev1.ConfigMap) {
 	if s.health() != nil {
 		return nil
@@ -47,21 +57,49 @@ func (r *Runtime) orphanedLeases(s *space, silence time.Duration) (orphaned []*c
 		if !ok {
 			continue
 		}
-		lease := leaseOf(cm)
-		if lease.HolderIdentity == "" || lease.AcquireTime.IsZero() || time.Since(r.memo.renewed(time.Now(), cm)) < silence {
+		run, ours := runOf(cm)
+		if !ours || cm.Name != render.LeaderConfigMap(run) {
 			continue
 		}
-		run, ours := runOf(cm)
 		jobManagers := slices.DeleteFunc(each[*corev1.Pod](s.pods, run.UID), func(pod *corev1.Pod) bool {
 			of, _ := runOf(pod)
-			return of != run || pod.Labels[render.LabelComponent] != render.JobManager
+			return of != run || !isJobManager(pod)
 		})
-		held := slices.ContainsFunc(jobManagers, func(pod *corev1.Pod) bool { return mayHold(pod, lease.AcquireTime) })
-		if ours && len(jobManagers) > 0 && !held {
+		isOverdue := time.Since(r.memo.renewed(time.Now(), cm)) >= silence
+		if isOrphaned(cm, jobManagers, isOverdue) {
 			orphaned = append(orphaned, cm)
 		}
 	}
 	return orphaned
+}
+
+// isOrphaned reports whether the holder of a lease has ended. Without a report of that end, a renewal must be overdue too: the
+// process of a pod that was deleted by force may live on.
+func isOrphaned(cm *corev1.ConfigMap, jobManagers []*corev1.Pod, isOverdue bool) bool {
+	lease, announced := leaseOf(cm), announcedAddress(cm)
+	if lease.HolderIdentity == "" || lease.AcquireTime.IsZero() || isRevoked(cm) {
+		return false
+	}
+	isHeld := false
+	for _, pod := range jobManagers {
+		isAnnounced := hasAddress(pod, announced)
+		if isAnnounced && endedAsHolder(pod, lease) {
+			return true
+		}
+		isStandby := announced.IsValid() && !isAnnounced
+		isHeld = isHeld || !isStandby && mayHold(pod, lease.AcquireTime)
+	}
+	return isOverdue && len(jobManagers) > 0 && !isHeld
+}
+
+// endedAsHolder reports whether a lease was acquired and last renewed within the life of a pod's container that has ended.
+func endedAsHolder(pod *corev1.Pod, lease leaderRecord) bool {
+	end := terminated(mainStatus(pod))
+	if end == nil {
+		return false
+	}
+	endedBy := end.FinishedAt.Add(time.Second) // Kubernetes drops the fraction
+	return !lease.AcquireTime.Before(end.StartedAt.Time) && lease.AcquireTime.Before(end.FinishedAt.Time) && lease.RenewTime.Before(endedBy)
 }
 
 // mayHold reports whether a JobManager's pod may run the process that acquired a lease at a time. That includes a process

@@ -36,6 +36,7 @@ type space struct {
 	pods        *watched
 	quotas      *watched
 	remembered  *remembered
+	stranded    strandedPods
 }
 
 func (s *space) all() []*watched {
@@ -92,6 +93,9 @@ func newSpace(client kubernetes.Interface, namespace string, changed func(before
 	}
 	if _, err := s.ha.AddEventHandler(s.remembered.handler()); err != nil {
 		return nil, fmt.Errorf("watch %s: %w", s.ha.what, err)
+	}
+	if _, err := s.pods.AddEventHandler(s.stranded.handler()); err != nil {
+		return nil, fmt.Errorf("watch %s: %w", s.pods.what, err)
 	}
 	return s, nil
 }
@@ -236,10 +240,13 @@ func withoutJars(o any) (any, error) {
 	return withoutManagers(o)
 }
 
-// keysAlone leaves of Flink's ConfigMaps the names of what they hold, and whether Flink wrote it.
+// keysAlone leaves of Flink's ConfigMaps the names of what they hold, whether Flink wrote it, and who leads.
 func keysAlone(o any) (any, error) {
 	if cm, ok := o.(*corev1.ConfigMap); ok {
 		for k, v := range cm.Data {
+			if k == leaderKey {
+				continue
+			}
 			if cm.Data[k] = ""; strings.HasPrefix(v, handle) {
 				cm.Data[k] = handle
 			}
@@ -322,6 +329,7 @@ func (r *Runtime) Run(ctx context.Context, wake func(uid string)) error {
 func (r *Runtime) changed(before, now metav1.Object) {
 	defer r.bell.ring()
 	r.noteDeletion(before, now)
+	r.noteExit(now)
 	if cm, ok := now.(*corev1.ConfigMap); ok && cm.Labels[labelType] == haType {
 		r.memo.renewed(time.Now(), cm)
 	}
@@ -346,5 +354,5 @@ func matters(before, now metav1.Object) bool {
 	if !okA || !okB || b.Labels[labelType] != haType {
 		return true
 	}
-	return hasGraph(a) != hasGraph(b) || (damage(a) == "") != (damage(b) == "")
+	return hasGraph(a) != hasGraph(b) || (damage(a) == "") != (damage(b) == "") || a.Data[leaderKey] != b.Data[leaderKey]
 }

@@ -186,8 +186,11 @@ func (g *Guard) Observed(ctx context.Context, o flink.Order, seen flink.Observed
 		r := &seen.Runs[i]
 		m := g.masking(ctx, o.UID, *r)
 		r.JobManager, r.TaskManagers = m.process(r.JobManager, g.lookup != nil), slices.Clone(r.TaskManagers)
-		for i, p := range r.TaskManagers {
-			r.TaskManagers[i] = m.process(p, g.lookup != nil)
+		r.Standbys, r.Stranded = slices.Clone(r.Standbys), slices.Clone(r.Stranded)
+		for _, processes := range [][]flink.Process{r.TaskManagers, r.Standbys, r.Stranded} {
+			for i, p := range processes {
+				processes[i] = m.process(p, g.lookup != nil)
+			}
 		}
 		r.REST = m.rest(r.REST)
 	}

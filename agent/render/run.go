@@ -93,10 +93,10 @@ func (r *rendering) objects() (Objects, error) {
 	if !r.ha {
 		o.RPC = r.rpcService()
 	}
-	if o.JobManager, err = r.deployment(r.names.jobManager(), JobManager, 1, r.jobManagerPod(), r.place.JobManager); err != nil {
+	if o.JobManager, err = r.deployment(r.names.jobManager(), JobManager, 1+r.launch.Spec.Spares(), r.jobManagerPod(), r.place.JobManager); err != nil {
 		return Objects{}, err
 	}
-	workers := r.launch.Spec.TaskManagers()
+	workers := r.launch.Spec.TaskManagers() + r.launch.Spec.Spares()
 	if o.TaskManager, err = r.deployment(r.names.taskManager(), TaskManager, workers, r.taskManagerPod(), r.place.TaskManager); err != nil {
 		return Objects{}, err
 	}
@@ -167,8 +167,7 @@ func (r *rendering) meta(name, component string) metav1.ObjectMeta {
 // from it: how long a start may take is the planner's to say.
 const deadline = 3600
 
-// deployment keeps pods of one component. Recreate, since two JobManagers of one
-// run are one too many, and a surge of TaskManagers more than was declared.
+// deployment keeps pods of one component. Recreate, since a surge would take more than was declared.
 func (r *rendering) deployment(name, component string, replicas int32, pod corev1.PodSpec, more corev1.PodTemplateSpec) (*appsv1.Deployment, error) {
 	template := corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{Labels: labels(r.launch, r.place.Cluster, component), Annotations: r.annotations()},
@@ -178,6 +177,8 @@ func (r *rendering) deployment(name, component string, replicas int32, pod corev
 		return nil, err
 	}
 	r.enablePlugins(&template.Spec)
+	r.tolerateLostNodes(&template.Spec, component)
+	r.spreadOverNodes(&template.Spec, component)
 	return &appsv1.Deployment{
 		TypeMeta: typeMeta("apps/v1", "Deployment"), ObjectMeta: r.meta(name, component),
 		Spec: appsv1.DeploymentSpec{

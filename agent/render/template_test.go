@@ -33,7 +33,7 @@ func TestAJobAddsToItsPodsAndTheOwnerOfTheClusterWins(t *testing.T) {
 		if broken := unrestricted(pod); len(broken) > 0 {
 			t.Errorf("%s is not restricted: %v", component, broken)
 		}
-		if pod.Labels["team"] != "web" || pod.Spec.NodeSelector["disk"] != "ssd" || pod.Spec.NodeSelector["pool"] != "streams" || len(pod.Spec.Tolerations) != 2 {
+		if pod.Labels["team"] != "web" || pod.Spec.NodeSelector["disk"] != "ssd" || pod.Spec.NodeSelector["pool"] != "streams" || len(pod.Spec.Tolerations) != 4 {
 			t.Errorf("%s: labels %v, nodes %v, tolerations %v", component, pod.Labels, pod.Spec.NodeSelector, pod.Spec.Tolerations)
 		}
 		var names []string

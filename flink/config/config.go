@@ -164,7 +164,7 @@ func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts m
 	var s settings
 	defaults(&s, spec, n, parts)
 	if place.Kubernetes != nil {
-		place.Kubernetes.defaults(&s, dirs)
+		place.Kubernetes.defaults(&s, spec, dirs)
 	}
 	unbound(&s, place.Settings, spec.FlinkConfiguration)
 	free(&s, n, place.Settings)
@@ -172,7 +172,7 @@ func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts m
 	if k := place.Kubernetes; k != nil {
 		k.addresses(&s)
 		fixed(&s, spec, place)
-		k.highAvailability(&s, dirs)
+		k.highAvailability(&s, spec, dirs)
 		k.connections(&s)
 	} else {
 		hostAddresses(&s, place)

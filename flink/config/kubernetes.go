@@ -52,6 +52,9 @@ func DefaultLease() Lease {
 	return Lease{Duration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second}
 }
 
+// standbyRetryPeriod is how often a second JobManager looks whether the lease is free, and the leader renews it.
+const standbyRetryPeriod = 500 * time.Millisecond
+
 // withDefaults fills in what is left open.
 func (l Lease) withDefaults() Lease {
 	d := DefaultLease()
@@ -77,6 +80,8 @@ func (k *Kubernetes) check(spec flink.Spec, root string) error {
 	switch {
 	case root == "" && spec.Stateful():
 		return errors.New("spec.stateStorage.root is empty, and this cluster has no default: name where state goes, such as s3://bucket/prefix, or set spec.upgradeMode to stateless")
+	case spec.Standby && !k.HA:
+		return errors.New("spec.standby: true needs state storage, where the second JobManager finds the job: set spec.stateStorage.root, or remove spec.standby")
 	case k.HA && root == "":
 		return errors.New("spec.stateStorage.root is empty: high availability keeps its data there")
 	case k.HA && (k.ClusterID == "" || k.Namespace == ""):
@@ -100,7 +105,11 @@ var s3Credentials = []string{
 }
 
 // defaults are settings of a Kubernetes place that a spec may change.
-func (k *Kubernetes) defaults(s *settings, dirs Directories) {
+func (k *Kubernetes) defaults(s *settings, spec flink.Spec, dirs Directories) {
+	if spec.Standby {
+		// A process that has ended is noticed after two heartbeats. Without a spare, its restart takes longer anyway.
+		s.set("heartbeat.interval", "500")
+	}
 	// A TaskManager that asks a JobManager which does not lead yet would look
 	// again after thirty seconds, all of it outage.
 	s.set("cluster.registration.refused-registration-delay", "1 s")
@@ -140,7 +149,7 @@ func (k *Kubernetes) addresses(s *settings) {
 	s.set("metrics.internal.query-service.port", strconv.Itoa(PortQuery))
 }
 
-func (k *Kubernetes) highAvailability(s *settings, dirs Directories) {
+func (k *Kubernetes) highAvailability(s *settings, spec flink.Spec, dirs Directories) {
 	if !k.HA {
 		s.set("high-availability.type", "NONE")
 		return
@@ -152,6 +161,9 @@ func (k *Kubernetes) highAvailability(s *settings, dirs Directories) {
 	s.set("high-availability.storageDir", dirs.HA)
 	s.set("high-availability.jobmanager.port", strconv.Itoa(PortJobManagerRPC))
 	l := k.Lease.withDefaults()
+	if spec.Standby {
+		l.RetryPeriod = min(l.RetryPeriod, standbyRetryPeriod)
+	}
 	s.set("high-availability.kubernetes.leader-election.lease-duration", millis(l.Duration))
 	s.set("high-availability.kubernetes.leader-election.renew-deadline", millis(l.RenewDeadline))
 	s.set("high-availability.kubernetes.leader-election.retry-period", millis(l.RetryPeriod))

@@ -132,6 +132,7 @@ func (s *Service) withinQuota(t *store.Txn, have store.Job, want flink.Job) erro
 	grown := ""
 	if fixed := (flink.Spec{
 		Parallelism: want.Spec.Parallelism, JobManager: want.Spec.JobManager, TaskManager: want.Spec.TaskManager, ShareWith: want.Spec.ShareWith,
+		Standby: want.Spec.Standby,
 	}); fixed.QuotaMemory(nil) < needs {
 		grown = " at the limits of its autoscaling and healing rules"
 	}

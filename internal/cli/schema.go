@@ -127,6 +127,7 @@ func rules() map[string]manifest.Rule {
 		"Failover.after":                {Default: "2m", Range: "20s to 1h"},
 		"JobSpec.logLevels":             {Values: flink.LogLevels()},
 		"JobSpec.allowNonRestoredState": {Default: "false"},
+		"JobSpec.standby":               {Default: "false"},
 		"JobSpec.allowMajorUpgrade":     {Default: "false"},
 
 		"StateChange.id":    {Required: true},

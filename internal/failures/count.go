@@ -105,7 +105,7 @@ func (c *runCounter) countProcessEnds(observed flink.RunObserved, onlyNote bool)
 		return
 	}
 	ends := map[string]int{}
-	for i, p := range append([]flink.Process{observed.JobManager}, observed.TaskManagers...) {
+	for i, p := range append(observed.JobManagers(), observed.TaskManagers...) {
 		before := c.counted.ProcessEnds[p.ID]
 		now := max(before, endsOf(p))
 		if now > 0 {
@@ -115,7 +115,7 @@ func (c *runCounter) countProcessEnds(observed flink.RunObserved, onlyNote bool)
 			continue
 		}
 		g := ofProcess(p)
-		if g.Count = int64(now - before); i > 0 {
+		if g.Count = int64(now - before); i > len(observed.Standbys) {
 			g.Origin, g.ProcessID = flink.InTaskManager, p.ID
 		}
 		c.count(g)

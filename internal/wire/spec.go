@@ -34,6 +34,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		Settle:   s.Settle,
 		Rescale:  s.Rescale,
 
+		Standby:     s.Standby,
 		ShareWith:   s.ShareWith,
 		Connectors:  slices.Clone(s.Connectors),
 		PodTemplate: objectToProto(s.PodTemplate),
@@ -106,6 +107,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		AllowMajorUpgrade:     p.GetAllowMajorUpgrade(),
 		Check:                 p.GetCheck(),
 
+		Standby:     p.GetStandby(),
 		ShareWith:   p.GetShareWith(),
 		Connectors:  list(p.GetConnectors()),
 		PodTemplate: objectFromProto(p.GetPodTemplate()),

@@ -86,6 +86,9 @@ func (g *Ring) dialTLS(ctx context.Context, dial Dial, network, addr string) (ne
 	if err != nil {
 		return nil, fmt.Errorf("call a run's REST: %w", err)
 	}
+	if name, ok := ctx.Value(hostKey{}).(string); ok {
+		host = name
+	}
 	label, _, _ := strings.Cut(host, ".")
 	name, ok := strings.CutSuffix(label, "-rest")
 	if !ok {

@@ -568,6 +568,15 @@ spec:
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
       terminationGracePeriodSeconds: 60
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 0
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
       volumes:
       - configMap:
           defaultMode: 292
@@ -859,6 +868,15 @@ spec:
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
       terminationGracePeriodSeconds: 60
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 0
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
       volumes:
       - configMap:
           defaultMode: 292

@@ -445,6 +445,7 @@ type JobSpec struct {
 	xxx_hidden_Check                 string                 `protobuf:"bytes,34,opt,name=check"`
 	xxx_hidden_Rescale               string                 `protobuf:"bytes,40,opt,name=rescale"`
 	xxx_hidden_Connectors            []string               `protobuf:"bytes,35,rep,name=connectors"`
+	xxx_hidden_Standby               bool                   `protobuf:"varint,39,opt,name=standby"`
 	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
 	xxx_hidden_StateChange           *StateChange           `protobuf:"bytes,37,opt,name=state_change,json=stateChange"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
@@ -734,6 +735,13 @@ func (x *JobSpec) GetConnectors() []string {
 	return nil
 }
 
+func (x *JobSpec) GetStandby() bool {
+	if x != nil {
+		return x.xxx_hidden_Standby
+	}
+	return false
+}
+
 func (x *JobSpec) GetFailover() *Failover {
 	if x != nil {
 		return x.xxx_hidden_Failover
@@ -830,7 +838,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 38)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 39)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -891,6 +899,10 @@ func (x *JobSpec) SetRescale(v string) {
 
 func (x *JobSpec) SetConnectors(v []string) {
 	x.xxx_hidden_Connectors = v
+}
+
+func (x *JobSpec) SetStandby(v bool) {
+	x.xxx_hidden_Standby = v
 }
 
 func (x *JobSpec) SetFailover(v *Failover) {
@@ -1134,6 +1146,9 @@ type JobSpec_builder struct {
 	// Connectors, formats and drivers for the program, such as kafka, jdbc, postgres-cdc or paimon. The job gets their jars for
 	// its version of Flink from the cluster's Maven repository.
 	Connectors []string
+	// Keeps a second JobManager and a spare TaskManager on other nodes, so that a crash or a dead node costs seconds. It needs
+	// state storage and a Flink of the job's own. It has no effect on a host.
+	Standby bool
 	// What happens when the job's cluster is lost.
 	Failover *Failover
 	// Allows one change that was refused because of the job's state. The refusal shows what to write here.
@@ -1165,7 +1180,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 38)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 39)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1183,6 +1198,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_Rescale = b.Rescale
 	x.xxx_hidden_Connectors = b.Connectors
+	x.xxx_hidden_Standby = b.Standby
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_StateChange = b.StateChange
 	return m0
@@ -8456,7 +8472,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd4\x0e\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xee\x0e\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -8501,7 +8517,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\arescale\x18( \x01(\tR\arescale\x12\x1e\n" +
 	"\n" +
 	"connectors\x18# \x03(\tR\n" +
-	"connectors\x129\n" +
+	"connectors\x12\x18\n" +
+	"\astandby\x18' \x01(\bR\astandby\x129\n" +
 	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x12C\n" +
 	"\fstate_change\x18% \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
