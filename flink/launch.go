@@ -34,12 +34,14 @@ type Program struct {
 	StateChange StateChange
 	AllowLoss   bool
 	Inputs      string // see Spec.ProgramInputs
+	KeyGroups   int32  // see Spec.KeyGroups
 }
 
 // ProgramOf is the program of a spec.
 func ProgramOf(s Spec) Program {
 	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
 	p.StateChange, p.AllowLoss, p.Inputs = s.StateChange, s.AllowNonRestoredState, s.ProgramInputs()
+	p.KeyGroups = s.KeyGroups()
 	if s.SQL != "" {
 		p.Args = []string{readScript(s.SQL).Argument()}
 	}
@@ -83,6 +85,8 @@ type RESTQuery struct {
 	Shared    bool   // the JobManager has other jobs too: what it says of a main() may be about theirs
 	Replaced  bool   // the run has a successor, whose start must not wait for questions about main()
 	Archive   string // where to look how the job ended if its JobManager does not have it, see RunObserved; empty: nowhere
+
+	Position PositionQuery
 }
 
 // RefusalKind is why an act cannot be done, as far as decisions differ.

@@ -44,6 +44,14 @@ type Room struct {
 	Limit       string // what sets MemoryTotal, for people: "resource quota jobs of namespace team-a"; empty: the agent's capacity.memory
 	Place       string // where runs of this job are made: the namespace of its tenant; empty: a host, which has one place alone
 	Gives       string // short fingerprint of what a run that is made now gets from this place: images, state root, settings; empty: not known
+
+	Pods PodRoom
+}
+
+// PodRoom is what a place has left of all but memory, such as CPU and the number of pods. Zero: no such limit is known.
+type PodRoom struct {
+	Limit        string // the tightest, for people: "requests.cpu of resource quota jobs"
+	TaskManagers int32  // how many more of the job's present TaskManagers fit
 }
 
 // Free is how many bytes more can be declared; unlimited room has a lot.
@@ -254,6 +262,7 @@ type JobObserved struct {
 	CommitsTold bool
 	Fence       Fence      // asked for alone; zero: not asked, or not answered
 	IdleState   *IdleState // nil: not asked
+	Position    Position   // in Latest; zero: not asked, or not answered
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

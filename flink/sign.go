@@ -19,6 +19,10 @@ type Sign struct {
 	Up     time.Time `json:",omitzero"` // when all tasks were first seen to run after it
 	Done   int32     `json:",omitzero"` // the most tasks that a batch job has had finished
 
+	// Of those that can stop the job.
+	Position Position `json:",omitzero"` // the newest that was read
+	Unproven bool     `json:",omitzero"` // a checkpoint has completed since First, and it is not known whether the sources advanced
+
 	// Of a user's rule only.
 	Row    int    `json:",omitzero"` // failures after the last completed checkpoint
 	Due    bool   `json:",omitzero"` // the condition was true at the newest failure

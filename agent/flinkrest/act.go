@@ -42,6 +42,9 @@ func bodyOf(class string, p flink.Program) programBody {
 		b.jar, b.Settings, p.Args = p.Seat.Jar, p.Seat.Settings, p.Seat.Args(p.Args)
 	}
 	b.Args, b.Settings = append([]string{p.EntryClass}, p.Args...), withConsent(b.Settings, p)
+	if p.KeyGroups > 0 {
+		b.Settings[keyKeyGroups] = fmt.Sprint(p.KeyGroups)
+	}
 	if p.Edit && p.EntryClass == flink.SQLRunner {
 		b.Settings[keyEdit] = "true"
 	}
@@ -125,6 +128,9 @@ func (c *Client) canDownload(ctx context.Context, endpoint string, p flink.Progr
 
 // keyEdit is the option by which the SQL runner learns of flink.Program.Edit. An older one ignores it.
 const keyEdit = "waterwheel.check-of-edit"
+
+// keyKeyGroups is the option by which the launcher learns of flink.Program.KeyGroups.
+const keyKeyGroups = "waterwheel.key-groups"
 
 // warmUpLimit is above the time after which WarmUp.java gives up.
 const warmUpLimit = 20 * time.Second

@@ -168,6 +168,7 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 	if q.IdleState && job.State == flink.JobRunning && job.Latest.Path != "" {
 		c.idleState(ctx, endpoint, job)
 	}
+	c.position(ctx, endpoint, q.Position, job)
 	return cmp.Or(errs[:]...)
 }
 

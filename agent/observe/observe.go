@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/heal"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/share"
 )
@@ -58,6 +59,9 @@ func (o *Observer) Observe(ctx context.Context, order flink.Order, m plan.Memory
 		ask := flink.RESTQuery{JobID: run.JobID(), TriggerID: q.Triggers[run], Retention: run == q.Retention, State: run == q.State, Commits: run == q.Commits, Shared: runs[i].Shared != nil}
 		ask.Fence, ask.Canceler, ask.IdleState = run == q.Fence, run == q.Canceler, run == q.IdleState
 		ask.Replaced = m.Previous != nil && m.Previous.Run == run
+		if c := m.Current; c != nil && c.Run == run {
+			ask.Position = heal.AskPosition(m.Tuning.Signs, c.Spec)
+		}
 		if alive := runs[i].JobManager.Exists(); q.WantsEnd(run) && (!alive || q.Had && !bringsBack(runs[i])) {
 			ask.Archive = runs[i].Archive
 		}

@@ -19,6 +19,8 @@ type Case struct {
 	Most      int64               // bytes that a TaskManager may get at most: flink.Spec.MostMemory of the user's own spec
 	Retried   bool                // the job was stopped, and has not worked since
 	Now       time.Time
+
+	NoCheckpoints bool // the job takes none, or may pause them for long
 }
 
 // Remedy is what to do about a job that fails. Zero: nothing, Flink restarts the job by itself.

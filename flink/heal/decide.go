@@ -82,6 +82,9 @@ func (c Case) cured(r rule, s flink.Sign) bool {
 
 // remedy is what the rule does about a sign.
 func (r rule) remedy(c Case, s flink.Sign) Remedy {
+	if r.stopsWithoutProgress() && (s.Unproven || c.NoCheckpoints && !s.Position.Complete) {
+		r = r.withoutClaim()
+	}
 	m := Remedy{Rule: r.id, Symptom: r.symptom, Evidence: r.evidence(s), ProvenBy: r.proof}
 	switch {
 	case s.Broken != "":
@@ -174,7 +177,9 @@ func (r rule) evidence(s flink.Sign) string {
 		}
 	}
 	row := ""
-	if r.inRow {
+	if r.unproven {
+		row = ", progress between them is not known"
+	} else if r.inRow {
 		row = ", no progress between them"
 	}
 	return fmt.Sprintf("%d failures%s within %s%s; the newest: %s", s.Count, where, s.Last.Sub(s.First).Round(time.Second), row, s.Said)

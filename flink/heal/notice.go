@@ -25,7 +25,11 @@ func Notice(had []flink.Sign, run flink.RunObserved, users []flink.HealingRule, 
 		if over(s, run, now) {
 			continue
 		}
-		if ruleFor(s.ID, s.Source).inRow {
+		r := ruleFor(s.ID, s.Source)
+		if r.stopsWithoutProgress() {
+			s = notePosition(s, run.REST.Job)
+		}
+		if r.inRow {
 			s = noteProgress(s, run.REST.Job, now)
 		}
 		signs = append(signs, s)
@@ -68,7 +72,7 @@ func Forgive(signs []flink.Sign) []flink.Sign {
 // excuse ends the counts that lead to a stop: during an outage, clients also fail in ways that do not name the network.
 func excuse(signs []flink.Sign) {
 	for i, s := range signs {
-		if r := ruleFor(s.ID, s.Source); r.inRow && r.stop != "" {
+		if ruleFor(s.ID, s.Source).stopsWithoutProgress() {
 			signs[i].Count = 0
 		}
 	}
@@ -133,7 +137,7 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 	s, r := &signs[i], ruleFor(f.id, f.source)
 	if r.inRow {
 		digest := int64(crc32.ChecksumIEEE([]byte(f.class + f.message)))
-		if digest != s.Digest && saved(*s, run.REST.Job) >= movedOnAfter {
+		if digest != s.Digest && !knowsPosition(*s, run.REST.Job) && saved(*s, run.REST.Job) >= movedOnAfter {
 			s.Count = 0
 		}
 		if digest == s.Digest && strings.HasSuffix(s.Said, f.said) {
@@ -142,7 +146,7 @@ func count(signs []flink.Sign, f failed, run flink.RunObserved, ignored bool) []
 		s.Digest, s.Up = digest, time.Time{}
 	}
 	if s.Count == 0 || f.at.Sub(s.Last) > r.within {
-		s.Count, s.First = 0, f.at
+		s.Count, s.First, s.Unproven = 0, f.at, false
 	}
 	s.Count++
 	if ignored {

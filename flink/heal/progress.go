@@ -6,8 +6,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// A checkpoint can complete between a restart and the record that the job fails at, so one alone is no progress. It counts once
-// it saves so much work.
+// A checkpoint can complete between a restart and the record that the job fails at, so one alone is no progress. Where the
+// position of the sources is not known, it counts once it saves so much work.
 const (
 	progressAfter = 10 * time.Second
 	movedOnAfter  = 4 * time.Second // if the next failure has another text, which may name a later record
@@ -17,7 +17,7 @@ const (
 func noteProgress(s flink.Sign, j *flink.JobObserved, now time.Time) flink.Sign {
 	switch {
 	case j == nil || s.Count == 0:
-	case ended(j), saved(s, j) >= progressAfter:
+	case ended(j), saved(s, j) >= idleAfter, saved(s, j) >= progressAfter && !knowsPosition(s, j):
 		s.Count = 0
 	case j.AllRunning() && (s.Up.IsZero() || s.Up.Before(j.StartTime)):
 		s.Up = now

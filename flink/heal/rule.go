@@ -19,6 +19,8 @@ type rule struct {
 	lasts  time.Duration // and at least this long from the first to the last
 	inRow  bool          // progress or a network error ends the count
 
+	unproven bool // it is not known whether the job made progress
+
 	hiddenBy []string // signs of what the failure may only follow from: no change while there is a recent one
 	cures    []cure   // weakest first
 	proof    time.Duration

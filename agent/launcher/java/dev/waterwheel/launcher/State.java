@@ -3,6 +3,8 @@ package dev.waterwheel.launcher;
 import java.io.DataInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
@@ -12,6 +14,8 @@ import org.apache.flink.runtime.state.filesystem.AbstractFsCheckpointStorageAcce
 /** Reads the metadata of a snapshot. */
 final class State {
     private static final int TRIES = 3;
+
+    private static volatile Map.Entry<String, Map<String, Integer>> lastRead = Map.entry("", Map.of());
 
     private State() {}
 
@@ -47,8 +51,22 @@ final class State {
     static CheckpointMetadata readExactly(String snapshot, ClassLoader classes) throws IOException {
         CompletedCheckpointStorageLocation location = AbstractFsCheckpointStorageAccess.resolveCheckpointPointer(snapshot);
         try (DataInputStream in = new DataInputStream(location.getMetadataHandle().openInputStream())) {
-            return Checkpoints.loadCheckpointMetadata(in, classes, snapshot);
+            CheckpointMetadata metadata = Checkpoints.loadCheckpointMetadata(in, classes, snapshot);
+            lastRead = Map.entry(snapshot, maxParallelismsIn(metadata));
+            return metadata;
         }
+    }
+
+    /** By the ids of operators. A start has mostly read its snapshot just before, and the job is down meanwhile. */
+    static Map<String, Integer> maxParallelisms(String snapshot, ClassLoader classes) throws IOException {
+        Map.Entry<String, Map<String, Integer>> last = lastRead;
+        return last.getKey().equals(snapshot) ? last.getValue() : maxParallelismsIn(readExactly(snapshot, classes));
+    }
+
+    private static Map<String, Integer> maxParallelismsIn(CheckpointMetadata metadata) {
+        Map<String, Integer> all = new HashMap<>();
+        metadata.getOperatorStates().forEach(state -> all.put(state.getOperatorID().toHexString(), state.getMaxParallelism()));
+        return all;
     }
 
     private static String newestBeside(Path checkpoint) throws IOException {

@@ -18,6 +18,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
     }
 
     CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
+        KeyGroups.choose(pipeline, config, classes);
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         KafkaSinks.wrap(pipeline, config);
         IcebergCommitters.wrap(pipeline, config, classes);
