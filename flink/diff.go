@@ -71,6 +71,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.autoscale.parallelism.max", before.Autoscale.MaxParallelism, after.Autoscale.MaxParallelism)
 	add(&d, "spec.autoscale.memory.max", before.Autoscale.MaxMemory, after.Autoscale.MaxMemory)
 	add(&d, "spec.autoscale.maxLag", before.Autoscale.MaxLag, after.Autoscale.MaxLag)
+	add(&d, "spec.autoscale.scaleDownAfter", before.Autoscale.ScaleDownAfter, after.Autoscale.ScaleDownAfter)
 	add(&d, "spec.healing.mode", before.Healing.Mode, after.Healing.Mode)
 	return append(d, diffRules(before.Healing.Rules, after.Healing.Rules)...)
 }

@@ -39,8 +39,9 @@ func TestOneRunDoesForSpecsThatDifferInWhatSteersAlone(t *testing.T) {
 	steering := []string{
 		"Spec.Cluster", "Spec.State", "Spec.UpgradeMode", "Spec.Switch", "Spec.StartFrom.Snapshot", "Spec.AllowNonRestoredState", "Spec.AllowMajorUpgrade", "Spec.Rollback", "Spec.Settle", "Spec.Snapshots.Every", "Spec.Snapshots.Keep", "Spec.Slots",
 		"Spec.StateChange.ID", "Spec.StateChange.State", "Spec.Placement.Selector", "Spec.Placement.Prefer", "Spec.Placement.Spread", "Spec.Priority", "Spec.Check", "Spec.Failover.Mode", "Spec.Failover.After",
-		"Spec.Autoscale.Mode", "Spec.Autoscale.MinParallelism", "Spec.Autoscale.MaxParallelism", "Spec.Autoscale.MaxMemory", "Spec.Autoscale.MaxLag", "Spec.Healing.Mode", "Spec.Healing.Rules",
 		"Spec.Rescale",
+		"Spec.Autoscale.Mode", "Spec.Autoscale.MinParallelism", "Spec.Autoscale.MaxParallelism", "Spec.Autoscale.MaxMemory", "Spec.Autoscale.MaxLag", "Spec.Autoscale.ScaleDownAfter",
+		"Spec.Healing.Mode", "Spec.Healing.Rules",
 	}
 	var s flink.Spec
 	v := reflect.ValueOf(&s).Elem()

@@ -22,6 +22,7 @@ type Autoscale struct {
 	MaxParallelism int32  `json:",omitzero"` // 0: the parallelism stays
 	MaxMemory      string `json:",omitzero"` // of a TaskManager; empty: see Spec.MostMemory
 	MaxLag         string `json:",omitzero"` // how old the oldest unread record may get; empty: DefaultMaxLag
+	ScaleDownAfter string `json:",omitzero"` // for how long the job must have needed fewer tasks; empty: DefaultScaleDownAfter
 }
 
 // DefaultMaxLag is how far an autoscaled job may fall behind its sources unless its spec says otherwise.
@@ -232,6 +233,9 @@ func (f *faults) tuning(s Spec) {
 	if a.MaxLag != "" {
 		f.duration("spec.autoscale.maxLag", a.MaxLag, minMaxLag, maxMaxLag)
 	}
+	if a.ScaleDownAfter != "" {
+		f.duration("spec.autoscale.scaleDownAfter", a.ScaleDownAfter, minScaleDownAfter, maxScaleDownAfter)
+	}
 }
 
 // Bounds of Autoscale.MaxLag: less than an outage takes cannot be kept.
@@ -257,6 +261,7 @@ type Tuning struct {
 	Term      int32      `json:",omitzero"`  // of the order that was seen last
 	Asked     Asked      `json:",omitzero"`  // of the order that was seen last
 	Edited    time.Time  `json:",omitzero"`  // when that changed
+	Needs     Needs      `json:",omitzero"`  // of a job that is scaled
 }
 
 // Asked is what a person asked for last.

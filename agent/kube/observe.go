@@ -55,6 +55,7 @@ func (r *Runtime) Observe(ctx context.Context, uid string) ([]flink.RunObserved,
 		}
 		if s.namespace == own.namespace || own.namespace == "" && len(runs) > 0 {
 			room = s.room()
+			room.Pods = s.podRoom(runs)
 		}
 	}
 	room.Place, room.Gives = own.namespace, own.gives

@@ -1,6 +1,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,6 +16,7 @@ type FlinkJob struct {
 	State       string
 	Running     bool // with all its tasks
 	Parallelism int
+	KeyGroups   int       // the lowest max parallelism of a vertex that can run in parallel
 	Started     time.Time // by this JobManager process
 	Checkpoints int       // completed since then
 	Latest      int64     // number of the newest completed one
@@ -32,8 +34,9 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 		State    string
 		Start    int64 `json:"start-time"`
 		Vertices []struct {
-			Parallelism int
-			Tasks       map[string]int
+			Parallelism    int
+			MaxParallelism int
+			Tasks          map[string]int
 		}
 	}
 	var checkpoints struct {
@@ -60,6 +63,9 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 	}
 	for _, v := range job.Vertices {
 		f.Parallelism = max(f.Parallelism, v.Parallelism)
+		if v.MaxParallelism > 1 {
+			f.KeyGroups = min(cmp.Or(f.KeyGroups, v.MaxParallelism), v.MaxParallelism)
+		}
 		f.Running = f.Running && v.Tasks["RUNNING"]+v.Tasks["FINISHED"] == v.Parallelism
 	}
 	return f, err

@@ -33,7 +33,7 @@ func testScaling(t *testing.T, partitioned bool) {
 	env := setup(t)
 	steps := fmt.Sprintf("%.0fs:%d,%.0fs:%d", calmFor.Seconds(), highRate, (calmFor + highFor).Seconds(), calmRate)
 	job := troubleJob(t, env, "--rate", fmt.Sprint(calmRate), "--step", steps, "--cost", "2ms", "--work", "sleep")
-	job.Spec.Settle, job.Spec.Extra = "", "  autoscale: {parallelism: {max: 6}, maxLag: 30s}"
+	job.Spec.Settle, job.Spec.Extra = "", "  autoscale: {parallelism: {max: 6}, maxLag: 30s, scaleDownAfter: 5m}"
 	job.Start(t)
 	if partitioned {
 		env.Partition(t, job.Spec.Cluster)

@@ -111,6 +111,9 @@ var verbs = map[string]func(s *script, rest string) error{
 	"try":   (*script).try,
 	"tune":  (*script).tune,
 
+	"plan-down": (*script).planDown,
+	"pods-left": (*script).podsLeft,
+
 	"hopeless": (*script).hopeless,
 	"fallback": (*script).fallback,
 	"stand-by": func(s *script, rest string) error { // for a job that has so far run in another cluster

@@ -17,7 +17,7 @@ func (w *world) observe() flink.Observed {
 		return flink.Observed{At: w.now, Blind: w.fault.blind, Hold: w.hold}
 	}
 	q := plan.Ask(w.order, w.mem)
-	ob := flink.Observed{At: w.now.Add(-w.fault.late), Room: flink.Room{MemoryTotal: w.total, MemoryUsed: w.used(flink.Run{}), Limit: w.limit, Gives: w.gives, Place: w.place}, Hold: w.hold}
+	ob := flink.Observed{At: w.now.Add(-w.fault.late), Room: flink.Room{MemoryTotal: w.total, MemoryUsed: w.used(flink.Run{}), Limit: w.limit, Gives: w.gives, Place: w.place, Pods: w.podRoom}, Hold: w.hold}
 	for _, r := range w.runs {
 		if r.place != w.place || r.kube != nil && r.kube.nothing() {
 			continue

@@ -173,6 +173,7 @@ var editing = []step{
 	waitAfterFailures,
 	refuseTooLarge,
 	switchColdForRoom,
+	switchColdForPods,
 	startBeside,
 }
 

@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"fmt"
 	"strings"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -19,4 +21,26 @@ func settings(spec, before flink.Spec) string {
 		all = append(all, strings.TrimPrefix(c.Field, "spec.")+" "+or(c.After, "unset"))
 	}
 	return strings.Join(all, ", ")
+}
+
+// scaleDownWords is a sentence to append that says when the job gets fewer tasks; empty: that is not planned.
+func (p *facts) scaleDownWords(c *RunRecord) string {
+	down := p.m.Tuning.Needs.Down
+	if down.From != c.Spec.Parallelism || !down.At.After(p.now) || p.order.Spec.Autoscale.Does() != flink.TuningOn {
+		return ""
+	}
+	return fmt.Sprintf(scalesDown, down.From, down.To, when(down.At.Add(time.Minute-1).Truncate(time.Minute)))
+}
+
+// switchColdForPods stops the current run first if the next one has more of the same TaskManagers, and a limit other than
+// memory allows them only in its place. The JobManager counts as one more.
+func switchColdForPods(p *pass, c *RunRecord) *Plan {
+	room, has, wants := p.seen.Room.Pods, c.Spec, p.order.Spec
+	added := wants.TaskManagers() - has.TaskManagers()
+	growsAlike := added > 0 && has.JobManager == wants.JobManager && has.TaskManager == wants.TaskManager
+	fitsOnlyAlone := added <= room.TaskManagers && room.TaskManagers <= wants.TaskManagers()
+	if !growsAlike || !fitsOnlyAlone {
+		return nil
+	}
+	return p.coldSwitch(fmt.Sprintf(twoExceedLimit, room.Limit))
 }

@@ -1,7 +1,9 @@
 package plan_test
 
 import (
+	"fmt"
 	"strings"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -21,4 +23,22 @@ func (s *script) tune(rest string) error {
 		t.Overrides = append(t.Overrides, flink.Override{Field: "spec." + field, Spec: s.w.order.Spec.Field("spec." + field), Value: value})
 	}
 	return nil
+}
+
+// planDown has the job autoscaled, and its agent plan fewer tasks: from, to, and after how long.
+func (s *script) planDown(rest string) error {
+	down, after := &s.w.mem.Tuning.Needs.Down, ""
+	if _, err := fmt.Sscan(rest, &down.From, &down.To, &after); err != nil {
+		return err
+	}
+	wait, err := time.ParseDuration(after)
+	down.At, s.w.order.Spec.Autoscale.MaxParallelism = s.w.now.Add(wait), down.From
+	return err
+}
+
+// podsLeft is how many more TaskManagers a quota of CPU takes.
+func (s *script) podsLeft(rest string) error {
+	s.w.podRoom.Limit = "requests.cpu of resource quota jobs"
+	_, err := fmt.Sscan(rest, &s.w.podRoom.TaskManagers)
+	return err
 }

@@ -85,6 +85,7 @@ const (
 	waitsForMemory     = "Waiting for memory: one run needs %s, and of %s of %s only %s is free"
 	editWaitsForMemory = "Waiting for memory for generation %d: it needs %s, and without run %s only %s would be free; run %s keeps running"
 	editNeedsMemory    = "generation %d waits for memory: it needs %s, and only %s would be free"
+	twoExceedLimit     = "two runs do not fit into %s"
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
 	noSecondTry        = "it could not start before, and another try would stop the job first"
 	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or restart the job from a snapshot of Flink %s"
@@ -146,6 +147,7 @@ const (
 const (
 	runningSince         = "Running since %s, %s"
 	continuedFrom        = "it continued from "
+	scalesDown           = ". Unless its load rises, its parallelism goes down from %d to %d at about %s"
 	restartedLately      = ". Flink restarted its tasks %s, the last time at %s"
 	sharesWith           = ". It shares its Flink with "
 	sharesAlone          = ". No other job shares its Flink yet"

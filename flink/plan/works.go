@@ -28,6 +28,7 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 		e.Why += fmt.Sprintf(restartedLately, times(int(j.Restarts)), clock(j.Cause.At))
 		e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)
 	}
+	e.Why += p.scaleDownWords(c)
 	if idle := c.Idle.words(); idle != "" {
 		e.Why += idleState + idleAdvice
 		e.Quote = flink.Quote{Text: strings.TrimSuffix(strings.TrimPrefix(idle, ". "), idleAdvice)}

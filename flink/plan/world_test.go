@@ -28,7 +28,10 @@ type world struct {
 	suffix   string // of each text that others say of the job
 	statuses []flink.Status
 
-	now   time.Time
+	now time.Time
+
+	podRoom flink.PodRoom
+
 	order flink.Order
 	mem   plan.Memory
 	runs  []*run

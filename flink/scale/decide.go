@@ -17,6 +17,9 @@ type Case struct {
 	Most      int32            // highest parallelism that the job's state or program allows; 0: not known
 	Room      int64            // bytes of memory that are free for the job's next run beside the current one
 	Now       time.Time
+
+	Needs flink.Needs   // from Remember
+	Pods  flink.PodRoom // beside the current run
 }
 
 // Advice is what to do. Zero: nothing.
@@ -79,7 +82,7 @@ func look(c Case) facts {
 // keepLimits moves a job into limits that changed after its parallelism was chosen.
 func keepLimits(f facts) Advice {
 	to := min(max(f.tasks, f.limits.low), f.limits.high)
-	if to == f.tasks || f.cost(to) > f.room() {
+	if to == f.tasks || f.cost(to) > f.room() || !f.hasPodsFor(to) {
 		return Advice{}
 	}
 	evidence := fmt.Sprintf("parallelism is %d, and may be %d to %d", f.tasks, f.limits.low, f.limits.high)

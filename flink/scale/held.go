@@ -54,6 +54,9 @@ func (f facts) vainWords() string {
 }
 
 func (f facts) roomWords() string {
-	return fmt.Sprintf("One more task takes a run with %s of memory, which is not free. Add nodes, or move a job to another cluster",
+	if !f.hasPodsFor(f.tasks + f.Spec.TaskManager.Slots) {
+		return fmt.Sprintf("Another TaskManager does not fit into %s. Raise that limit, or move a job to another cluster", f.Pods.Limit)
+	}
+	return fmt.Sprintf("One more task takes a run with %s of memory, which is not free even without the present run. Add nodes, or move a job to another cluster",
 		flink.SizeText(f.cost(f.tasks+1)))
 }

@@ -50,7 +50,9 @@ func (p pace) likeAt(d flink.Decision) bool {
 const firstWait = time.Hour
 
 // avoids reports whether a rule's last change was undone lately.
-func (f facts) avoids(rule string) bool {
+func (f facts) avoids(rule string) bool { return f.Now.Before(f.avoidedUntil(rule)) }
+
+func (f facts) avoidedUntil(rule string) time.Time {
 	const longest = 24 * time.Hour
 	wait := firstWait / 2
 	for _, d := range f.Decisions {
@@ -58,7 +60,7 @@ func (f facts) avoids(rule string) bool {
 			wait = min(2*wait, longest)
 		}
 	}
-	return f.Now.Before(endOf(f.undoneOf(rule)).Add(wait))
+	return endOf(f.undoneOf(rule)).Add(wait)
 }
 
 // undoneOf is the last decision of a rule that was undone.
@@ -107,17 +109,19 @@ func (f facts) with(tasks int32) flink.Spec {
 	return s
 }
 
-// room is how much memory the next run may declare. It starts beside the current run, or takes its place.
+// room is how much memory the next run may declare. If it does not fit beside the current run, it takes its place.
 func (f facts) room() int64 {
-	if f.Spec.Switch == flink.SwitchCold {
-		return min(f.Room, math.MaxInt64/2) + f.Spec.MemoryBytes()
-	}
-	return f.Room
+	return min(f.Room, math.MaxInt64/2) + f.Spec.MemoryBytes()
 }
 
-// fitRoom is the highest parallelism up to so many tasks that there is memory for.
+// hasPodsFor reports whether the limits other than memory allow a run with so many tasks in place of the current one.
+func (f facts) hasPodsFor(tasks int32) bool {
+	return f.Pods.Limit == "" || f.with(tasks).TaskManagers()-f.Spec.TaskManagers() <= f.Pods.TaskManagers
+}
+
+// fitRoom is the highest parallelism up to so many tasks that there is room for.
 func (f facts) fitRoom(tasks int32) int32 {
-	for tasks > 0 && f.cost(tasks) > f.room() {
+	for tasks > 0 && (f.cost(tasks) > f.room() || !f.hasPodsFor(tasks)) {
 		tasks--
 	}
 	return tasks

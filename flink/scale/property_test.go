@@ -86,6 +86,8 @@ func anyCase(t *rapid.T) scale.Case {
 func TestNoDecisionLeavesTheLimits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := anyCase(t)
+		c.Needs = flink.Needs{Through: start.Add(-5 * time.Minute), Measured: time.Hour}
+		c.Needs = scale.Remember(c)
 		got, a := scale.Decide(c), c.Spec.Autoscale
 		if a.Does() == flink.TuningOff && (got.Rule != "" || got.Holds != "") {
 			t.Fatalf("mode is off: %+v", got)
@@ -117,10 +119,7 @@ func TestNoDecisionLeavesTheLimits(t *testing.T) {
 				t.Fatalf("%+v", change)
 			}
 		}
-		room := c.Room
-		if c.Spec.Switch == flink.SwitchCold {
-			room = min(room, 1<<55) + c.Spec.MemoryBytes()
-		}
+		room := min(c.Room, 1<<55) + c.Spec.MemoryBytes()
 		if len(got.Changes) > 0 && next.MemoryBytes() > room {
 			t.Fatalf("it needs %d bytes, and %d are free: %+v", next.MemoryBytes(), room, got)
 		}

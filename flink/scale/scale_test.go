@@ -66,7 +66,10 @@ func undone(rule, before, after string, ago time.Duration) func(*scale.Case) {
 }
 
 func TestWhatIsDecided(t *testing.T) {
-	quiet := func(c *scale.Case) { c.Window = looks(30, func(int) flink.Load { return load(300, 0.2, 0) }) }
+	quiet := func(c *scale.Case) {
+		c.Window = looks(30, func(int) flink.Load { return load(300, 0.2, 0) })
+		c.Needs = flink.Needs{Through: start, Measured: time.Hour, Peaks: []flink.Peak{{Tasks: 2}}}
+	}
 	for name, c := range map[string]struct {
 		edit        func(*scale.Case)
 		more        func(*scale.Case)
@@ -77,7 +80,10 @@ func TestWhatIsDecided(t *testing.T) {
 		"four times the load":                {edit: behind(4000), rule: scale.MoreTasks, value: "18"},
 		"never above the limit":              {edit: behind(9000), rule: scale.MoreTasks, value: "20"},
 		"never above what the state allows":  {edit: behind(9000), more: func(c *scale.Case) { c.Most = 12 }, rule: scale.MoreTasks, value: "12"},
-		"what fits into the cluster":         {edit: behind(9000), more: func(c *scale.Case) { c.Room = 5 << 30 }, rule: scale.MoreTasks, value: "9"},
+		"what fits in place of the run":      {edit: behind(9000), more: func(c *scale.Case) { c.Room = 2 << 30 }, rule: scale.MoreTasks, value: "8"},
+		"what fits into a quota of CPU":      {edit: behind(9000), more: podsLeft(3), rule: scale.MoreTasks, value: "7"},
+		"a full quota of CPU":                {edit: behind(9000), more: podsLeft(0), rule: scale.NoRoom, holds: "requests.cpu"},
+		"fewer tasks in a full cluster":      {edit: quiet, more: func(c *scale.Case) { c.Room = 0 }, rule: scale.FewerTasks, value: "2"},
 		"no room":                            {edit: behind(4000), more: func(c *scale.Case) { c.Room = 0 }, rule: scale.NoRoom, holds: "Add nodes"},
 		"the limit is reached":               {edit: behind(4000), more: func(c *scale.Case) { c.Spec.Autoscale.MaxParallelism = 4 }, rule: scale.AtLimit, holds: "spec.autoscale.parallelism.max"},
 		"more tasks did not help":            {edit: behind(4000), more: undone(scale.MoreTasks, "4", "8", 30*time.Minute), rule: scale.NoGain, holds: "sink or an external service"},
@@ -115,6 +121,10 @@ func TestWhatIsDecided(t *testing.T) {
 			}
 		})
 	}
+}
+
+func podsLeft(taskManagers int32) func(*scale.Case) {
+	return func(c *scale.Case) { c.Pods = flink.PodRoom{Limit: "requests.cpu", TaskManagers: taskManagers} }
 }
 
 // busiestTask has so much of the time of the second vertex's tasks busy on average, and one of them always.

@@ -1,10 +1,13 @@
 package tune
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/heal"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
 // followMove has a job that comes from another cluster run with what was decided there, and one whose record was lost
@@ -78,6 +81,7 @@ func (b *book) followSpec() {
 			b.t.Edited, b.t.Signs, b.t.Hopeless = b.c.Now, heal.Forgive(b.t.Signs), nil
 		}
 		b.t.Asked = asked
+		defer b.forgetCalm()
 	}
 	for _, o := range slices.Clone(b.t.Overrides) {
 		spec := b.c.Order.Spec
@@ -94,6 +98,13 @@ func (b *book) followSpec() {
 		default:
 			b.end(d, flink.Replaced, "the spec was changed to "+orUnset(spec.Field(o.Field)))
 		}
+	}
+}
+
+// forgetCalm has a job wait anew for fewer tasks if an edit changes what runs. Its peaks still count.
+func (b *book) forgetCalm() {
+	if b.run != nil && !flink.SameRun(b.run.Spec, b.spec()) {
+		b.t.Needs.Measured, b.t.Needs.Down = 0, flink.ScaleDown{}
 	}
 }
 
@@ -129,4 +140,18 @@ func (b *book) followPlanner() {
 		return
 	}
 	b.undo(d.ID, "the job did not run with it: "+f.Message)
+}
+
+// roomReturnsIn is how long a quota may take to show the room of a run that has ended.
+const roomReturnsIn = 30 * time.Second
+
+// followRoom takes back a larger run for which the job was stopped, if its room was taken meanwhile.
+func (b *book) followRoom() {
+	d, end := b.trying(), b.run.End
+	if d == nil || d.By != flink.ByAutoscale || b.c.Memory.Said.Situation != plan.NoRoom {
+		return
+	}
+	if end != nil && end.Gone && b.c.Now.Sub(cmp.Or(end.GoneAt, end.At)) >= roomReturnsIn {
+		b.undo(d.ID, "the memory for the next run was not free any more")
+	}
 }

@@ -36,6 +36,8 @@ func Next(c Case) flink.Tuning {
 	b.t.Signs = heal.Notice(b.t.Signs, b.seen, c.Order.HealingRules(), c.Now)
 	b.followPlanner()
 	b.followStop()
+	b.followRoom()
+	b.t.Needs = scale.Remember(b.forScale())
 	b.judge()
 	if !b.decides() {
 		b.stopsOnly()
@@ -103,12 +105,14 @@ func (b *book) forHeal() heal.Case {
 	return heal.Case{
 		Spec: b.spec(), Signs: b.t.Signs, Users: b.c.Order.HealingRules(), Run: b.seen, Decisions: b.t.Decisions, Edited: b.t.Edited,
 		Alike: b.c.Alike, Jobs: b.c.Jobs, Most: b.c.Order.Spec.MostMemory(), Retried: b.t.Hopeless != nil, Now: b.c.Now,
+		NoCheckpoints: b.run.Progress.Every < 0,
 	}
 }
 
 func (b *book) forScale() scale.Case {
 	c := scale.Case{
 		Spec: b.spec(), Window: b.c.Window, Decisions: b.sinceEdit(), Room: b.c.Seen.Room.Free(), Now: b.c.Now,
+		Needs: b.t.Needs, Pods: b.c.Seen.Room.Pods,
 	}
 	c.Spec.Slots = b.run.Spec.Slots
 	if j := b.seen.REST.Job; j != nil && j.AllRunning() && flink.SameRun(b.run.Spec, c.Spec) {

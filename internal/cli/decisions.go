@@ -208,6 +208,9 @@ func (p *sheet) tuning(s *flinkv1.JobSpec) {
 		if a.MaxParallelism > 0 {
 			line += fmt.Sprintf(", parallelism %d to %d, at most %s behind", max(a.MinParallelism, 1), a.MaxParallelism, orElse(a.MaxLag, Age(a.Behind())))
 		}
+		if a.ScaleDownAfter != "" {
+			line += ", scales down after " + a.ScaleDownAfter
+		}
 		if a.MaxMemory != "" {
 			line += ", memory up to " + a.MaxMemory
 		}

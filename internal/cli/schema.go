@@ -149,11 +149,12 @@ func rules() map[string]manifest.Rule {
 		"KeyOf.name":     {Required: true},
 		"KeyOf.key":      {Required: true},
 
-		"Autoscale.mode":       {Values: modes, Also: boolean},
-		"Autoscale.maxLag":     {Default: "1m", Range: "10s to 24h"},
-		"ParallelismRange.min": {Default: "1", Min: 1, Max: flink.MaxParallelism},
-		"ParallelismRange.max": {Min: 1, Max: flink.MaxParallelism},
-		"MemoryLimit.max":      {Also: number},
+		"Autoscale.mode":           {Values: modes, Also: boolean},
+		"Autoscale.maxLag":         {Default: "1m", Range: "10s to 24h"},
+		"Autoscale.scaleDownAfter": {Default: "1h", Range: "5m to 168h"},
+		"ParallelismRange.min":     {Default: "1", Min: 1, Max: flink.MaxParallelism},
+		"ParallelismRange.max":     {Min: 1, Max: flink.MaxParallelism},
+		"MemoryLimit.max":          {Also: number},
 
 		"Healing.mode":              {Default: flink.TuningOn, Values: modes, Also: boolean},
 		"HealingRule":               {OneOf: []string{"set", "stop", "ignore"}},

@@ -109,7 +109,7 @@ func (c *conversion) optional(field string) func() {
 		"spec.checkpointing.interval": &s.Checkpointing.Interval, "spec.snapshots.every": &s.Snapshots.Every,
 		"spec.jobManager.cpu": &s.JobManager.CPU, "spec.jobManager.memory": &s.JobManager.Memory,
 		"spec.taskManager.cpu": &s.TaskManager.CPU, "spec.taskManager.memory": &s.TaskManager.Memory,
-		"spec.startFrom.snapshot": &s.StartFrom.Snapshot,
+		"spec.startFrom.snapshot": &s.StartFrom.Snapshot, "spec.autoscale.scaleDownAfter": &s.Autoscale.ScaleDownAfter,
 	} {
 		if name == field && *into != "" {
 			return func() { *into = "" }

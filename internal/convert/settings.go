@@ -191,6 +191,10 @@ func (c *conversion) autoscaler() {
 	if most, set := c.take("job.autoscaler.vertex.max-parallelism"); set {
 		c.number("spec.autoscale.parallelism.max", most.node, most.value, &a.MaxParallelism)
 	}
+	if wait, set := c.take("job.autoscaler.scale-down.interval"); set {
+		a.ScaleDownAfter = duration(wait.value)
+		c.about(wait, "spec.autoscale.scaleDownAfter", "the job gets fewer tasks once it has needed fewer for this long")
+	}
 	if a.MaxParallelism == 0 {
 		a.MaxParallelism = 200
 		c.about(on, "spec.autoscale.parallelism.max", "200 is the operator's default: set what the cluster has room for")

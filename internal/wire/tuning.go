@@ -11,7 +11,7 @@ func autoscaleToProto(a flink.Autoscale) *flinkv1.Autoscale {
 	if a == (flink.Autoscale{}) {
 		return nil
 	}
-	p := flinkv1.Autoscale_builder{Mode: a.Mode, MaxLag: a.MaxLag}
+	p := flinkv1.Autoscale_builder{Mode: a.Mode, MaxLag: a.MaxLag, ScaleDownAfter: a.ScaleDownAfter}
 	if a.MinParallelism != 0 || a.MaxParallelism != 0 {
 		p.Parallelism = flinkv1.ParallelismRange_builder{Min: a.MinParallelism, Max: a.MaxParallelism}.Build()
 	}
@@ -24,7 +24,7 @@ func autoscaleToProto(a flink.Autoscale) *flinkv1.Autoscale {
 func autoscaleFromProto(p *flinkv1.Autoscale) flink.Autoscale {
 	return flink.Autoscale{
 		Mode: p.GetMode(), MinParallelism: p.GetParallelism().GetMin(), MaxParallelism: p.GetParallelism().GetMax(),
-		MaxMemory: p.GetMemory().GetMax(), MaxLag: p.GetMaxLag(),
+		MaxMemory: p.GetMemory().GetMax(), MaxLag: p.GetMaxLag(), ScaleDownAfter: p.GetScaleDownAfter(),
 	}
 }
 

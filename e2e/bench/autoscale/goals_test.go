@@ -43,14 +43,14 @@ var missed = map[string]goals{
 }
 
 // The numbers of the rule were chosen with seeds 1 to 6. The second seed has other loads, and its misses were looked at too.
-func TestTheRuleReachesItsGoals(t *testing.T) {
+func TestTheRuleReachesItsGoalsWithTheShortestWait(t *testing.T) {
 	for _, seed := range []uint64{1, 90210} {
 		all := scenarios(seed)
 		if len(all) < 50 {
 			t.Errorf("only %d loads", len(all))
 		}
 		var sum result
-		for i, r := range tryAll(all, rules[0].new) {
+		for i, r := range tryAll(all, rules[1].new) {
 			check(t, all[i], r[0], seed)
 			sum.add(r[0])
 		}
@@ -59,6 +59,21 @@ func TestTheRuleReachesItsGoals(t *testing.T) {
 		if sum.kept/n < 0.995 || sum.over/n > 1.1 {
 			t.Errorf("seed %d: on average the goal is kept %.2f%% of the time, at %.2f times the least cost", seed, 100*sum.kept/n, sum.over/n)
 		}
+	}
+}
+
+// With the default wait a job keeps its goal as well, and has far fewer changes. It pays with idle tasks.
+func TestAnHoursWaitSavesRescales(t *testing.T) {
+	all := scenarios(1)
+	var sum result
+	for i, r := range tryAll(all, rules[0].new) {
+		sum.add(r[0])
+		if all[i].name == busyDay && (r[0].rescales > 20 || r[0].kept < each.kept) {
+			t.Errorf("%s: %d changes, goal kept %.1f%%", busyDay, r[0].rescales, 100*r[0].kept)
+		}
+	}
+	if n := float64(len(all)); sum.kept/n < 0.995 || sum.over/n > 1.4 {
+		t.Errorf("on average the goal is kept %.2f%% of the time, at %.2f times the least cost", 100*sum.kept/n, sum.over/n)
 	}
 }
 

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// operator is what the autoscaler of the Flink Kubernetes Operator does with its documented defaults.
+// operator is our own model of the Flink Kubernetes Operator's autoscaler with its documented defaults. None of its code runs
+// here, and the model has one parallelism for the whole job.
 type operator struct {
 	calm []advised // what it would have scaled down to in the last hour
 }

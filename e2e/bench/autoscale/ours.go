@@ -10,6 +10,8 @@ import (
 
 // ours is flink/scale, called as an agent does.
 type ours struct {
+	downAfter string // spec.autoscale.scaleDownAfter
+	needs     flink.Needs
 	decisions []flink.Decision
 	last      int32
 	said      func(at time.Time, what string) // nil: nobody listens
@@ -19,8 +21,11 @@ func (o *ours) look(s seen) int32 {
 	const kept = 30 // looks that an agent hands over
 	c := scale.Case{
 		Spec: s.of.spec(s.tasks), Window: s.window[max(len(s.window)-kept, 0):], Runs: s.runs, Decisions: o.decisions,
-		Most: s.of.job.groups, Room: 1 << 50, Now: s.now,
+		Most: s.of.job.groups, Room: 1 << 50, Now: s.now, Needs: o.needs,
 	}
+	c.Spec.Autoscale.ScaleDownAfter = o.downAfter
+	o.needs = scale.Remember(c)
+	c.Needs = o.needs
 	if n := len(o.decisions); n > 0 && o.decisions[n-1].Outcome == flink.Trying {
 		return o.judge(c, &o.decisions[n-1])
 	}

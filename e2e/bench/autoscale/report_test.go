@@ -16,6 +16,8 @@ cost   TaskManagers × time, over those of somebody who knows the future: each 5
        minute in 80 % of their time
 n/t    changes of the parallelism, and how many of them went back
 step   from a jump of the load to enough capacity, the slowest of the load's jumps
+
+The operator is our own model of the Flink Kubernetes Operator's autoscaler, with one parallelism for the whole job.
 `
 
 var (

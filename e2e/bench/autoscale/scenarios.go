@@ -27,8 +27,12 @@ func scenarios(seed uint64) []*scenario {
 	changing(add)
 	odd(add, r)
 	mixed(add, r)
+	add(busyDay, 24, daily(24, 3).times(peaks(45, 10, 1.8)), noise(0.1))
 	return out
 }
+
+// busyDay is a load that a short wait for fewer tasks follows up and down all day.
+const busyDay = "day ×3, peaks ×1.8 each 45 minutes"
 
 type adder func(name string, hours float64, of shape, changes ...change)
 

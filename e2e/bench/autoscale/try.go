@@ -11,9 +11,10 @@ var rules = []struct {
 	new  func() rule
 }{
 	{"flink/scale", func() rule { return &ours{} }},
+	{"flink/scale, down after 5m", func() rule { return &ours{downAfter: "5m"} }},
 	{"DS2", func() rule { return ds2{} }},
 	{"backlog rule", func() rule { return backlog{} }},
-	{"Flink operator", func() rule { return &operator{} }},
+	{"our model of the operator", func() rule { return &operator{} }},
 }
 
 // result is how well a rule did on one load.

@@ -53,6 +53,13 @@ func New(t *testing.T, bin, version string) *framework.Env {
 	return p.env
 }
 
+// LimitMemory sets the memory that the jobs of each cluster may declare together.
+func LimitMemory(t *testing.T, env *framework.Env, memory string) {
+	t.Helper()
+	p, _ := env.Platform.(*platform)
+	p.dev(t, "up", "--memory", memory)
+}
+
 // downAtEnd leaves `dev down` and the removal of dir to a process that waits for the end of its input. So no Flink
 // outlives a test that is interrupted or killed.
 func (p *platform) downAtEnd(t *testing.T, dir string) {

@@ -9,6 +9,7 @@ spec:
     job.autoscaler.enabled: "true"
     job.autoscaler.stabilization.interval: 1m
     job.autoscaler.metrics.window: 3m
+    job.autoscaler.scale-down.interval: 30 min
     kubernetes.operator.job.autoscaler.target.utilization: "0.6"
     job.autoscaler.vertex.max-parallelism: "24"
     pipeline.max-parallelism: "720"

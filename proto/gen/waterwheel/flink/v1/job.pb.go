@@ -1693,13 +1693,14 @@ func (b0 KeyOf_builder) Build() *KeyOf {
 
 // Autoscale lets the agent choose a job's parallelism within limits.
 type Autoscale struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Mode        string                 `protobuf:"bytes,1,opt,name=mode"`
-	xxx_hidden_Parallelism *ParallelismRange      `protobuf:"bytes,2,opt,name=parallelism"`
-	xxx_hidden_Memory      *MemoryLimit           `protobuf:"bytes,3,opt,name=memory"`
-	xxx_hidden_MaxLag      string                 `protobuf:"bytes,4,opt,name=max_lag,json=maxLag"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Mode           string                 `protobuf:"bytes,1,opt,name=mode"`
+	xxx_hidden_Parallelism    *ParallelismRange      `protobuf:"bytes,2,opt,name=parallelism"`
+	xxx_hidden_Memory         *MemoryLimit           `protobuf:"bytes,3,opt,name=memory"`
+	xxx_hidden_MaxLag         string                 `protobuf:"bytes,4,opt,name=max_lag,json=maxLag"`
+	xxx_hidden_ScaleDownAfter string                 `protobuf:"bytes,5,opt,name=scale_down_after,json=scaleDownAfter"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
 }
 
 func (x *Autoscale) Reset() {
@@ -1755,6 +1756,13 @@ func (x *Autoscale) GetMaxLag() string {
 	return ""
 }
 
+func (x *Autoscale) GetScaleDownAfter() string {
+	if x != nil {
+		return x.xxx_hidden_ScaleDownAfter
+	}
+	return ""
+}
+
 func (x *Autoscale) SetMode(v string) {
 	x.xxx_hidden_Mode = v
 }
@@ -1769,6 +1777,10 @@ func (x *Autoscale) SetMemory(v *MemoryLimit) {
 
 func (x *Autoscale) SetMaxLag(v string) {
 	x.xxx_hidden_MaxLag = v
+}
+
+func (x *Autoscale) SetScaleDownAfter(v string) {
+	x.xxx_hidden_ScaleDownAfter = v
 }
 
 func (x *Autoscale) HasParallelism() bool {
@@ -1802,6 +1814,8 @@ type Autoscale_builder struct {
 	Memory      *MemoryLimit
 	// How far the job may fall behind its sources, such as 30s. Default 1m.
 	MaxLag string
+	// For how long the job must have needed fewer tasks until it gets fewer, such as 30m. Default 1h.
+	ScaleDownAfter string
 }
 
 func (b0 Autoscale_builder) Build() *Autoscale {
@@ -1812,6 +1826,7 @@ func (b0 Autoscale_builder) Build() *Autoscale {
 	x.xxx_hidden_Parallelism = b.Parallelism
 	x.xxx_hidden_Memory = b.Memory
 	x.xxx_hidden_MaxLag = b.MaxLag
+	x.xxx_hidden_ScaleDownAfter = b.ScaleDownAfter
 	return m0
 }
 
@@ -8548,12 +8563,13 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"config_map\x18\x05 \x01(\v2\x1a.waterwheel.flink.v1.KeyOfR\tconfigMap\"-\n" +
 	"\x05KeyOf\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\tR\x03key\"\xbb\x01\n" +
+	"\x03key\x18\x02 \x01(\tR\x03key\"\xe5\x01\n" +
 	"\tAutoscale\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12G\n" +
 	"\vparallelism\x18\x02 \x01(\v2%.waterwheel.flink.v1.ParallelismRangeR\vparallelism\x128\n" +
 	"\x06memory\x18\x03 \x01(\v2 .waterwheel.flink.v1.MemoryLimitR\x06memory\x12\x17\n" +
-	"\amax_lag\x18\x04 \x01(\tR\x06maxLag\"6\n" +
+	"\amax_lag\x18\x04 \x01(\tR\x06maxLag\x12(\n" +
+	"\x10scale_down_after\x18\x05 \x01(\tR\x0escaleDownAfter\"6\n" +
 	"\x10ParallelismRange\x12\x10\n" +
 	"\x03min\x18\x01 \x01(\x05R\x03min\x12\x10\n" +
 	"\x03max\x18\x02 \x01(\x05R\x03max\"\x1f\n" +
