@@ -11,6 +11,7 @@ type Observed struct {
 	Runs  []RunObserved // runs of this job of which anything exists, oldest first
 	Room  Room
 	Hold  *Hold // nil: none
+	Turn  Turn
 	// Policy is that of the cluster's owner for the job's tenant; nil: everything is allowed.
 	Policy Policy `json:"-"`
 	// Remains is what of a deleted job could not be removed, in words; empty: nothing, or it was not tried.
@@ -80,6 +81,9 @@ type RunObserved struct {
 	Shared       *Sharing  // how its Flink is shared; nil: it has one to itself
 	Archive      string    // directory in which Flink writes how its job ended, before it deletes anything of the job; empty: none that can be read
 	REST         REST
+
+	Eviction  *Eviction // nil: none of its pods is evicted
+	Departure Departure
 }
 
 // HAData is what was seen of a run's high availability data: by it a JobManager
@@ -158,6 +162,7 @@ type Process struct {
 const (
 	WaitsForImage = "Pulling"
 	WaitsForNode  = "NodeLost"
+	WaitsForQuota = "Quota"
 )
 
 // WhyWaiting is the reason for which a process waits, also if its runtime gives only words.

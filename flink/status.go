@@ -73,6 +73,7 @@ type Transition struct {
 
 	Headline   string `json:",omitzero"` // for the job's owner; empty: an agent before explanations wrote it
 	Generation int32  `json:",omitzero"` // of the order at that time
+	Node       string `json:",omitzero"` // that the job is being moved off
 }
 
 // Status is everything that is said about a job. The agent makes it; the hub

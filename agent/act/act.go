@@ -40,6 +40,11 @@ type nativeStopper interface {
 	StopNative(ctx context.Context, endpoint, jobID, triggerID, directory string) error
 }
 
+// departureOrderer is a Runtime whose processes can be evicted.
+type departureOrderer interface {
+	OrderDeparture(ctx context.Context, r flink.Run, d flink.Departure) error
+}
+
 // Actor carries out actions. It may be used from many goroutines.
 type Actor struct {
 	runtime Runtime
@@ -90,6 +95,10 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		return d.runtime.End(ctx, a.Run)
+	case plan.OrderDeparture:
+		if r, ok := d.runtime.(departureOrderer); ok {
+			return r.OrderDeparture(ctx, a.Run, a.Departure)
+		}
 	case plan.Preflight:
 		return at(seen, a.Run, func(e string) error {
 			program := seated(a.Program, seen, a.Run)

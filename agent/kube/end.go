@@ -44,6 +44,7 @@ func (r *Runtime) End(ctx context.Context, run flink.Run) error {
 }
 
 func (r *Runtime) endIn(ctx context.Context, s *space, run flink.Run) error {
+	r.announceEnd(ctx, s, run)
 	if err := r.deletePods(ctx, s, run); err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (e *ensuring) do(ctx context.Context) error {
 		return err
 	}
 	objects = e.space.withSize(objects, found.launch, e.launch)
-	objects = e.space.sized(objects, e.launch.Run, e.launch.Spec.TaskManagers())
+	objects = e.space.lessWithheld(e.space.sized(objects, e.launch.Run, e.launch.Spec.TaskManagers()))
 	// What pods need before the pods themselves.
 	var before, pods []func(context.Context) error
 	for _, want := range objects {

@@ -150,6 +150,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	if o.HA = haOf(x.run, x.ha, found.ha); o.HA != nil {
 		o.HA.Renewed = r.memo.renewed(time.Now(), x.ha...)
 	}
+	o.Eviction, o.Departure = x.eviction(), x.departure()
 	if o.Alive() && o.Launch != nil {
 		o.Memory = o.Launch.Spec.MemoryBytes()
 	}
@@ -180,9 +181,13 @@ func (x *seen) processes(d *appsv1.Deployment, component string, wanted int) []f
 		if p.Labels[render.LabelComponent] != component {
 			continue
 		}
-		if proc := processOf(p); proc.Exists() {
+		switch proc := processOf(p); {
+		case x.isEvicted(p):
+			proc.Waiting, proc.WaitingReason = "", ""
 			alive = append(alive, proc)
-		} else {
+		case proc.Exists():
+			alive = append(alive, proc)
+		case !hasLeft(p):
 			ended = append(ended, proc)
 		}
 	}
@@ -199,7 +204,7 @@ func (x *seen) processes(d *appsv1.Deployment, component string, wanted int) []f
 		if c := podsRefused(d); c != nil {
 			words, wantsRoom = limited("its pod cannot be created: "+c.Message), quotaFull(c.Message)
 			if reason = "PodRefused"; strings.Contains(c.Message, "quota") {
-				reason = "Quota"
+				reason = flink.WaitsForQuota
 			}
 		}
 	}
@@ -249,7 +254,7 @@ func (r *Runtime) driftOf(s *space, x *seen, found *reading) ([]string, error) {
 	}
 	objects = s.withSize(objects, found.launch, s.resized(found.launch))
 	var out []string
-	for _, want := range s.sized(objects, x.run, 0) {
+	for _, want := range s.lessWithheld(s.sized(objects, x.run, 0)) {
 		d, err := s.drift(want)
 		if err != nil {
 			return nil, err

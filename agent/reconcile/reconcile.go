@@ -76,6 +76,7 @@ type Reconciler struct {
 	more  chan struct{} // fresh is not empty; size 1
 
 	claims claims
+	turns  turns
 
 	mu    sync.Mutex               // guards jobs and fresh
 	jobs  map[string]chan struct{} // wake signal of each job that is looked after, or about to be
@@ -168,6 +169,7 @@ func (r *Reconciler) look(ctx context.Context, uid string, wake chan struct{}) {
 		if err == nil && !known {
 			// Before the place is given up: after it, this could undo what the next loop of the same job does.
 			r.claims.set(uid, "", 0)
+			r.turns.set(uid, 0, plan.Memory{})
 			r.cfg.Left(uid)
 			if r.leave(uid, wake) {
 				return
@@ -247,7 +249,9 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	j.blind = time.Time{}
 	seen.Room.MemoryUsed += r.claims.others(j.uid, seen.Room.Place)
-	memory := r.tuned(order, seen, rec.Memory)
+	seen.Turn = r.turns.turn(j.uid)
+	excused := rec.Memory.Excused(seen)
+	memory := r.tuned(order, excused, rec.Memory)
 	p := plan.Next(order, seen, memory, time.Now())
 	if p.Gone { // only once nothing is left of it, and the hub is not told before
 		if err := r.cfg.Collect(ctx, j.uid, nil); err != nil {
@@ -257,11 +261,12 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	if p.Situation != plan.StaleObservation && p.Situation != plan.Unseen {
 		r.claims.set(j.uid, seen.Room.Place, claim(p, seen.Runs))
+		r.turns.set(j.uid, order.Spec.Priority, p.Memory)
 	}
 	if r.cfg.Keeper != nil {
 		p.Status.Inventory = r.cfg.Keeper.Inventory(j.uid)
 	}
-	p.Memory.FailureLog = j.countObservedFailures(order, memory, seen)
+	p.Memory.FailureLog = j.countObservedFailures(order, memory, excused)
 	r.cfg.Metrics.Passes.Inc(string(p.Situation))
 	r.changed(j, order, p)
 	if r.cfg.Show != nil {

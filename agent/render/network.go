@@ -19,7 +19,8 @@ func (r *rendering) restService() *corev1.Service {
 // rpcService is the JobManager's name for its TaskManagers, and for itself.
 func (r *rendering) rpcService() *corev1.Service {
 	return service(r.meta(r.names.rpc(), JobManager), Selector(r.launch.Run, JobManager), true,
-		servicePort("rpc", config.PortJobManagerRPC), servicePort("blob", config.PortBlob), servicePort("query", config.PortQuery))
+		servicePort("rpc", config.PortJobManagerRPC), servicePort("blob", config.PortBlob), servicePort("query", config.PortQuery),
+		servicePort("departure", config.PortDeparture))
 }
 
 // JobService leads to the current run of a job. It outlives runs: no run owns it.
@@ -54,7 +55,7 @@ func (r *rendering) policies() []*networkingv1.NetworkPolicy {
 	return []*networkingv1.NetworkPolicy{
 		r.policy(r.names.jobManager(), JobManager,
 			networkingv1.NetworkPolicyIngressRule{From: r.agent(), Ports: ports(config.PortREST)},
-			networkingv1.NetworkPolicyIngressRule{From: inside, Ports: ports(config.PortJobManagerRPC, config.PortBlob, config.PortQuery)},
+			networkingv1.NetworkPolicyIngressRule{From: inside, Ports: ports(config.PortJobManagerRPC, config.PortBlob, config.PortQuery, config.PortDeparture)},
 			metrics),
 		r.policy(r.names.taskManager(), TaskManager,
 			networkingv1.NetworkPolicyIngressRule{From: inside, Ports: ports(config.PortTaskManagerRPC, config.PortData, config.PortQuery)},

@@ -37,7 +37,7 @@ func (r *rendering) ownJars() map[string][]byte {
 	return jars
 }
 
-// launcherVolume has what the JobManager needs to run the program.
+// launcherVolume has the mains of both components, and what the JobManager needs to run the program.
 func (r *rendering) launcherVolume() corev1.Volume {
 	return configMapVolume(volumeLauncher, r.names.jars(), slices.Sorted(maps.Keys(r.ownJars()))...)
 }

@@ -23,13 +23,8 @@ const (
 )
 
 // loaderScript runs both scripts for Flink's container. Its arguments are those of the one for plugins.
-func loaderScript(container string) string {
-	classPath := "sh " + confDir + "/" + keyClassPath
-	if container == JobManager {
-		classPath += " " + launcherDir + "/" + launcher.FileName
-	}
-	return classPath + " >" + classPathFile + " && exec sh " + confDir + "/" + keyPlugins + ` "$@"`
-}
+const loaderScript = "sh " + confDir + "/" + keyClassPath + " " + launcherDir + "/" + launcher.FileName + " >" + classPathFile +
+	" && exec sh " + confDir + "/" + keyPlugins + ` "$@"`
 
 // enablePlugins adds the PluginLoader to a pod that has its templates: they may name plugins, or bring them in volumes.
 // Every pod gets it, since the image's own environment may name plugins too.
@@ -39,7 +34,7 @@ func (r *rendering) enablePlugins(pod *corev1.PodSpec) {
 	schemes := plugins.Schemes(r.launch, config.StateRoot(r.launch.Spec, r.place.StateRoot), r.place.Settings)
 	pod.InitContainers = append(pod.InitContainers, corev1.Container{
 		Name: PluginLoader, Image: like.Image, ImagePullPolicy: like.ImagePullPolicy, WorkingDir: like.WorkingDir,
-		Command: append([]string{"sh", "-c", loaderScript(main.Name), "sh", pluginsDir}, schemes...),
+		Command: append([]string{"sh", "-c", loaderScript, "sh", pluginsDir}, schemes...),
 		Env:     pluginVariables(main), EnvFrom: like.EnvFrom,
 		VolumeMounts: slices.DeleteFunc(like.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volumeKeys }),
 		Resources:    like.Resources, SecurityContext: like.SecurityContext, TerminationMessagePolicy: like.TerminationMessagePolicy,

@@ -59,7 +59,7 @@ func TestTheLoaderWritesTheClassPathThatFlinkReads(t *testing.T) {
 		for what, ok := range map[string]bool{
 			"file":     isFile && strings.Contains(script, ">"+file+" "),
 			"variable": slices.Contains(loader.Env, hadoop),
-			"launcher": strings.Contains(script, "launcher.jar") == (main.Name == render.JobManager),
+			"launcher": strings.Contains(script, "launcher.jar"),
 		} {
 			if !ok {
 				t.Errorf("%s: wrong %s: %+v", main.Name, what, loader)

@@ -30,19 +30,13 @@ const (
 	volumeTmp  = "tmp"
 	volumeKeys = "rest-keys"
 
-	volumeLauncher = "launcher"
+	volumeLauncher = "waterwheel-launcher"
 
 	jarLoader = "jar"
 )
 
 // user runs all processes, unless the cluster chooses: Flink's in its official images.
 const user = 9999
-
-// grace is how long a pod has after TERM. Flink itself ends within seconds; what
-// takes longer is user code that closes connections and commits, and to kill it
-// in the middle leaves transactions to time out. Nobody waits for it in an
-// upgrade: there the job has ended before its pods are told.
-const grace = 60
 
 func (r *rendering) jobManagerPod() corev1.PodSpec {
 	p := r.pod(r.place.Accounts.JobManager)
@@ -62,13 +56,10 @@ func (r *rendering) jobManagerPod() corev1.PodSpec {
 	}
 	c.Ports = []corev1.ContainerPort{
 		port(portNameREST, config.PortREST), port("rpc", config.PortJobManagerRPC), port("blob", config.PortBlob),
-		port("query", config.PortQuery), port(portNameMetrics, PortMetrics),
+		port("query", config.PortQuery), port("departure", config.PortDeparture), port(portNameMetrics, PortMetrics),
 	}
 	probe(&c, portNameREST)
-	c.VolumeMounts = append(c.VolumeMounts,
-		corev1.VolumeMount{Name: volumeKeys, MountPath: keysDir, ReadOnly: true},
-		corev1.VolumeMount{Name: volumeLauncher, MountPath: launcherDir, ReadOnly: true})
-	p.Volumes = append(p.Volumes, r.launcherVolume())
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeKeys, MountPath: keysDir, ReadOnly: true})
 	p.Volumes = append(p.Volumes, corev1.Volume{Name: volumeKeys, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
 		SecretName: r.names.rest(), DefaultMode: new(int32(0o440)),
 		Items: []corev1.KeyToPath{{Key: KeyStore, Path: KeyStore}, {Key: TrustStore, Path: TrustStore}},
@@ -102,16 +93,16 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 		ServiceAccountName: account,
 		// Flink reads and writes its high availability data with it; without
 		// that, and for the program, there is no reason to have a token.
-		AutomountServiceAccountToken:  new(r.ha),
-		EnableServiceLinks:            new(false),
-		TerminationGracePeriodSeconds: new(int64(grace)),
-		SecurityContext:               &security,
+		AutomountServiceAccountToken: new(r.ha),
+		EnableServiceLinks:           new(false),
+		SecurityContext:              &security,
 		// The first process of a namespace does not get a TERM that it has no handler for yet: a JVM that is ended while it
 		// starts would live on for the whole grace, take work, and lose it.
 		ShareProcessNamespace: new(true),
 		Volumes: []corev1.Volume{
 			configMapVolume(volumeConf, string(r.names), keyConfig, keyLog4j, keyPlugins, keyClassPath),
 			{Name: volumeTmp, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}}},
+			r.launcherVolume(),
 		},
 	}
 	if len(r.launch.Spec.AllFiles()) > 0 {
@@ -152,6 +143,7 @@ func (r *rendering) container(name string, res flink.Resources, process config.P
 		VolumeMounts: []corev1.VolumeMount{
 			{Name: volumeConf, MountPath: confDir, ReadOnly: true},
 			{Name: volumeTmp, MountPath: tmpDir},
+			{Name: volumeLauncher, MountPath: launcherDir, ReadOnly: true},
 		},
 		SecurityContext:          restricted(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,

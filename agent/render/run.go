@@ -179,6 +179,7 @@ func (r *rendering) deployment(name, component string, replicas int32, pod corev
 	r.enablePlugins(&template.Spec)
 	r.tolerateLostNodes(&template.Spec, component)
 	r.spreadOverNodes(&template.Spec, component)
+	r.addGrace(&template.Spec)
 	return &appsv1.Deployment{
 		TypeMeta: typeMeta("apps/v1", "Deployment"), ObjectMeta: r.meta(name, component),
 		Spec: appsv1.DeploymentSpec{

@@ -19,7 +19,7 @@ type Censor func(uid, text string, headed bool) string
 var verbatim = fields{
 	"Hello": "site_uid instance_id session_nonce", "Cursor": "epoch_id", "ClusterReport": "state_root",
 	"JobReport": "uid", "JobFigures": "uid", "Nack": "uid code class",
-	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state",
+	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state node",
 	"FlinkStatus": "job_id state version", "Snapshot": "path kind id", "Restored": "intended actual",
 	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id",
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",

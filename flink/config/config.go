@@ -53,6 +53,7 @@ func JarPath(upload string) string { return upload + "/flink-web-upload/" + JarI
 const (
 	jobManagerMain  = "dev.waterwheel.launcher.JobManager" // Flink's session cluster, with the fence
 	taskManagerMain = "org.apache.flink.runtime.taskexecutor.TaskManagerRunner"
+	podMain         = "dev.waterwheel.launcher.TaskManager" // the same, which works on when it is evicted
 )
 
 // Config is all that the processes of a run are told.
@@ -97,7 +98,7 @@ func (p Process) Command(i Instance) []string {
 		"-cp", i.ClassPath, p.Main, "--configDir", i.ConfDir)
 	cmd = append(cmd, p.Args...)
 	cmd = append(cmd, "-D", "io.tmp.dirs="+i.TmpDir)
-	if p.Main == taskManagerMain {
+	if p.Main == taskManagerMain || p.Main == podMain {
 		cmd = append(cmd, "-D", "taskmanager.resource-id="+i.ID)
 	}
 	return cmd
@@ -113,6 +114,7 @@ func For(l flink.Launch, place Place) (Config, error) {
 	c.YAML = s.yaml()
 	if place.Kubernetes != nil {
 		c.JobManager.Args = slices.Concat(c.JobManager.Args, place.Kubernetes.jobManagerArgs(), s.references())
+		c.TaskManager.Main = podMain
 		c.TaskManager.Args = slices.Concat(c.TaskManager.Args, place.Kubernetes.taskManagerArgs(), s.references())
 	}
 	return c, nil

@@ -19,6 +19,7 @@ const (
 	PortTaskManagerRPC = 6122
 	PortData           = 6121 // between TaskManagers
 	PortQuery          = 6125 // metrics that the JobManager asks its TaskManagers for
+	PortDeparture      = 6126 // at which evicted pods ask the JobManager when to leave
 )
 
 // Environment variables that the arguments of a Kubernetes place refer to, as

@@ -35,6 +35,8 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		return out
 	case plan.Submit:
 		return w.submit(a)
+	case plan.OrderDeparture:
+		return w.orderDeparture(a)
 	case plan.StopJob:
 		return w.at(a.Run, func(r *run) error { return w.stop(r, a) })
 	case plan.CancelJob:

@@ -48,6 +48,17 @@ type EndRun struct {
 	Again bool
 }
 
+// OrderDeparture tells the evicted pods of a run when to leave. An empty Departure takes the last order back.
+type OrderDeparture struct {
+	Run       flink.Run
+	Departure flink.Departure
+}
+
+// Kind implements Action.
+func (OrderDeparture) Kind() string { return "order-departure" }
+
+func (OrderDeparture) action() {}
+
 // Kind implements Action.
 func (EnsureRun) Kind() string { return "ensure-run" }
 

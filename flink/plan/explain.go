@@ -127,7 +127,7 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 // leavesFailedEdit reports whether the job is on its way back from an edit that failed, and the version before has not failed too.
 func (p *facts) leavesFailedEdit(c *RunRecord, st flink.JobState) bool {
 	switch {
-	case !p.refused():
+	case !p.refused(), p.goesOverForEviction():
 		return false
 	case c.Generation < p.order.Generation:
 		return st != flink.Failing && !p.m.Instability.lasts()

@@ -27,6 +27,7 @@ var kubeLines = []string{
 	"fault answer", "fault start-fails com.example.Odd: who knows", "fault vain com.example.Denied: not with these", "fault savepoints 2", "fault savepoint-hangs", "fault undead", "fault undead t1/r1", "fault undead t1/r2",
 	"fault crash before", "fault crash before", "fault crash after", "fault crash after", "fault late 45s", "fault stuck", "fault forgets",
 	"order settle=10s", "order settle=10s", "trip com.example.Bug: no", "trip com.example.Bug: no", "trip com.example.Bug: no", "program drops", "program /elsewhere", "slow 1s", "slow 12s", "unread 1s", "unread 8s", "unread 1m", "tidy graph 2s", "tidy pointers 2s", "tidy pointers 0s",
+	"evict tm", "evict jm", "evict jm", "evict tm 30s", "evict kill",
 	"fault cancel-hangs", "fault swallows", "cancel", "finish", "fault off", "fault off",
 }
 

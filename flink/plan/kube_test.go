@@ -33,6 +33,8 @@ type kube struct {
 	waited         time.Time // since when REST does not answer
 	free           time.Time // when the lease of the JobManager before is over
 	drift          []string
+	evicted        *eviction // nil: no pod is
+	departure      flink.Departure
 
 	graph, pointers bool
 	newest          int64
@@ -82,6 +84,7 @@ func (w *world) tickKube(r *run) {
 	if r.job != nil && flink.JobTerminal(r.job.state) && k.done.IsZero() {
 		k.done = w.now
 	}
+	w.tickEviction(r)
 	w.tidy(r)
 	w.crash(r)
 	if !r.leads(w.now) {

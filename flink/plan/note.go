@@ -13,6 +13,10 @@ func (p *ledger) note() {
 	if c == nil {
 		return
 	}
+	if c.End == nil && (c.Phase == PhaseSubmitted || c.Phase == PhaseProven) {
+		p.noteEviction(c, p.look(c))
+	}
+	p.seen = p.m.Excused(p.seen)
 	s := p.look(c)
 	for _, r := range []*RunRecord{c, p.m.Next} {
 		if r != nil && r.End == nil {

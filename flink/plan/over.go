@@ -138,7 +138,9 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 	if e.Counted || e.Kind != EndLost && e.Kind != EndFailed || p.outdated(c) {
 		return false
 	}
-	e.Counted = true
+	if e.Counted = true; c.isLostByEviction() {
+		return false
+	}
 	lost := e.Kind == EndLost
 	long := provenFor
 	if lost {

@@ -124,6 +124,8 @@ type Processes struct {
 	Waiting    time.Time   // since when one exists and does not work; zero while all do
 	WorksSince time.Time   // when they last had nothing to wait for any more
 	Drift      DriftRecord // how often its objects were put back
+
+	Eviction EvictionRecord `json:",omitzero"`
 }
 
 // Lessons are what a run's job taught about later runs.

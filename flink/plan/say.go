@@ -52,6 +52,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	if sit == NoRoom && p.saidFor(sit) > waitingLong {
 		s.stalled = string(NoRoom)
 	}
+	sit, st, s = p.tellEviction(sit, st, s)
 	st, msg, s = p.tellInstability(st, msg, s)
 	about := p.explain(st, s.about)
 	detail := msg
@@ -177,6 +178,9 @@ func (p *pass) transition(s flink.Status, detail string) {
 	}
 	t := flink.Transition{
 		At: p.now, Situation: s.Situation, State: s.State, Message: detail, Run: s.Run, Headline: report.Headline(s), Generation: s.RecordedGeneration,
+	}
+	if c := p.m.Current; c != nil && Situation(s.Situation) == Evicted {
+		t.Node = c.Eviction.Node
 	}
 	p.m.Said.Transitions = append(p.m.Said.Transitions, t)
 	p.m.Said.Transitions = p.m.Said.Transitions[max(0, len(p.m.Said.Transitions)-flink.MaxTransitions):]

@@ -172,6 +172,8 @@ var verbs = map[string]func(s *script, rest string) error{
 		return nil
 	},
 	"ha":       (*script).setHA,
+	"evict":    (*script).evict,
+	"turn":     (*script).setTurn,
 	"vertices": (*script).setVertices,
 	"program": func(s *script, rest string) error { // overrides its configuration, from the next hand-in on
 		if s.w.drops = rest == "drops"; !s.w.drops {
@@ -442,6 +444,8 @@ func target(a plan.Action) string {
 		return a.Run.String()
 	case plan.EndRun:
 		return a.Run.String()
+	case plan.OrderDeparture:
+		return a.Run.String() + " " + cmp.Or(string(a.Departure), "none")
 	}
 	return "?"
 }

@@ -18,6 +18,7 @@ func (w *world) observe() flink.Observed {
 	}
 	q := plan.Ask(w.order, w.mem)
 	ob := flink.Observed{At: w.now.Add(-w.fault.late), Room: flink.Room{MemoryTotal: w.total, MemoryUsed: w.used(flink.Run{}), Limit: w.limit, Gives: w.gives, Place: w.place, Pods: w.podRoom}, Hold: w.hold}
+	ob.Turn = w.turn
 	for _, r := range w.runs {
 		if r.place != w.place || r.kube != nil && r.kube.nothing() {
 			continue
@@ -101,6 +102,7 @@ func (w *world) see(r *run, q plan.Questions) flink.RunObserved {
 	}
 	if r.kube != nil {
 		r.seeKube(&o)
+		w.seeEviction(r, &o)
 	} else {
 		o.JobManager = r.jm.see("jm")
 		for i, t := range r.tms {

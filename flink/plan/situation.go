@@ -28,6 +28,7 @@ const (
 	SpecChanged      Situation = "SpecChanged"      // a next run is needed
 	Tuning           Situation = "Tuning"           // the agent changes settings of the job by itself
 	RestartAsked     Situation = "RestartAsked"     // a next run of the same spec is needed
+	Evicted          Situation = "Evicted"          // its pods were told to leave their node
 	TakingSavepoint  Situation = "TakingSavepoint"  // stop with savepoint under way
 	SavepointFailed  Situation = "SavepointFailed"  // the old run goes on; tried again later
 	Canceling        Situation = "Canceling"        // cancel under way

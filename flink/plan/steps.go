@@ -133,6 +133,7 @@ var starting = []step{
 
 // The job runs, or ran.
 var running = []step{
+	orderDeparture, // before heal: withheld replacements are not missing
 	heal,
 	waitForJobManager,
 	waitForCancel,
@@ -143,6 +144,7 @@ var running = []step{
 	replaceTaskManagers, // whatever else is wanted: what runs is healed first, so that it can be stopped with its state
 	stopToSuspend,
 	edit,
+	replaceEvicted,
 	replaceDamaged,
 	replaceHung,
 	replaceTooSmall,
@@ -154,6 +156,7 @@ var running = []step{
 	tellRefused,
 	tellSeveralJobs,
 	waitForTasks,
+	tellHandover,
 	tellTooNarrow,
 	tellNoCheckpoints,
 	tellUnstable,
@@ -187,6 +190,20 @@ var beside = []step{
 	refuseLostState,
 	switchOver,
 }
+
+// The pods of the run are evicted, and work on until a successor of the same version has come up.
+var (
+	beforeReplacingEvicted = []step{
+		endLeftoversFirst,
+		waitForTurn,
+	}
+	replacingEvicted = []step{
+		warmAgain,
+		warm,
+		loadProgram,
+		switchFromEvicted,
+	}
+)
 
 // first is the answer of the first step that has one.
 func (p *pass) first(list []step, r *RunRecord) *Plan {

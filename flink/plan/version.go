@@ -37,7 +37,7 @@ func (p *facts) wanted() Version {
 	switch c := p.m.Current; {
 	case p.returns():
 		return p.before()
-	case p.goesOn():
+	case p.goesOn(), p.keepsEvictedVersion():
 		return c.version()
 	}
 	return Version{p.asked(), p.order.Spec}
@@ -70,7 +70,7 @@ func (p *facts) goesOn() bool {
 	if c == nil || c.End == nil || !c.Good || !p.refused() || !p.differs(c) {
 		return false
 	}
-	if c.End.Kind == EndStopped && c.Replaced || p.isHopeless(c) {
+	if c.End.Kind == EndStopped && c.Replaced || p.isHopeless(c) || p.keepsEvictedVersion() && c.End.Kind != EndFinished {
 		return true // stopped only to be replaced, or tried again
 	}
 	return c.End.Kind == EndLost || c.End.Kind == EndFailed || c.End.Kind == EndAbandoned

@@ -97,7 +97,7 @@ func giveUpLate(p *pass, r *RunRecord) *Plan {
 // ready reports whether a run's Flink cluster can take its job.
 func ready(r *RunRecord, s flink.RunObserved) bool {
 	want := int(r.Spec.TaskManagers())
-	return s.TaskManagersAlive() >= want && s.REST.Reachable && s.REST.JobsListed && int(s.REST.TaskManagers) >= want
+	return s.Eviction == nil && s.TaskManagersAlive() >= want && s.REST.Reachable && s.REST.JobsListed && int(s.REST.TaskManagers) >= want
 }
 
 // warmFor is how long a run may take to get ready. An image that is being pulled takes its time: to give the run up would
@@ -160,7 +160,7 @@ func warm(p *pass, r *RunRecord) *Plan {
 	if _, now := p.drifted(r, s); now {
 		return p.putBack(r, s)
 	}
-	if !s.REST.Reachable || !s.REST.JobsListed || int(s.REST.TaskManagers) < want {
+	if !ready(r, s) {
 		return p.wait(Warming, p.state(r), quick, startingRegistered,
 			r.Spec.FlinkVersion, r.Run, s.REST.TaskManagers, want, p.reason(r), lastAct(r))
 	}
@@ -270,6 +270,8 @@ func (p *facts) reason(r *RunRecord) string {
 		return toTakeOver
 	case r != p.m.Current && p.m.Current.End != nil:
 		return fmt.Sprintf(toReadStorage, p.m.Current.Run)
+	case r != p.m.Current && p.m.Current.Eviction.Way == ByNextRun && !p.outdated(p.m.Current):
+		return fmt.Sprintf(forEviction, p.m.Current.Eviction.Node, p.m.Current.Run)
 	case r != p.m.Current && p.tunes(r):
 		return fmt.Sprintf(forTuning, settings(r.Spec, p.m.Current.Spec), p.m.Current.Run)
 	case r != p.m.Current:

@@ -388,3 +388,22 @@ const (
 	idleOthers     = " (other operators like it: %d)"
 	idleAdvice     = ". Flink keeps the old state: if it was renamed by mistake, set the name back"
 )
+
+// Of evictions.
+const (
+	runEvicted       = "Pods of run %s were evicted: %s"
+	forEviction      = "to move the job off node %s; run %s keeps running meanwhile"
+	loadingProgram   = "Loading the program of run %s, %s%s"
+	movingOff        = "it is being moved off node %s"
+	movingInTurn     = "%s, and waits for its turn or for room"
+	movingByHandover = "%s. Its tasks restart on other pods, since %s"
+
+	evictedShared         = "its Flink is shared"
+	evictedWithoutStorage = "it has no state storage"
+	evictedCold           = "spec.switch is cold"
+	evictedNotWorking     = "it does not work as it should"
+	evictedUnsaved        = "it cannot be stopped with a savepoint"
+	evictedWithoutTime    = "there is no time to start a second Flink"
+	evictedWithoutRoom    = "there is no room for a second Flink"
+	evictedNextFailed     = "a second Flink did not start"
+)

@@ -56,6 +56,7 @@ type world struct {
 	keepsHA    bool           // EndRun leaves a run's record of checkpoints until it is collected
 	company    *flink.Sharing // of runs that share a Flink
 	hold       *flink.Hold
+	turn       flink.Turn
 	drops      bool          // programs have their checkpoints deleted when their job is canceled
 	to         string        // programs have them written here
 	graphLast  bool          // of a job that ended its JobManager deletes the record of checkpoints first, then the graph

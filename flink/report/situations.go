@@ -64,6 +64,10 @@ var steps = []Situation{
 		SaysWhileRunning: "The agent prepares other settings beside it",
 		Helps:            "`waterwheel describe job` lists the decision",
 	},
+	{
+		Name: "Evicted", Says: "It is being moved off a node",
+		Means: "Kubernetes has told its pods to leave, for example for a drain. That is no failure",
+	},
 	{Name: "TakingSavepoint", Says: "It stops with a savepoint", Remedies: []flink.RemedyKind{flink.RemedyRestartUnsaved}},
 	{Name: "Canceling", Says: "It is being canceled"},
 	{Name: "Switching", Says: "The next version takes over", SaysWhileRunning: "A new version is being prepared beside it"},

@@ -28,6 +28,8 @@ const (
 	Gap     Kind = "Gap"    // the hub did not hear what happened
 	Finish  Kind = "Finish"
 	Delete  Kind = "Delete"
+
+	Eviction Kind = "Eviction" // the job is moved off a node
 )
 
 // Outcome is how an episode ended.
@@ -55,6 +57,7 @@ type Episode struct {
 	HeardAt          time.Time          // of its first step, by the hub's clock
 	Relapses         int32              `json:",omitzero"` // how often it began again after the job had recovered
 	HasFailed        bool               `json:",omitzero"`
+	Node             string             `json:",omitzero"` // of an eviction; empty: several, or not known
 	Cause            flink.Quote        `json:",omitzero"`
 	Steps            []flink.Transition `json:",omitempty"`
 	OmittedSteps     int32              `json:",omitzero"`
@@ -163,7 +166,7 @@ func (l *Log) staysAtRest(s step) bool {
 
 // givesWayTo reports whether a step shows that an episode which seemed harmless is over, and the job has failed.
 func (e Episode) givesWayTo(s step) bool {
-	return (e.Kind == Unseen || e.Kind == Repair) && isFailing(s.Transition)
+	return (e.Kind == Unseen || e.Kind == Repair || e.Kind == Eviction) && isFailing(s.Transition)
 }
 
 // isResumedBy reports whether a step belongs to an episode that had ended: the agent tries again, or the same happens again soon.
@@ -175,6 +178,9 @@ func (e Episode) isResumedBy(s step) bool {
 	case Refused:
 		return kind == Edit || kind == Repair
 	case Running:
+		if e.Kind == Eviction { // a handover ends in several steps, and each drain is an episode
+			return kind == Eviction && s.Node == e.Node && s.At.Sub(e.Ended) < recoveredAfter
+		}
 		return !e.isChange() && kind == e.Kind && s.At.Sub(e.Ended) < relapseWithin
 	case Suspended, Finished, RolledBack, Overtaken:
 	}
@@ -188,6 +194,8 @@ func unaskedKind(t flink.Transition) Kind {
 		return Tuning
 	case isFailing(t):
 		return Failure
+	case situation == plan.Evicted:
+		return Eviction
 	case t.State == flink.Unknown, situation == plan.Silent:
 		return Unseen
 	case t.State == flink.Finished, situation == plan.ProgramAtWork:
@@ -203,6 +211,7 @@ func unaskedKind(t flink.Transition) Kind {
 func (l *Log) begin(kind Kind, s step) {
 	l.overtake(s.At)
 	l.Episodes = append(l.Episodes, Episode{Kind: kind, Term: s.term, Generation: s.Generation, RunBefore: l.Run, Began: s.At, HeardAt: s.heardAt})
+	l.last().Node = shortened(s.Node)
 }
 
 func (l *Log) overtake(at time.Time) {

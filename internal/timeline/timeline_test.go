@@ -25,6 +25,7 @@ const (
 	recovers    = "InSync/Running"
 	rollsBack   = "Canceling/Failing +Submitting/Upgrading PreflightRefused/Running"
 	isRestarted = "RestartAsked/Running"
+	isEvicted   = "Evicted/Running"
 )
 
 // job plays an agent, and the hub that hears it.
@@ -131,6 +132,10 @@ func TestOneEntryForEachThingThatHappened(t *testing.T) {
 		{"failures far apart", "Failure: Recovered; Failure: Recovered", func(j *job) { j.does(crashes, recovers).wait(time.Hour).does(crashes, recovers) }},
 		{"a silent JobManager that was lost", "Unseen: Not known; Failure: Failed", func(j *job) { j.does("Silent/Unknown JobManagerLost/Failing StartImpossible/Failed") }},
 		{"an edit ends a crash loop", "Failure: Failed; Edit: Applied", func(j *job) { j.does(crashes).edit("spec.sql").does("SpecChanged/Failing", takesOver) }},
+		{"two drains", "Eviction: Moved; Eviction: Moved", func(j *job) { j.does(isEvicted, takesOver).wait(time.Minute).does(isEvicted, takesOver) }},
+		{"a handover", "Eviction: Moved", func(j *job) { j.does(isEvicted, recovers, "Evicted/Upgrading", recovers) }},
+		{"a drain beside a refused edit", "Edit: Refused; Eviction: Moved", func(j *job) { j.edit("spec.sql").does(checks, isRefused, isEvicted, "+Starting/Upgrading", isRefused) }},
+		{"a drain without another node", "Eviction: Evicted; Failure: Failing", func(j *job) { j.does(isEvicted, "Evicted/Upgrading Silent/Failing") }},
 		{"a check", "Create: Started", func(j *job) { j.does("Trying/Running", recovers) }},
 		{"a restart", "Restart: Restarted", func(j *job) {
 			j.status.RecordedRestart++

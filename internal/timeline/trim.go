@@ -19,16 +19,21 @@ const (
 )
 
 func (e *Episode) addStep(t flink.Transition) {
-	for _, text := range []*string{&t.Situation, (*string)(&t.State), &t.Message, &t.Headline} {
-		if len(*text) > maxStepText {
-			*text = strings.ToValidUTF8((*text)[:maxStepText], "") + "…"
-		}
+	for _, text := range []*string{&t.Situation, (*string)(&t.State), &t.Message, &t.Headline, &t.Node} {
+		*text = shortened(*text)
 	}
 	e.Steps = append(slices.Clip(e.Steps), t)
 	if len(e.Steps) > firstSteps+lastSteps {
 		e.Steps = slices.Delete(e.Steps, firstSteps, firstSteps+1)
 		e.OmittedSteps++
 	}
+}
+
+func shortened(text string) string {
+	if len(text) <= maxStepText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxStepText], "") + "…"
 }
 
 func (l *Log) trim() {
@@ -54,6 +59,9 @@ func (l *Log) joinOldestRepetition() bool {
 		isRepetition := first.Kind == second.Kind && first.Outcome == Running && second.Outcome == Running
 		if isRepetition && !first.isChange() {
 			first.Ended, first.Cause = second.Ended, cmp.Or(second.Cause, first.Cause)
+			if first.Node != second.Node {
+				first.Node = ""
+			}
 			first.Relapses += second.Relapses + 1
 			first.OmittedSteps += second.OmittedSteps + int32(len(second.Steps))
 			l.Episodes = slices.Delete(l.Episodes, i+1, i+2)

@@ -111,6 +111,8 @@ func episodeEntry(e Episode) Entry {
 		kind, asked, said = Repair, "The agent changed the job's settings.", changeVerdict(e.Outcome, e.HasFailed, "Applied")
 	case Failure:
 		said = failureVerdict(e)
+	case Eviction:
+		said = evictionVerdict(e)
 	case Unseen:
 		said = verdict{"Not known", Warning, "The agent could not see the job" + lasting(e) + "."}
 	case Gap:
@@ -144,6 +146,21 @@ func failureVerdict(e Episode) verdict {
 		return verdict{"Recovered", Warning, "The job failed, and then ran to its end."}
 	}
 	return verdict{"Failing", Critical, "The job is failing, and has not recovered yet."}
+}
+
+func evictionVerdict(e Episode) verdict {
+	node := "a node"
+	if e.Node != "" {
+		node = "node " + e.Node
+	}
+	switch e.Outcome {
+	case Running, Refused:
+		return verdict{"Moved", Good, "The job was moved off " + node + repeatedly(e) + "."}
+	case "":
+		return verdict{"In progress", Busy, "The job is being moved off " + node + "."}
+	default:
+		return verdict{"Evicted", Neutral, "The job's pods were evicted from " + node + "."}
+	}
 }
 
 func repeatedly(e Episode) string {

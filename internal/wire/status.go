@@ -54,7 +54,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	for _, t := range s.Transitions {
 		p.Transitions = append(p.Transitions, flinkv1.Transition_builder{
 			At: stamp(t.At), Situation: t.Situation, State: string(t.State), Message: t.Message, Run: t.Run,
-			Headline: t.Headline, Generation: t.Generation,
+			Headline: t.Headline, Generation: t.Generation, Node: t.Node,
 		}.Build())
 	}
 	if l := s.Links; l.FlinkUI != "" || l.CheckpointsDir != "" || l.SavepointsDir != "" || len(l.Logs) > 0 {
@@ -131,7 +131,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	for _, t := range p.GetTransitions() {
 		s.Transitions = append(s.Transitions, flink.Transition{
 			At: moment(t.GetAt()), Situation: t.GetSituation(), State: flink.JobState(t.GetState()), Message: t.GetMessage(), Run: t.GetRun(),
-			Headline: t.GetHeadline(), Generation: t.GetGeneration(),
+			Headline: t.GetHeadline(), Generation: t.GetGeneration(), Node: t.GetNode(),
 		})
 	}
 	for _, d := range p.GetDecisions() {

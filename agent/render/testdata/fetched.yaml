@@ -181,6 +181,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -424,8 +426,18 @@ spec:
           value: '{"program":{"uri":"https://ci:$$(REPO_TOKEN)@repo.example.org/clicks.jar?a=1\u0026b=2","sha256":"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},"libraries":[{"uri":"s3://jars/common.jar","sha256":"bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"},{"uri":"/opt/flink/opt/flink-table-planner.jar"}]}'
         - name: KUBERNETES_REQUEST_RETRY_BACKOFFLIMIT
           value: "3"
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -445,6 +457,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -482,11 +497,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -519,7 +534,7 @@ spec:
           name: tmp
           subPath: web/flink-web-upload
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
       - command:
         - sh
@@ -565,7 +580,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -577,7 +592,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -612,7 +627,7 @@ spec:
           - key: no-program.jar
             path: no-program.jar
           name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -705,7 +720,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -773,8 +788,18 @@ spec:
             secretKeyRef:
               key: AWS_SECRET_ACCESS_KEY
               name: state-storage
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -828,14 +853,17 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
       initContainers:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -874,6 +902,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
@@ -884,7 +915,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -911,6 +942,15 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          - key: no-program.jar
+            path: no-program.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
 ---
 apiVersion: v1
 data:

@@ -185,6 +185,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -431,8 +433,18 @@ spec:
           value: /opt/flink/usrlib
         - name: KUBERNETES_REQUEST_RETRY_BACKOFFLIMIT
           value: "3"
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -452,6 +464,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -489,14 +504,14 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/files
           name: waterwheel-files
           readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -571,11 +586,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/files
           name: waterwheel-files
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -587,7 +602,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -614,6 +629,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
       - name: waterwheel-files
         projected:
           defaultMode: 288
@@ -633,13 +655,6 @@ spec:
               - key: conf
                 path: site.conf
               name: site
-      - configMap:
-          defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -733,7 +748,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -805,8 +820,18 @@ spec:
             secretKeyRef:
               key: AWS_SECRET_ACCESS_KEY
               name: state-storage
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -860,6 +885,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/files
           name: waterwheel-files
           readOnly: true
@@ -869,8 +897,8 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -909,6 +937,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/files
           name: waterwheel-files
           readOnly: true
@@ -922,7 +953,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -949,6 +980,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
       - name: waterwheel-files
         projected:
           defaultMode: 288

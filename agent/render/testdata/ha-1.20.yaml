@@ -180,6 +180,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -421,8 +423,18 @@ spec:
           value: /opt/flink/usrlib
         - name: KUBERNETES_REQUEST_RETRY_BACKOFFLIMIT
           value: "3"
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:1.20
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -442,6 +454,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -479,11 +494,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -559,7 +574,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -571,7 +586,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -604,7 +619,7 @@ spec:
           - key: launcher.jar
             path: launcher.jar
           name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -697,7 +712,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -765,8 +780,18 @@ spec:
             secretKeyRef:
               key: AWS_SECRET_ACCESS_KEY
               name: state-storage
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:1.20
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -820,14 +845,17 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
       initContainers:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -866,6 +894,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
@@ -876,7 +907,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -903,6 +934,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
 ---
 apiVersion: v1
 data:

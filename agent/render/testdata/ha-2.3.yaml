@@ -181,6 +181,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -422,8 +424,18 @@ spec:
           value: /opt/flink/usrlib
         - name: KUBERNETES_REQUEST_RETRY_BACKOFFLIMIT
           value: "3"
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -443,6 +455,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -480,11 +495,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -560,7 +575,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -572,7 +587,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -605,7 +620,7 @@ spec:
           - key: launcher.jar
             path: launcher.jar
           name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -698,7 +713,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -766,8 +781,18 @@ spec:
             secretKeyRef:
               key: AWS_SECRET_ACCESS_KEY
               name: state-storage
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -821,14 +846,17 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
       initContainers:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -867,6 +895,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
@@ -877,7 +908,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/unreachable
@@ -904,6 +935,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
 ---
 apiVersion: v1
 data:

@@ -181,6 +181,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector:
         matchLabels:
@@ -431,8 +433,18 @@ spec:
           value: "3"
         - name: REGION
           value: eu
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/team/clicks@sha256:0000000000000000000000000000000000000000000000000000000000000000
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -452,6 +464,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -489,11 +504,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         - mountPath: /etc/kafka
           name: certs
@@ -613,7 +628,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         - mountPath: /etc/kafka
           name: certs
@@ -631,7 +646,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-jobmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - key: streams
         operator: Exists
@@ -676,7 +691,7 @@ spec:
           - key: launcher.jar
             path: launcher.jar
           name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -777,7 +792,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -847,8 +862,18 @@ spec:
               name: state-storage
         - name: REGION
           value: eu
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "300"
         image: registry.example.org/team/clicks@sha256:0000000000000000000000000000000000000000000000000000000000000000
         imagePullPolicy: IfNotPresent
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - sh
+              - -c
+              - sleep 0 || exit 0; (while sleep 60 && rm /tmp/waterwheel-stays; do
+                :; done; kill -9 -1) </dev/null >/dev/null 2>&1 &
         livenessProbe:
           failureThreshold: 6
           periodSeconds: 30
@@ -902,6 +927,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/kafka
           name: certs
           readOnly: true
@@ -949,8 +977,8 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -989,6 +1017,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/kafka
           name: certs
           readOnly: true
@@ -1005,7 +1036,7 @@ spec:
           type: RuntimeDefault
       serviceAccountName: waterwheel-taskmanager
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 300
       tolerations:
       - key: streams
         operator: Exists
@@ -1044,6 +1075,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
       - configMap:
           name: kafka-certs
         name: certs

@@ -174,6 +174,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -314,6 +316,10 @@ spec:
     port: 6125
     protocol: TCP
     targetPort: query
+  - name: departure
+    port: 6126
+    protocol: TCP
+    targetPort: departure
   publishNotReadyAddresses: true
   selector:
     waterwheel.dev/component: jobmanager
@@ -452,6 +458,8 @@ spec:
             secretKeyRef:
               key: password
               name: jshared-0123456789abcdef01234567-t1-r1-rest
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "60"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -473,6 +481,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -510,11 +521,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -547,7 +558,7 @@ spec:
           name: tmp
           subPath: web/flink-web-upload
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
       - command:
         - sh
@@ -593,7 +604,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -631,7 +642,7 @@ spec:
           - key: sql.jar
             path: sql.jar
           name: jshared-0123456789abcdef01234567-t1-r1-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -724,7 +735,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -790,6 +801,8 @@ spec:
             secretKeyRef:
               key: AWS_SECRET_ACCESS_KEY
               name: state-storage
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "60"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -845,14 +858,17 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
       initContainers:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -891,6 +907,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
@@ -928,6 +947,15 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          - key: sql.jar
+            path: sql.jar
+          name: jshared-0123456789abcdef01234567-t1-r1-jars
+        name: waterwheel-launcher
 ---
 apiVersion: v1
 data:

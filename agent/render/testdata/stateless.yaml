@@ -165,6 +165,8 @@ spec:
       protocol: TCP
     - port: 6125
       protocol: TCP
+    - port: 6126
+      protocol: TCP
   - from:
     - namespaceSelector: {}
     ports:
@@ -305,6 +307,10 @@ spec:
     port: 6125
     protocol: TCP
     targetPort: query
+  - name: departure
+    port: 6126
+    protocol: TCP
+    targetPort: departure
   publishNotReadyAddresses: true
   selector:
     waterwheel.dev/component: jobmanager
@@ -437,6 +443,8 @@ spec:
               name: j0123456789abcdef0123456789abcdef-t2-r3-rest
         - name: WATERWHEEL_USRLIB
           value: /opt/flink/usrlib
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "60"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -458,6 +466,9 @@ spec:
           protocol: TCP
         - containerPort: 6125
           name: query
+          protocol: TCP
+        - containerPort: 6126
+          name: departure
           protocol: TCP
         - containerPort: 9249
           name: metrics
@@ -495,11 +506,11 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         - mountPath: /etc/waterwheel/rest
           name: rest-keys
-          readOnly: true
-        - mountPath: /etc/waterwheel/launcher
-          name: launcher
           readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
@@ -574,7 +585,7 @@ spec:
         - mountPath: /tmp
           name: tmp
         - mountPath: /etc/waterwheel/launcher
-          name: launcher
+          name: waterwheel-launcher
           readOnly: true
         workingDir: /opt/flink
       securityContext:
@@ -610,7 +621,7 @@ spec:
           - key: launcher.jar
             path: launcher.jar
           name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: launcher
+        name: waterwheel-launcher
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -703,7 +714,7 @@ spec:
         - -XX:ErrorFile=/tmp/java.hs_err
         - -cp
         - '@/tmp/waterwheel-class-path'
-        - org.apache.flink.runtime.taskexecutor.TaskManagerRunner
+        - dev.waterwheel.launcher.TaskManager
         - --configDir
         - /opt/flink/conf
         - -D
@@ -761,6 +772,8 @@ spec:
           value: /tmp/waterwheel-plugins
         - name: WATERWHEEL_TERM
           value: "2"
+        - name: WATERWHEEL_GRACE_SECONDS
+          value: "60"
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -816,14 +829,17 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       enableServiceLinks: false
       initContainers:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh >/tmp/waterwheel-class-path && exec sh
-          /opt/flink/conf/enable-plugins.sh "$@"
+        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
+          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         env:
@@ -861,6 +877,9 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        - mountPath: /etc/waterwheel/launcher
+          name: waterwheel-launcher
+          readOnly: true
         workingDir: /opt/flink
       securityContext:
         fsGroup: 9999
@@ -898,6 +917,13 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
+      - configMap:
+          defaultMode: 292
+          items:
+          - key: launcher.jar
+            path: launcher.jar
+          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
+        name: waterwheel-launcher
 ---
 apiVersion: v1
 data:

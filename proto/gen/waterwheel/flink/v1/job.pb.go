@@ -8098,6 +8098,7 @@ type Transition struct {
 	xxx_hidden_Run        int32                  `protobuf:"varint,5,opt,name=run"`
 	xxx_hidden_Headline   string                 `protobuf:"bytes,6,opt,name=headline"`
 	xxx_hidden_Generation int32                  `protobuf:"varint,7,opt,name=generation"`
+	xxx_hidden_Node       string                 `protobuf:"bytes,8,opt,name=node"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -8176,6 +8177,13 @@ func (x *Transition) GetGeneration() int32 {
 	return 0
 }
 
+func (x *Transition) GetNode() string {
+	if x != nil {
+		return x.xxx_hidden_Node
+	}
+	return ""
+}
+
 func (x *Transition) SetAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_At = v
 }
@@ -8204,6 +8212,10 @@ func (x *Transition) SetGeneration(v int32) {
 	x.xxx_hidden_Generation = v
 }
 
+func (x *Transition) SetNode(v string) {
+	x.xxx_hidden_Node = v
+}
+
 func (x *Transition) HasAt() bool {
 	if x == nil {
 		return false
@@ -8228,6 +8240,8 @@ type Transition_builder struct {
 	Headline string
 	// Of the job's spec at that time. 0: not known.
 	Generation int32
+	// That the job is being moved off, in the situation Evicted.
+	Node string
 }
 
 func (b0 Transition_builder) Build() *Transition {
@@ -8241,6 +8255,7 @@ func (b0 Transition_builder) Build() *Transition {
 	x.xxx_hidden_Run = b.Run
 	x.xxx_hidden_Headline = b.Headline
 	x.xxx_hidden_Generation = b.Generation
+	x.xxx_hidden_Node = b.Node
 	return m0
 }
 
@@ -8908,7 +8923,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06status\x18\x02 \x01(\tR\x06status\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12L\n" +
-	"\x14last_transition_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12lastTransitionTime\"\xd4\x01\n" +
+	"\x14last_transition_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12lastTransitionTime\"\xe8\x01\n" +
 	"\n" +
 	"Transition\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1c\n" +
@@ -8919,7 +8934,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bheadline\x18\x06 \x01(\tR\bheadline\x12\x1e\n" +
 	"\n" +
 	"generation\x18\a \x01(\x05R\n" +
-	"generation\"\x86\x01\n" +
+	"generation\x12\x12\n" +
+	"\x04node\x18\b \x01(\tR\x04node\"\x86\x01\n" +
 	"\x05Links\x12\x19\n" +
 	"\bflink_ui\x18\x01 \x01(\tR\aflinkUi\x12\x12\n" +
 	"\x04logs\x18\x02 \x03(\tR\x04logs\x12'\n" +

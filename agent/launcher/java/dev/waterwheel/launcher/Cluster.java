@@ -86,7 +86,7 @@ final class Cluster {
                 continue;
             }
             try {
-                return (CompletableFuture<T>) method.invoke(gateway, job, timeout(types[1]));
+                return (CompletableFuture<T>) method.invoke(gateway, job, timeout(types[1], TIMEOUT));
             } catch (InvocationTargetException e) {
                 return CompletableFuture.failedFuture(e.getCause());
             } catch (ReflectiveOperationException e) {
@@ -96,8 +96,9 @@ final class Cluster {
         return CompletableFuture.failedFuture(new NoSuchMethodException(name));
     }
 
-    private static Object timeout(Class<?> type) throws ReflectiveOperationException {
-        return type == Duration.class ? TIMEOUT : type.getMethod("fromDuration", Duration.class).invoke(null, TIMEOUT);
+    /** A duration as the type that this version of Flink has for timeouts. */
+    static Object timeout(Class<?> type, Duration duration) throws ReflectiveOperationException {
+        return type == Duration.class ? duration : type.getMethod("fromDuration", Duration.class).invoke(null, duration);
     }
 
     /** Whether the JobManager has, or had, a job of this id. */
@@ -136,7 +137,7 @@ final class Cluster {
         try {
             Object constructor = EmbeddedJobClient.class.getConstructors()[0];
             java.lang.reflect.Constructor<?> make = (java.lang.reflect.Constructor<?>) constructor;
-            return (JobClient) make.newInstance(job, gateway, TIMER, timeout(make.getParameterTypes()[3]), classes);
+            return (JobClient) make.newInstance(job, gateway, TIMER, timeout(make.getParameterTypes()[3], TIMEOUT), classes);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("This version of Flink has another job client", e);
         }

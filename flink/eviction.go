@@ -1,0 +1,30 @@
+package flink
+
+import "time"
+
+// Eviction is what is seen of the pods of a run that Kubernetes has told to leave, and whose processes still live.
+type Eviction struct {
+	Node         string    // of the pod that was told first
+	Since        time.Time // when it was told, by the clock of Kubernetes
+	Deadline     time.Time // when the first of the pods is killed, by the same clock
+	Replacements bool      // Kubernetes is starting other pods for the run, or trying to
+	QuotaFull    bool      // it cannot create them while the evicted pods count against a quota
+}
+
+// Departure is the agent's order to the evicted pods of a run. Without one they wait a while for it, and then leave as with
+// DepartWhenReplaced. The launcher has the same words.
+type Departure string
+
+// The departures. With each of them, pods take a checkpoint and leave shortly before their grace ends.
+const (
+	DepartStay         Departure = "stay"          // work on, without replacements: another run takes over
+	DepartWhenReplaced Departure = "when-replaced" // take a checkpoint and leave, once their replacements are ready
+	DepartNow          Departure = "now"           // the same, without waiting
+	DepartEnded        Departure = "ended"         // leave without a checkpoint: the run is being ended
+)
+
+// Turn is where a job stands among those that have to leave the same node.
+type Turn struct {
+	Waiting   int // others that go first, and have not begun
+	Replacing int // others whose next run is coming up
+}
