@@ -154,6 +154,7 @@ type Process struct {
 	Restarts      int       // how often it was started again in place
 	Ended         bool      // it has ended, and is to be started again in place: it exists, and Waiting says so
 	Log           string    // path of its log, or how to read it
+	Starting      bool      // it does not take connections yet; false if that is not known
 	NodeLostAt    time.Time // when its node was found not to answer; zero: it answers
 	Node          string    // where it runs; empty: on a host, or nowhere yet
 }

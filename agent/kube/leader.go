@@ -53,6 +53,11 @@ func (x *seen) holdsLease(p *corev1.Pod) bool {
 	return lease.HolderIdentity != "" && hasAddress(p, announcedAddress(cm)) && !endedAsHolder(p, lease)
 }
 
+// mayHaveJob reports whether a pod runs the JobManager that has the job, if any has. Without a lease nothing takes the job from one.
+func (x *seen) mayHaveJob(p *corev1.Pod) bool {
+	return x.holdsLease(p) || x.leaderMap() == nil && isJobManager(p) && mainStatus(p).State.Running != nil
+}
+
 // leader is the pod of the JobManager that leads, or that is most likely to lead next; nil: the run has none.
 func (x *seen) leader() *corev1.Pod {
 	var best *corev1.Pod
@@ -68,11 +73,10 @@ func (x *seen) leader() *corev1.Pod {
 func (x *seen) leaderRank(p *corev1.Pod) int {
 	works := mainStatus(p).State.Running != nil && nodeLost(p) == ""
 	isLeaving := p.DeletionTimestamp != nil
-	isElected := x.leaderMap() != nil
 	switch {
-	case x.holdsLease(p):
+	case x.mayHaveJob(p):
 		return 0
-	case works && !(isLeaving && isElected):
+	case works && !isLeaving:
 		return 1
 	case !isLeaving:
 		return 2

@@ -47,7 +47,7 @@ func (s *strandedPods) has(p *corev1.Pod) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if nodeLost(p) != "" {
+	if nodeLost(p) != "" || leftBeforeReady(p) {
 		if s.uids == nil || len(s.uids) >= maxMemo {
 			s.uids = map[types.UID]bool{}
 		}
@@ -55,6 +55,13 @@ func (s *strandedPods) has(p *corev1.Pod) bool {
 	}
 	isOverdue := p.Spec.NodeName != "" && time.Since(p.DeletionTimestamp.Time) > overdueAfter
 	return s.uids[p.UID] || isOverdue
+}
+
+// leftBeforeReady reports whether a taint of its node evicted a pod that was not ready. Such a pod does not show that its node is
+// silent.
+func leftBeforeReady(p *corev1.Pod) bool {
+	c := condition(p, corev1.DisruptionTarget)
+	return c != nil && c.Reason == "DeletionByTaintManager" && !allReady(p)
 }
 
 // handler is for the watch of pods.
@@ -68,7 +75,7 @@ func (s *strandedPods) handler() cache.ResourceEventHandler {
 	})
 }
 
-// setStrandedAside takes the stranded pods out of each run's pods, but for a leader: it may work on. Of a closed run, only what
+// setStrandedAside takes the stranded pods out of each run's pods, but for the one that may have the job. Of a closed run, only what
 // remains to be removed is left.
 func (s *space) setStrandedAside(runs []*seen) []*seen {
 	for _, x := range runs {
@@ -79,7 +86,7 @@ func (s *space) setStrandedAside(runs []*seen) []*seen {
 		}
 		var others []*corev1.Pod
 		for _, p := range x.pods {
-			if s.stranded.has(p) && !x.holdsLease(p) {
+			if s.stranded.has(p) && !x.mayHaveJob(p) {
 				x.stranded = append(x.stranded, p)
 			} else {
 				others = append(others, p)

@@ -119,7 +119,9 @@ func ofProcesses(run flink.RunObserved, now time.Time) []failed {
 		}
 		all = append(all, failed{id: id, source: source, said: shortened(p.Reason), class: last.Class, message: last.Message, at: now, whole: ends})
 	}
-	add(jobManager, run.JobManager)
+	for _, p := range run.JobManagers() {
+		add(jobManager, p)
+	}
 	for _, p := range run.TaskManagers {
 		add(taskManager, p)
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,18 +33,28 @@ func (p *ledger) noteCrash(c *RunRecord, s flink.RunObserved) {
 	if !c.HA || c.Phase != PhaseProven && s.REST.Job == nil { // before it ran there is nothing to count, nor to put on record
 		return
 	}
-	jm, k := s.JobManager, &c.Crash
-	ends := jm.Restarts
-	if jm.Ended {
-		ends++
-	}
-	if s.REST.Job != nil || jm.ID != k.Process || ends < k.Before {
-		*k = CrashRecord{Process: jm.ID, Before: ends}
+	k := &c.Crash
+	processes, ends := jobManagerEnds(s)
+	if s.REST.Job != nil || processes != k.Process || ends < k.Before {
+		*k = CrashRecord{Process: processes, Before: ends}
 		return
 	}
 	if k.Times = ends - k.Before; k.Times > 0 && k.Since.IsZero() {
 		k.Since = p.now
 	}
+}
+
+// jobManagerEnds counts the ends of all JobManagers of a run, and names them: with a standby they crash in turns.
+func jobManagerEnds(s flink.RunObserved) (processes string, ends int) {
+	var ids []string
+	for _, jm := range s.JobManagers() {
+		ids, ends = append(ids, jm.ID), ends+jm.Restarts
+		if jm.Ended {
+			ends++
+		}
+	}
+	slices.Sort(ids)
+	return strings.Join(ids, " "), ends
 }
 
 // crashed reports whether a run that worked is over, since its JobManager does not stay up.

@@ -25,6 +25,7 @@ const (
 	TaskManagerHung  Situation = "TaskManagerHung"  // one lives and does nothing: the run is replaced
 	TaskManagerLost  Situation = "TaskManagerLost"  // a TaskManager is missing and being replaced
 	Silent           Situation = "Silent"           // REST does not answer, not yet long enough
+	NodeLost         Situation = "NodeLost"         // a node with processes of the run does not answer
 	SpecChanged      Situation = "SpecChanged"      // a next run is needed
 	Tuning           Situation = "Tuning"           // the agent changes settings of the job by itself
 	RestartAsked     Situation = "RestartAsked"     // a next run of the same spec is needed

@@ -160,6 +160,7 @@ var running = []step{
 	tellTooNarrow,
 	tellNoCheckpoints,
 	tellUnstable,
+	tellLostNode,
 	tellInSync,
 }
 

@@ -124,6 +124,10 @@ var troubles = []Situation{
 	{Name: "TooFewSlots", Says: "It needs more slots, and the agent replaces the job's Flink"},
 	{Name: "Recovering", Says: "Its JobManager has restarted, and recovers it from its newest checkpoint"},
 	{Name: "Silent", Says: "Its JobManager does not answer", Helps: "The agent replaces a JobManager that stays silent"},
+	{
+		Name: "NodeLost", Says: "A node with some of its processes stopped answering",
+		Helps: "Kubernetes replaces them. If it lasts, the cluster's owner must mark the node out of service",
+	},
 	{Name: "NoCheckpoints", Says: "Its checkpoints do not complete", Helps: "Check the state storage and the logs of the TaskManagers"},
 	{
 		Name: "SavepointFailed", Says: "Its savepoint has failed, so the change waits", Helps: "Check the state storage",

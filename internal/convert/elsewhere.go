@@ -17,7 +17,7 @@ var elsewhere = map[string]string{
 	"spec.ingress":              "Waterwheel creates no ingress: `waterwheel describe job NAME` prints the command that opens the Flink UI",
 	"spec.logConfiguration":     "Waterwheel configures where logs go. Set levels in spec.logLevels",
 	"spec.restartNonce":         "use `waterwheel restart NAME`",
-	"spec.jobManager.replicas":  "a run has one JobManager. If it fails, Kubernetes restarts it and the job continues from its newest checkpoint",
+	"spec.jobManager.replicas":  "a shared Flink has one JobManager. If it fails, each job continues from its newest checkpoint",
 	"spec.taskManager.replicas": "the number of TaskManagers follows from spec.parallelism and spec.taskManager.slots",
 	"spec.jobManager.resource.ephemeralStorage":  "each pod has up to 10Gi in /tmp",
 	"spec.taskManager.resource.ephemeralStorage": "each pod has up to 10Gi in /tmp",

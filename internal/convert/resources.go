@@ -79,7 +79,12 @@ func (c *conversion) shape() {
 			c.about(all, "", "spec.parallelism replaces it")
 		}
 	}
-	if n := c.cluster.get("spec", "jobManager", "replicas"); n.value() == "1" {
-		c.seen[n] = true
+	jobManagers := c.cluster.get("spec", "jobManager", "replicas")
+	switch n, _ := strconv.Atoi(jobManagers.value()); {
+	case n == 1:
+		c.seen[jobManagers] = true
+	case n > 1 && c.Spec.ShareWith == "":
+		c.seen[jobManagers], c.Spec.Standby = true, true
+		c.note("spec.standby", jobManagers, "the job gets two JobManagers, and also a spare TaskManager")
 	}
 }

@@ -103,9 +103,14 @@ func (l *Log) add(s step) {
 	switch asked, last := l.askedIn(s), l.last(); {
 	case asked != "":
 		l.begin(asked, s)
+	case last.Outcome == "" && last.Kind == Unseen && isLostNode(s.Transition):
+		last.Kind = Failure // the job has been down since its JobManager fell silent
 	case last.Outcome == "" && last.givesWayTo(s):
 		l.begin(Failure, s)
 	case last.Outcome == "":
+	case last.isExplainedBy(s):
+		last.addStep(s.Transition)
+		return
 	case l.staysAtRest(s):
 		l.follow(s)
 		return

@@ -98,6 +98,9 @@ func fieldList(fields []string) string {
 }
 
 func episodeEntry(e Episode) Entry {
+	if entry, isLost := ofLostNode(e); isLost {
+		return entry
+	}
 	kind, asked := e.Kind, ""
 	var said verdict
 	switch e.Kind {

@@ -15,12 +15,21 @@ volumes: {{- include "agent.volumes" . | nindent 2 }}
 {{- with .Values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .Values.tolerations }}
-tolerations: {{- toYaml . | nindent 2 }}
-{{- end }}
+tolerations: {{- include "agent.tolerations" . | nindent 2 }}
 {{- with .Values.priorityClassName }}
 priorityClassName: {{ . }}
 {{- end }}
+{{- end }}
+
+{{- /* A replica on a node that does not answer is replaced at once, and not after five minutes, unless the values say otherwise. */ -}}
+{{- define "agent.tolerations" -}}
+{{- $all := .Values.tolerations | default list }}
+{{- $key := "node.kubernetes.io/unreachable" }}
+{{- $own := list (dict "key" $key "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 0) }}
+{{- range $all }}
+{{- if and (has (.key | default "") (list "" $key)) (has (.effect | default "") (list "" "NoExecute")) }}{{ $own = list }}{{ end }}
+{{- end }}
+{{- concat $all $own | toYaml }}
 {{- end }}
 
 {{- /* The affinity of a pod that is no replica. */ -}}

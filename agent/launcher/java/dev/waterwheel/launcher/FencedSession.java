@@ -122,12 +122,17 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     }
 
     private Object create(Method method, Object[] args, Callable<Object> flink) throws Exception {
-        Object made = flink.call();
+        Object made = behindLease(method.getReturnType(), flink.call());
         Fence fence = method.getName().startsWith("create") ? Fence.of((JobID) args[0]) : null;
         if (fence == null || !fence.setup.fits()) {
             return made;
         }
         return made instanceof CheckpointIDCounter ? counter(fence, (CheckpointIDCounter) made) : store(fence, (JobID) args[0], made);
+    }
+
+    private Object behindLease(Class<?> type, Object made) {
+        LeaseGate gate = type == CheckpointIDCounter.class || type == CompletedCheckpointStore.class ? LeaseGate.of(services) : null;
+        return gate == null ? made : wrap(type, made, gate::call);
     }
 
     private static Object counter(Fence fence, CheckpointIDCounter counter) {

@@ -1,0 +1,64 @@
+package dev.waterwheel.launcher;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.Callable;
+import org.apache.flink.runtime.highavailability.AbstractHaServices;
+import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
+import org.apache.flink.runtime.leaderelection.DefaultLeaderElectionService;
+import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
+import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a JobManager take checkpoints only while the lease names it. Flink does not check that, and a JobManager whose node was
+ * frozen believes for a moment that it still leads.
+ *
+ * <p>Sinks commit only after the last check. The lease then named this JobManager when the checkpoint was already recorded, so each
+ * later leader finds that checkpoint.
+ */
+final class LeaseGate {
+    private final Callable<Boolean> leads;
+
+    LeaseGate(Callable<Boolean> leads) {
+        this.leads = leads;
+    }
+
+    /** Returns null without high availability, and for a build of Flink that has its lease elsewhere. */
+    static LeaseGate of(HighAvailabilityServices services) {
+        if (!(services instanceof AbstractHaServices)) {
+            return null;
+        }
+        try {
+            Object election = Cluster.field(AbstractHaServices.class, DefaultLeaderElectionService.class).get(services);
+            Object driver = Cluster.field(DefaultLeaderElectionService.class, LeaderElectionDriver.class).get(election);
+            return new LeaseGate(((LeaderElectionDriver) driver)::hasLeadership);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            LoggerFactory.getLogger(LeaseGate.class).warn("This build of Flink takes checkpoints without a look at its lease", e);
+            return null;
+        }
+    }
+
+    /** Makes one call to a job's counter or store of checkpoints. */
+    Object call(Method method, Object[] args, Callable<Object> flink) throws Exception {
+        boolean records = method.getName().equals("addCheckpointAndSubsumeOldestOne");
+        if (records || method.getName().equals("getAndIncrement")) {
+            requireLease();
+        }
+        Object result = flink.call();
+        if (records) {
+            requireLease();
+        }
+        return result;
+    }
+
+    private void requireLease() throws PossibleInconsistentStateException {
+        try {
+            if (!leads.call()) {
+                throw new IllegalStateException("Another JobManager has taken the job over");
+            }
+        } catch (Exception e) {
+            // After any other exception Flink deletes the checkpoint, which may be recorded.
+            throw new PossibleInconsistentStateException(e);
+        }
+    }
+}
