@@ -294,8 +294,8 @@ bench: ## benchmarks of packages
 	go test -run '^$$' -bench . -benchmem ./...
 
 .PHONY: bench-jobs
-bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a Kafka job's output at an edit, a move, a lost JobManager or cluster; on kind, or FLAGS='-host -rounds 1'
-	go test -tags e2e -v -count=1 -timeout 3h ./e2e/bench/jobs $(FLAGS)
+bench-jobs: need-$(if $(filter -host,$(FLAGS)),,docker-)flink-kafka ## gaps in a Kafka job's output at edits, drains, dead nodes and rescales; FLAGS='-run TestGaps/current -events edit'
+	go test -tags e2e -v -count=1 -timeout 3h ./e2e/bench/jobs -run TestGaps $(FLAGS)
 
 .PHONY: bench-hub
 bench-hub: ## the hub beside etcd and NATS; FLAGS=-quick, FLAGS=-h lists more

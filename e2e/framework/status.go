@@ -59,11 +59,17 @@ type Status struct {
 		Type   string `json:"type"`
 		Status string `json:"status"`
 	} `json:"conditions"`
-	Decisions []Decision `json:"decisions"`
-	Links     struct {
+	Transitions []Transition `json:"transitions"`
+	Decisions   []Decision   `json:"decisions"`
+	Links       struct {
 		FlinkUI string   `json:"flinkUi"`
 		Logs    []string `json:"logs"`
 	} `json:"links"`
+}
+
+// Transition is what tests read of a change of a job's situation.
+type Transition struct {
+	State string `json:"state"`
 }
 
 // Decision is what tests read of a decision that an agent made by itself.

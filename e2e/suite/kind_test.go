@@ -40,7 +40,7 @@ func onPlatform(ctx context.Context, runTests func()) error {
 func setup(t *testing.T) *framework.Env {
 	t.Helper()
 	if *second {
-		framework.Must(t, kube.SecondCluster(framework.Context(t)))
+		kube.SecondCluster(t)
 	}
 	return kube.New(t)
 }

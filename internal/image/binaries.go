@@ -31,15 +31,25 @@ var (
 )
 
 // Hub returns the image waterwheel-hub.
-func Hub(ctx context.Context, log *slog.Logger) (Archive, error) { return HubPrograms.image(ctx, log) }
+func Hub(ctx context.Context, log *slog.Logger) (Archive, error) {
+	return HubPrograms.ofCheckout(ctx, log)
+}
 
 // Agent returns the image waterwheel-agent.
 func Agent(ctx context.Context, log *slog.Logger) (Archive, error) {
-	return AgentPrograms.image(ctx, log)
+	return AgentPrograms.ofCheckout(ctx, log)
 }
 
-// image builds the programs for this machine and makes an image of nothing else.
-func (p Programs) image(ctx context.Context, log *slog.Logger) (Archive, error) {
+func (p Programs) ofCheckout(ctx context.Context, log *slog.Logger) (Archive, error) {
+	root, err := source.Root(ctx)
+	if err != nil {
+		return Archive{}, err
+	}
+	return p.Image(ctx, log, root)
+}
+
+// Image builds the programs for this machine from the sources in root, and makes an image of nothing else.
+func (p Programs) Image(ctx context.Context, log *slog.Logger, root string) (Archive, error) {
 	repository := p[0]
 	bin, err := filecache.Dir(filepath.Join("images", "bin-"+runtime.GOARCH))
 	if err != nil {
@@ -52,7 +62,7 @@ func (p Programs) image(ctx context.Context, log *slog.Logger) (Archive, error) 
 	}
 	defer unlock()
 	began := time.Now()
-	if err := Compile(ctx, bin, Linux(runtime.GOARCH), "", p...); err != nil {
+	if err := compileIn(ctx, root, bin, Linux(runtime.GOARCH), "", p...); err != nil {
 		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
 	}
 	log.InfoContext(ctx, "commands built", "names", strings.Join(p, " "), "seconds", time.Since(began).Seconds())
@@ -111,6 +121,10 @@ func Compile(ctx context.Context, bin string, p Platform, version string, names 
 	if err != nil {
 		return err
 	}
+	return compileIn(ctx, root, bin, p, version, names...)
+}
+
+func compileIn(ctx context.Context, root, bin string, p Platform, version string, names ...string) error {
 	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w"}
 	if version != "" {
 		args = []string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w -X main.version=" + version}

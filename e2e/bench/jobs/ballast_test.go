@@ -6,19 +6,18 @@ import (
 	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
-	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
-	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
 
-// addBallast gives a job a second statement that keeps so many MiB in RocksDB, as random values of 1 KiB.
-func addBallast(t *testing.T, broker *kafka.Broker, job *framework.Job, mib int) {
-	t.Helper()
+// addBallast gives the job a second statement that keeps the large state in RocksDB, as random values of 1 KiB.
+func (tr *trial) addBallast() {
+	t, broker, job := tr.t, tr.broker, tr.job
+	tr.ballast = true
 	client, random := broker.Client(t), rand.NewChaCha8([32]byte{})
-	for range mib {
+	for range *mib {
 		records := make([]*kgo.Record, 1024)
 		for i := range records {
 			var value [768]byte
@@ -33,4 +32,11 @@ CREATE TABLE kept (id BIGINT, v STRING) WITH ('connector' = 'blackhole');
 %s
 INSERT INTO kept SELECT id, MAX(v) FROM ballast GROUP BY id;`, broker.Connection(), job.Spec.SQL)
 	job.Spec.Extra += "  flinkConfiguration: {state.backend.type: rocksdb, execution.checkpointing.incremental: 'true'}\n"
+	job.Spec.Sizing += "\n  taskManager: {memory: 2Gi}"
+}
+
+func (tr *trial) waitForBallast() {
+	tr.job.WaitFlink(tr.t, "the whole state", func(f framework.FlinkJob) bool {
+		return f.StateBytes >= int64(*mib)<<20 && tr.broker.Lag(tr.t, "ballast", "ballast") == 0
+	})
 }

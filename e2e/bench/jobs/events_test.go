@@ -4,74 +4,77 @@ package jobs
 
 import (
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
-	"github.com/waterwheel-io/waterwheel/e2e/framework/kind"
 )
 
-// event is something that happens to a job. Its function returns when the job runs again.
+// event is something that happens to a job. What prepare causes is not measured.
 type event struct {
-	name, baseline string
-	happen         func(*testing.T, *framework.Env, *framework.Job)
+	name            string
+	prepare, happen func(*trial)
+	needsWorkers    bool
 }
 
-func events() []event {
-	all := []event{
-		{"nothing", "", func(t *testing.T, _ *framework.Env, _ *framework.Job) { framework.Pause(t, 5*time.Second) }},
-		{"cold edit", "", edit("cold", "savepoint")},
-		{"edit", "cold edit", edit("warm", "savepoint")},
-		{"last-state edit", "cold edit", edit("warm", "last-state")},
-		{"move", "edit", move},
-		{"rescale", "cold edit", rescale},
-		{"JobManager lost", "lease expires", loseJobManager},
-	}
-	if !*onHost {
-		all = append(all, event{"lease expires", "", loseJobManagerAndAgent})
-	}
-	return all
-}
+var (
+	nothing            = event{name: "nothing", happen: func(tr *trial) { framework.Pause(tr.t, 3*time.Second) }}
+	edit               = event{name: "edit", happen: (*trial).edit}
+	coldEdit           = event{name: "cold edit", happen: (*trial).editCold}
+	rescale            = event{name: "rescale up", prepare: atParallelism(1), happen: atParallelism(2)}
+	rescaleBack        = event{name: "rescale back", prepare: atParallelism(2), happen: atParallelism(1)}
+	move               = event{name: "move", prepare: (*trial).addSecondCluster, happen: (*trial).move}
+	jobManagerKilled   = event{name: "JobManager killed", prepare: (*trial).waitForStandby, happen: (*trial).killJobManager}
+	taskManagerEvicted = event{name: "TaskManager evicted", prepare: atParallelism(1), happen: drain(framework.TaskManager), needsWorkers: true}
+	jobManagerEvicted  = event{name: "JobManager evicted", happen: drain(framework.JobManager), needsWorkers: true}
+	bothEvicted        = event{name: "both evicted", prepare: (*trial).gather, happen: drain(framework.AllRoles), needsWorkers: true}
+	nodeFrozen         = event{name: "node frozen", prepare: (*trial).gather, happen: (*trial).freezeNode, needsWorkers: true}
+)
 
 // edit changes a filter that lets all rows pass.
-func edit(switchMode, upgradeMode string) func(*testing.T, *framework.Env, *framework.Job) {
-	return func(t *testing.T, _ *framework.Env, job *framework.Job) {
-		job.Spec.Switch, job.Spec.UpgradeMode = switchMode, upgradeMode
-		job.Spec.SQL = strings.NewReplacer("n >= 0", "n >= -1", "n >= -1", "n >= 0").Replace(job.Spec.SQL)
-		job.Apply(t)
-		job.WaitNewRun(t)
-		job.Spec.Switch, job.Spec.UpgradeMode = "warm", "savepoint" // restarts nothing
-		job.Apply(t)
-		job.WaitReady(t)
+func (tr *trial) edit() {
+	tr.job.Spec.SQL = strings.NewReplacer("n >= 0", "n >= -1", "n >= -1", "n >= 0").Replace(tr.job.Spec.SQL)
+	tr.job.Apply(tr.t)
+	tr.job.WaitNewRun(tr.t)
+}
+
+func (tr *trial) editCold() {
+	tr.job.Spec.Switch = "cold"
+	tr.edit()
+	tr.job.Spec.Switch = "warm" // restarts nothing
+	tr.job.Apply(tr.t)
+}
+
+// atParallelism needs a TaskManager for each step, as each has one slot.
+func atParallelism(n int) func(*trial) {
+	return func(tr *trial) {
+		if tr.job.Spec.Parallelism != n {
+			tr.job.Spec.Parallelism = n
+			tr.job.Apply(tr.t)
+			tr.job.Wait(tr.t, "rescaled", func(o framework.Object) bool { return o.Ready() && int(o.Status.Flink.Parallelism) == n })
+			tr.waitUntilCalm()
+		}
 	}
 }
 
-func rescale(t *testing.T, _ *framework.Env, job *framework.Job) {
-	job.Spec.Rescale()
-	job.Upgrade(t)
+func (tr *trial) addSecondCluster() {
+	if !*onHost {
+		kube.SecondCluster(tr.t)
+	}
 }
 
-func move(t *testing.T, env *framework.Env, job *framework.Job) {
-	job.Spec.Cluster = map[string]string{env.Clusters[0]: env.Clusters[1], env.Clusters[1]: env.Clusters[0]}[job.Spec.Cluster]
-	env.Run(t, "move", job.Name, "--to", job.Spec.Cluster, "--timeout", framework.Timeout.String())
-	job.WaitNewRun(t)
+func (tr *trial) move() {
+	from := tr.job.Spec.Cluster
+	tr.job.Spec.Cluster = tr.env.Clusters[1]
+	tr.env.Run(tr.t, "move", tr.job.Name, "--to", tr.job.Spec.Cluster, "--timeout", framework.Timeout.String())
+	tr.job.WaitNewRun(tr.t)
+	tr.job.WaitProcesses(tr.t, from, 0)
 }
 
-func loseJobManager(t *testing.T, _ *framework.Env, job *framework.Job) {
-	before := job.Flink(t)
+func (tr *trial) killJobManager() {
 	if *onHost {
-		job.Kill(t, framework.JobManager, 1)
+		tr.job.Kill(tr.t, framework.JobManager, 1)
 	} else {
-		kube.Kubectl(t, job.Spec.Cluster, "delete", "pod", "-l", kind.Selector(job.FlinkUID, framework.JobManager), "--grace-period=0", "--force")
+		kube.KillPod(tr.t, kube.Leader(tr.t, tr.job))
 	}
-	job.WaitRecovered(t, before)
-}
-
-// loseJobManagerAndAgent leaves the recovery to Flink: nobody releases the lease.
-func loseJobManagerAndAgent(t *testing.T, env *framework.Env, job *framework.Job) {
-	start := env.StopAgent(t, job.Spec.Cluster)
-	loseJobManager(t, env, job)
-	job.WaitCheckpoint(t)
-	start()
-	job.WaitReported(t)
+	tr.waitForRecovery()
 }

@@ -12,33 +12,36 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/flinkrest"
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
-	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
 
 const failoverAfter = 30 * time.Second
 
 // TestFailover compares the gap after a cluster is killed with spec.failover.after and the time from a new job's apply to its first row.
 func TestFailover(t *testing.T) {
-	var starts, gaps []time.Duration
+	var starts, gaps figures
 	for range *rounds {
 		t.Run("killed", func(t *testing.T) {
-			env, broker := setup(t, setting{cpuLimitFactor: 20})
+			env, broker := setup(t, current)
+			if !*onHost {
+				kube.SecondCluster(t)
+			}
 			job := newJob(t, env, broker)
+			job.Spec.Cluster = env.Clusters[1] // the first has the hub
 			job.Spec.Extra += fmt.Sprintf("  failover: {mode: auto, after: %s}\n", failoverAfter)
 			producer, consumer := broker.Produce(t, "in", 100), broker.Consume(t, "out")
 			applied := time.Now()
 			job.Start(t)
 			consumer.WaitFor(t, producer)
-			starts = append(starts, consumer.Rows()[0].Arrived.Sub(applied))
+			starts = append(starts, consumer.Rows()[0].Arrived.Sub(applied).Seconds())
 
 			job.Wait(t, "fenced", func(o framework.Object) bool { return o.Status.Fence.On })
 			killed := time.Now()
-			env.Crash(t, env.Clusters[0])
-			job.Spec.Cluster = env.Clusters[1]
+			env.Crash(t, env.Clusters[1])
+			job.Spec.Cluster = env.Clusters[0]
 			job.WaitNewRun(t)
 			consumer.WaitFor(t, producer)
-			gaps = append(gaps, consumer.LongestGap(killed))
-			t.Logf("first start %.1f s, gap %.1f s, %s", starts[len(starts)-1].Seconds(), gaps[len(gaps)-1].Seconds(), consumer.Check(t, producer))
+			gaps = append(gaps, consumer.LongestGap(killed).Seconds())
+			t.Logf("first start %.1f s, gap %.1f s, %s", starts[len(starts)-1], gaps[len(gaps)-1], consumer.Check(t, producer))
 		})
 	}
 	if t.Failed() {
@@ -47,13 +50,7 @@ func TestFailover(t *testing.T) {
 	slices.Sort(starts)
 	slices.Sort(gaps)
 	fmt.Printf("\ncluster killed: output again after %.1f s = after (%s) + %.2f × a first start (%.1f s)\n\n",
-		median(gaps), failoverAfter, (median(gaps)-failoverAfter.Seconds())/median(starts), median(starts))
-}
-
-func newJob(t *testing.T, env *framework.Env, broker *kafka.Broker) *framework.Job {
-	job := broker.NewJob(t, env, "in", "out")
-	job.Spec.Sizing, job.Spec.JavaOptions = sizing, nil
-	return job
+		gaps.median(), failoverAfter, (gaps.median()-failoverAfter.Seconds())/starts.median(), starts.median())
 }
 
 const warmUp, measured = 20, 60 // checkpoints
@@ -61,7 +58,7 @@ const warmUp, measured = 20, 60 // checkpoints
 // TestCostOfTheFence compares the time in the fence's gate with that of whole checkpoints, from their start to their commit.
 // Two jobs side by side, one without a fence, differ by more than that anyway.
 func TestCostOfTheFence(t *testing.T) {
-	env, broker := setup(t, setting{cpuLimitFactor: 20})
+	env, broker := setup(t, current)
 	job := newJob(t, env, broker)
 	broker.Produce(t, "in", 100)
 	job.Start(t)

@@ -7,9 +7,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
+	"regexp"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
@@ -17,90 +17,120 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind"
 )
 
+// The commit of the last release, and what stands for this checkout in its place.
+const released, current = "3fdd00e9", ""
+
 var (
 	version = flag.String("flink", "2.3", "Flink version, major.minor")
 	onHost  = flag.Bool("host", false, "run Flink as processes, not on kind")
-	rounds  = flag.Int("rounds", 3, "how often each event happens")
+	keep    = flag.Bool("keep", false, "use the kept cluster, and keep it")
+	rounds  = flag.Int("rounds", 3, "how often each event happens; in the parts large and moves it happens once")
 	mib     = flag.Int("state", 1024, "the large state, in MiB")
 	logs    = flag.String("logs", "", "directory for all logs after each event")
+	chosen  *regexp.Regexp
 
 	kube *kind.Platform
 )
 
-const sizing = `  checkpointing: {interval: 1s}
-  jobManager: {cpu: "0.1", memory: 1Gi}
-  taskManager: {cpu: "0.1", memory: 2Gi, slots: 2}`
-
-// setting is a column of the table.
-type setting struct {
-	name     string
-	stateMiB int
-	// cpuLimitFactor multiplies a small request, so that two runs fit on a node with two cores.
-	cpuLimitFactor int
-}
-
 func TestMain(m *testing.M) {
-	if flag.Parse(); *onHost {
+	flag.Func("events", "regular expression for the names of events; default: all, but of the release only the edit", func(text string) (err error) {
+		chosen, err = regexp.Compile(text)
+		return err
+	})
+	flag.Parse()
+	options := kind.Options{Version: *version, Compact: true, Keep: *keep, ChartDefaults: true}
+	if *onHost {
 		m.Run()
-	} else if err := kind.Run(context.Background(), kind.Options{Version: *version}, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
+	} else if err := kind.Run(context.Background(), options, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
+// part is the life of one job.
+type part struct {
+	name    string
+	release string
+	// drains come first and in a row, while nothing else can have counted as a failure.
+	drains, events []event
+	// configure changes the job before it starts.
+	configure func(*trial)
+}
+
+func parts() []part {
+	drains := slices.Repeat([]event{bothEvicted}, 2**rounds)
+	// A new run comes between two kills: the kubelet delays a pod's second restart.
+	round := []event{nothing, edit, jobManagerKilled, rescale, rescaleBack, taskManagerEvicted, jobManagerEvicted, nodeFrozen}
+	// The job starts with its pods spread over the nodes, and after a frozen node only a new run spreads them again.
+	withStandby := slices.Repeat([]event{edit, jobManagerKilled, nodeFrozen}, *rounds)[1:]
+	ofRelease := part{name: "released", release: released, events: slices.Repeat([]event{edit}, *rounds)}
+	if chosen != nil {
+		ofRelease.drains, ofRelease.events = drains, slices.Repeat(round, *rounds)
+	}
+	return []part{
+		{name: "current", drains: drains, events: slices.Repeat(round, *rounds)},
+		{name: "standby", events: withStandby, configure: (*trial).addStandby},
+		ofRelease,
+		{name: "large", events: []event{edit, bothEvicted, jobManagerKilled, nodeFrozen, rescale}, configure: (*trial).addBallast},
+		{name: "moves", events: []event{coldEdit, move}},
+	}
+}
+
 func TestGaps(t *testing.T) {
-	settings := []setting{{"little state", 0, 20}, {fmt.Sprintf("%d MiB in RocksDB", *mib), *mib, 20}}
-	if !*onHost {
-		settings = append(settings, setting{"default CPU limit", 0, 5})
-	}
-	results := &table{gaps: map[[2]string][]time.Duration{}}
-	for _, s := range settings {
-		t.Run(s.name, func(t *testing.T) { measure(t, s, results) })
-	}
-	fmt.Printf("\n%s\n\n", results.markdown(events()))
-}
-
-func measure(t *testing.T, s setting, results *table) {
-	env, broker := setup(t, s)
-	job := newJob(t, env, broker)
-	if s.stateMiB > 0 {
-		addBallast(t, broker, job, s.stateMiB)
-	}
-	producer, consumer := broker.Produce(t, "in", 100), broker.Consume(t, "out")
-	job.Start(t)
-	job.WaitFlink(t, "the whole state", func(f framework.FlinkJob) bool {
-		return s.stateMiB == 0 || f.StateBytes >= int64(s.stateMiB)<<20 && broker.Lag(t, "ballast", "ballast") == 0
-	})
-	consumer.WaitFor(t, producer)
-	for range *rounds {
-		for _, e := range events() {
-			t.Run(e.name, func(t *testing.T) {
-				job.WaitProcesses(t, job.Spec.Cluster, 2) // the run before has ended
-				since := time.Now()
-				e.happen(t, env, job)
-				consumer.WaitFor(t, producer)
-				gap := consumer.LongestGap(since)
-				results.add(s.name, e.name, gap)
-				t.Logf("%.1f s", gap.Seconds())
-				if *logs != "" {
-					framework.Must(t, env.SaveLogs(t.Context(), filepath.Join(*logs, t.Name())))
-				}
-			})
+	results := &table{}
+	for _, p := range parts() {
+		p.drains, p.events = slices.DeleteFunc(slices.Clone(p.drains), isLeftOut), slices.DeleteFunc(p.events, isLeftOut)
+		needsKubernetes := p.release != current || p.name == "standby"
+		if len(p.drains)+len(p.events) == 0 || *onHost && needsKubernetes {
+			continue
 		}
+		t.Run(p.name, func(t *testing.T) {
+			defer func() { fmt.Printf("\n%s\n\n", results.markdown()) }()
+			p.measure(t, results)
+		})
 	}
-	t.Log(consumer.Check(t, producer))
 }
 
-func setup(t *testing.T, s setting) (*framework.Env, *kafka.Broker) {
+func isLeftOut(e event) bool {
+	return *onHost && e.needsWorkers || chosen != nil && !chosen.MatchString(e.name)
+}
+
+func (p part) measure(t *testing.T, results *table) {
+	env, broker := setup(t, p.release)
+	tr := &trial{t: t, env: env, broker: broker, job: newJob(t, env, broker)}
+	if !*onHost {
+		tr.useOneWorker()
+	}
+	if p.configure != nil {
+		p.configure(tr)
+	}
+	tr.start()
+	for _, e := range p.drains {
+		results.add(row{p.name, e.name}, tr.measure(e))
+	}
+	if len(p.drains) > 0 {
+		results.addNote(p.name, fmt.Sprintf("%d drains in a row: %s", len(p.drains), tr.countedFailures()))
+	}
+	for _, e := range p.events {
+		results.add(row{p.name, e.name}, tr.measure(e))
+	}
+	results.addNote(p.name, "committed rows: "+tr.committed.Check(t, tr.producer).String())
+}
+
+func setup(t *testing.T, release string) (*framework.Env, *kafka.Broker) {
 	options := kafka.Options{Topics: []string{"in", "out", "ballast"}}
 	if *onHost {
 		bin := t.TempDir()
 		framework.Must(t, host.Build(t.Context(), bin))
 		return host.New(t, bin, *version), kafka.Start(t, options)
 	}
-	for i := range kube.Customers {
-		kube.UpgradeAgent(t, kube.Name(i), map[string]any{"flink": map[string]any{"cpuLimitFactor": s.cpuLimitFactor}})
-	}
-	env := kube.New(t)
-	return env, kube.StartKafka(t, options)
+	framework.Must(t, kube.UseRelease(t.Context(), release))
+	return kube.New(t), kube.StartKafka(t, options)
+}
+
+// newJob has the default resources. It takes a checkpoint each second, since rows are committed only then.
+func newJob(t *testing.T, env *framework.Env, broker *kafka.Broker) *framework.Job {
+	job := broker.NewJob(t, env, "in", "out")
+	job.Spec.Sizing, job.Spec.JavaOptions = "  checkpointing: {interval: 1s}", nil
+	return job
 }

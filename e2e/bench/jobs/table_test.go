@@ -9,48 +9,131 @@ import (
 	"time"
 )
 
-// table has the gaps of each event in each setting.
+// sample is what one event did to the output.
+type sample struct {
+	committed, written time.Duration // the longest gaps
+	repeated           int64
+	newRun             bool
+}
+
+func (s sample) String() string {
+	return fmt.Sprintf("gap %.1f s, in writing %.1f s, %d rows repeated, new run: %t", s.committed.Seconds(), s.written.Seconds(), s.repeated, s.newRun)
+}
+
+type row struct{ part, event string }
+
+// goal bounds the median gap of a row, by a multiple of the baseline's or by seconds.
+type goal struct {
+	baseline       row
+	ratio, seconds float64
+	noneRepeated   bool
+}
+
+func (r row) goal() goal {
+	switch r {
+	case row{"current", edit.name}:
+		return goal{baseline: row{"released", edit.name}, ratio: 0.6}
+	case row{"current", taskManagerEvicted.name}, row{"current", jobManagerEvicted.name}, row{"current", bothEvicted.name}:
+		return goal{baseline: row{"current", edit.name}, ratio: 1.2, noneRepeated: true}
+	case row{"current", rescale.name}:
+		return goal{baseline: row{"current", edit.name}, ratio: 0.3}
+	case row{"current", nodeFrozen.name}:
+		return goal{seconds: 80}
+	case row{"standby", nodeFrozen.name}:
+		return goal{seconds: 25}
+	case row{"standby", jobManagerKilled.name}:
+		return goal{baseline: row{"current", jobManagerKilled.name}, ratio: 0.4}
+	case row{"standby", edit.name}, row{"large", edit.name}, row{"moves", coldEdit.name}, row{"moves", move.name}:
+		return goal{baseline: row{"current", edit.name}}
+	case row{"released", edit.name}, row{r.part, nothing.name}:
+		return goal{}
+	}
+	return goal{baseline: row{r.part, edit.name}}
+}
+
+// table has the samples of each row.
 type table struct {
-	settings []string
-	gaps     map[[2]string][]time.Duration
+	rows    []row
+	samples map[row][]sample
+	notes   []string
 }
 
-func (t *table) add(setting, event string, gap time.Duration) {
-	if !slices.Contains(t.settings, setting) {
-		t.settings = append(t.settings, setting)
+func (t *table) add(r row, s sample) {
+	if t.samples == nil {
+		t.samples = map[row][]sample{}
 	}
-	key := [2]string{setting, event}
-	t.gaps[key] = append(t.gaps[key], gap)
-	slices.Sort(t.gaps[key])
+	if !slices.Contains(t.rows, r) {
+		t.rows = append(t.rows, r)
+	}
+	t.samples[r] = append(t.samples[r], s)
 }
 
-func median(sorted []time.Duration) float64 {
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]).Seconds() / 2
+func (t *table) addNote(part, text string) { t.notes = append(t.notes, "- "+part+": "+text) }
+
+// figures are one figure of each sample of a row, sorted.
+type figures []float64
+
+func (t *table) figures(r row, of func(sample) float64) (f figures) {
+	for _, s := range t.samples[r] {
+		f = append(f, of(s))
+	}
+	slices.Sort(f)
+	return f
 }
 
-func (t *table) cell(setting string, e event) string {
-	gaps := t.gaps[[2]string{setting, e.name}]
-	if len(gaps) == 0 {
-		return ""
-	}
-	text := fmt.Sprintf("%.1f s", median(gaps))
-	if len(gaps) > 1 {
-		text += fmt.Sprintf(" (%.1f–%.1f)", gaps[0].Seconds(), gaps[len(gaps)-1].Seconds())
-	}
-	if base := t.gaps[[2]string{setting, e.baseline}]; len(base) > 0 {
-		text += fmt.Sprintf(", %.2f ×", median(gaps)/median(base))
+func committedGap(s sample) float64 { return s.committed.Seconds() }
+func writtenGap(s sample) float64   { return s.written.Seconds() }
+func repeatedRows(s sample) float64 { return float64(s.repeated) }
+
+func (f figures) median() float64 { return (f[(len(f)-1)/2] + f[len(f)/2]) / 2 }
+func (f figures) max() float64    { return f[len(f)-1] }
+
+func (f figures) text(decimals int, unit string) string {
+	text := fmt.Sprintf("%.*f%s", decimals, f.median(), unit)
+	if f[0] != f.max() {
+		text += fmt.Sprintf(" (%.[1]*[2]f–%.[1]*[3]f)", decimals, f[0], f.max())
 	}
 	return text
 }
 
-func (t *table) markdown(events []event) string {
-	lines := []string{"| longest gap | compared with | " + strings.Join(t.settings, " | ") + " |", strings.Repeat("|---", len(t.settings)+2) + "|"}
-	for _, e := range events {
-		cells := []string{e.name, e.baseline}
-		for _, setting := range t.settings {
-			cells = append(cells, t.cell(setting, e))
-		}
-		lines = append(lines, "| "+strings.Join(cells, " | ")+" |")
+// gap is the cell of one kind of gap.
+func (t *table) gap(r row, of func(sample) float64) string {
+	gaps, base := t.figures(r, of), t.figures(r.goal().baseline, of)
+	if len(base) == 0 {
+		return gaps.text(1, " s")
 	}
-	return strings.Join(lines, "\n")
+	return fmt.Sprintf("%s, %.2f ×", gaps.text(1, " s"), gaps.median()/base.median())
+}
+
+// verdict is the cell of the goal.
+func (t *table) verdict(r row) string {
+	g := r.goal()
+	text, limit := fmt.Sprintf("≤ %g s", g.seconds), g.seconds
+	switch base := t.figures(g.baseline, committedGap); {
+	case g.ratio == 0 && g.seconds == 0:
+		return ""
+	case g.ratio > 0 && len(base) == 0:
+		return fmt.Sprintf("≤ %g ×: not known", g.ratio)
+	case g.ratio > 0:
+		text, limit = fmt.Sprintf("≤ %g ×", g.ratio), g.ratio*base.median()
+	}
+	isMet := t.figures(r, committedGap).median() <= limit
+	if g.noneRepeated {
+		text, isMet = text+", none repeated", isMet && t.figures(r, repeatedRows).max() == 0
+	}
+	if isMet {
+		return text + ": met"
+	}
+	return text + ": **missed**"
+}
+
+func (t *table) markdown() string {
+	lines := []string{"| part | event | times | new runs | compared with | longest gap | goal | longest gap in writing | rows repeated |", strings.Repeat("|---", 9) + "|"}
+	for _, r := range t.rows {
+		newRuns := slices.DeleteFunc(slices.Clone(t.samples[r]), func(s sample) bool { return !s.newRun })
+		baseline := r.goal().baseline
+		lines = append(lines, fmt.Sprintf("| %s | %s | %d | %d | %s | %s | %s | %s | %s |", r.part, r.event, len(t.samples[r]), len(newRuns),
+			strings.TrimSpace(baseline.part+" "+baseline.event), t.gap(r, committedGap), t.verdict(r), t.gap(r, writtenGap), t.figures(r, repeatedRows).text(0, "")))
+	}
+	return strings.Join(slices.Concat(lines, []string{""}, t.notes), "\n")
 }

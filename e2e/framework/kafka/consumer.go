@@ -13,16 +13,27 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 )
 
-// Consumer reads a topic from its beginning with read_committed, and keeps all rows.
+// Consumer reads a topic from its beginning, and keeps all rows.
 type Consumer struct {
 	mu   sync.Mutex
 	rows Rows
 }
 
-// Consume starts to read.
+// Consume starts to read with read_committed.
 func (b *Broker) Consume(tb testing.TB, topic string) *Consumer {
 	tb.Helper()
-	client := b.Client(tb, kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(500*time.Millisecond))
+	return b.consume(tb, topic, kgo.ReadCommitted())
+}
+
+// ConsumeUncommitted starts to read each row when it is written, also those of transactions that will be aborted.
+func (b *Broker) ConsumeUncommitted(tb testing.TB, topic string) *Consumer {
+	tb.Helper()
+	return b.consume(tb, topic, kgo.ReadUncommitted())
+}
+
+func (b *Broker) consume(tb testing.TB, topic string, isolation kgo.IsolationLevel) *Consumer {
+	tb.Helper()
+	client := b.Client(tb, kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(isolation), kgo.FetchMaxWait(500*time.Millisecond))
 	c, ctx := &Consumer{}, tb.Context()
 	var done sync.WaitGroup
 	tb.Cleanup(done.Wait)

@@ -31,14 +31,19 @@ func (p *Platform) StartKafka(t *testing.T, o kafka.Options) *kafka.Broker {
 		p.mirror.Start()
 	}
 	for _, name := range p.Names() {
-		p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
-		framework.Eventually(t, "the end of the agent without a mirror", func(ctx context.Context) error {
-			ending, err := p.Node(name).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}")
-			return framework.Unless(strings.TrimSpace(ending) == "", err, "it is terminating")
-		})
+		p.useMirror(t, name)
 		p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found")
 		t.Cleanup(func() { p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found") })
 		p.Kubectl(t, name, "create", "secret", "generic", o.Secret, "--from-literal", "password="+kafka.Password)
 	}
 	return kafka.Start(t, o)
+}
+
+func (p *Platform) useMirror(t *testing.T, name string) {
+	t.Helper()
+	p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
+	framework.Eventually(t, "the end of the agent without a mirror", func(ctx context.Context) error {
+		ending, err := p.Node(name).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}")
+		return framework.Unless(strings.TrimSpace(ending) == "", err, "it is terminating")
+	})
 }

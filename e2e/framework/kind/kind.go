@@ -39,6 +39,8 @@ type Options struct {
 	Compact bool
 	// Keep is Compact with a cluster that outlasts the tests. Each run empties it, and installs its own hub and agent.
 	Keep bool
+	// ChartDefaults leaves the limits of CPU to the chart. They do not suit the tiny requests of the scenarios.
+	ChartDefaults bool
 }
 
 // Run creates the clusters, calls tests, and removes the clusters.
@@ -48,7 +50,10 @@ func Run(ctx context.Context, o Options, tests func(*Platform)) error {
 		return err
 	}
 	artifacts := filepath.Join(root, "artifacts", "kind-"+o.Version)
-	world := fleet.Options{Name: "e2e", Version: o.Version, Anew: true, Workers: 2, Compact: o.Compact, Artifacts: artifacts, Progress: os.Stdout}
+	world := fleet.Options{
+		Name: "e2e", Version: o.Version, Anew: true, Workers: 2, Compact: o.Compact, ChartDefaults: o.ChartDefaults,
+		Artifacts: artifacts, Progress: os.Stdout,
+	}
 	if o.Keep {
 		world.Name, world.Anew, world.Compact = "kept", false, true
 	}
@@ -77,15 +82,16 @@ func Run(ctx context.Context, o Options, tests func(*Platform)) error {
 }
 
 // SecondCluster makes the second customer's cluster if it is missing. It stays until the tests end.
-func (p *Platform) SecondCluster(ctx context.Context) error {
+func (p *Platform) SecondCluster(t *testing.T) {
+	t.Helper()
 	if p.Customers[1] != nil {
-		return nil
+		return
 	}
-	if err := p.AddSecond(ctx); err != nil {
-		return err
-	}
+	framework.Must(t, p.AddSecond(framework.Context(t)))
 	p.clients[p.Name(1)] = flinkClient(p.Customers[1])
-	return nil
+	if p.mirror != nil {
+		p.useMirror(t, p.Name(1))
+	}
 }
 
 // New returns the clusters as one test sees them.

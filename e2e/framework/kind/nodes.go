@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -50,6 +51,20 @@ func (p *Platform) Pod(t *testing.T, job *framework.Job, role framework.Role) Po
 		return framework.Unless(len(pods) == 1 && pods[0].Node != "", nil, "there are %+v", pods)
 	})
 	return pods[0]
+}
+
+// Leader waits for the JobManager that Flink's high availability names as the leader.
+func (p *Platform) Leader(t *testing.T, job *framework.Job) (leader Pod) {
+	t.Helper()
+	framework.Eventually(t, "a leading JobManager of "+job.Name, func(context.Context) error {
+		announced := p.Kubectl(t, job.Spec.Cluster, "get", "configmaps", "-o", `jsonpath={.items[*].data.org\.apache\.flink\.k8s\.leader\.dispatcher}`)
+		pods := slices.DeleteFunc(p.Pods(t, job, framework.JobManager), func(pod Pod) bool { return !strings.Contains(announced, "@"+pod.IP+":") })
+		if len(pods) == 1 {
+			leader = pods[0]
+		}
+		return framework.Unless(len(pods) == 1, nil, "%q names %+v", announced, pods)
+	})
+	return leader
 }
 
 // Cordon keeps new pods off a worker.

@@ -29,8 +29,8 @@ func (c *Cluster) JobNodes() []string {
 }
 
 // Drain cordons a node and returns when its pods are evicted and gone.
-func (c *Cluster) Drain(ctx context.Context, node string) error {
-	_, err := c.Kubectl(ctx, "drain", node, "--ignore-daemonsets", "--delete-emptydir-data")
+func (c *Cluster) Drain(ctx context.Context, node string, flags ...string) error {
+	_, err := c.Kubectl(ctx, append([]string{"drain", node, "--ignore-daemonsets", "--delete-emptydir-data"}, flags...)...)
 	return err
 }
 

@@ -89,8 +89,12 @@ func (f *Fleet) GiveCredentials(ctx context.Context, c *cluster.Cluster) error {
 
 // AgentValues is what a customer says of its cluster.
 func (f *Fleet) AgentValues() map[string]any {
+	flink := map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "settings": f.Storage.Settings()}
+	if !f.o.ChartDefaults {
+		flink["cpuLimitFactor"] = 30
+	}
 	values := map[string]any{
-		"flink":        map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "cpuLimitFactor": 30, "settings": f.Storage.Settings()},
+		"flink":        flink,
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
 		"inspect":      map[string]any{"logs": true, "flinkUI": true},
 	}

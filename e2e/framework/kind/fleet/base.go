@@ -23,13 +23,14 @@ import (
 
 // Options say what to set up.
 type Options struct {
-	Name      string    // of the world: its storage is kept apart by it
-	Version   string    // of Flink, such as 2.3
-	Anew      bool      // remove first what an earlier world of the name left
-	Workers   int       // of the first customer's cluster
-	Compact   bool      // only that cluster, with the hub on its control plane; one that exists is emptied and used again
-	Artifacts string    // directory for logs; made if missing
-	Progress  io.Writer // told what goes on
+	Name          string    // of the world: its storage is kept apart by it
+	Version       string    // of Flink, such as 2.3
+	Anew          bool      // remove first what an earlier world of the name left
+	Workers       int       // of the first customer's cluster
+	Compact       bool      // only that cluster, with the hub on its control plane; one that exists is emptied and used again
+	ChartDefaults bool      // leave the limits of CPU to the chart; else they suit the tiny requests of tests
+	Artifacts     string    // directory for logs; made if missing
+	Progress      io.Writer // told what goes on
 }
 
 // Base is what clusters stand on.

@@ -200,9 +200,14 @@ func (f *Fleet) InstallHub(ctx context.Context) error {
 	return f.Client.WaitHub(ctx)
 }
 
-// HubCounter reads a counter of the hub's, summed over its labels, through a way that kubectl opens to its loopback.
+// HubMetrics reads the hub's metrics through the API server.
+func (f *Fleet) HubMetrics(ctx context.Context) (string, error) {
+	return f.Vendor.Kubectl(ctx, "get", "--raw", "/api/v1/namespaces/"+HubNamespace+"/pods/waterwheel-hub-0:7445/proxy/metrics")
+}
+
+// HubCounter reads a counter of the hub's, summed over its labels.
 func (f *Fleet) HubCounter(ctx context.Context, name string) (int, error) {
-	text, err := f.Vendor.Kubectl(ctx, "get", "--raw", "/api/v1/namespaces/"+HubNamespace+"/pods/waterwheel-hub-0:7445/proxy/metrics")
+	text, err := f.HubMetrics(ctx)
 	if err != nil {
 		return 0, err
 	}
