@@ -57,7 +57,7 @@ func (p *Platform) Pod(t *testing.T, job *framework.Job, role framework.Role) Po
 func (p *Platform) Leader(t *testing.T, job *framework.Job) (leader Pod) {
 	t.Helper()
 	framework.Eventually(t, "a leading JobManager of "+job.Name, func(context.Context) error {
-		announced := p.Kubectl(t, job.Spec.Cluster, "get", "configmaps", "-o", `jsonpath={.items[*].data.org\.apache\.flink\.k8s\.leader\.dispatcher}`)
+		announced := p.Kubectl(t, job.Spec.Cluster, "get", "configmaps", "-o", `jsonpath={.items[*].data.org\.apache\.flink\.k8s\.leader\.resourcemanager}`)
 		pods := slices.DeleteFunc(p.Pods(t, job, framework.JobManager), func(pod Pod) bool { return !strings.Contains(announced, "@"+pod.IP+":") })
 		if len(pods) == 1 {
 			leader = pods[0]
