@@ -27,9 +27,13 @@ func (tr *trial) addStandby() {
 }
 
 func (tr *trial) waitForStandby() {
-	if tr.standby {
-		tr.job.Wait(tr.t, "covered by its standby", func(o framework.Object) bool { return strings.Contains(o.Status.Message, "standby is ready") })
+	if !tr.standby {
+		return
 	}
+	tr.job.Wait(tr.t, "covered by its standby", func(o framework.Object) bool {
+		return strings.Contains(o.Status.Message, "standby is ready") || strings.Contains(o.Status.Message, "standby covers a crash")
+	})
+	tr.t.Log(tr.job.Status.Message)
 }
 
 // gather brings the job's pods to one node, unless it has a standby.
