@@ -171,7 +171,7 @@ func examined(cfg Config, server *checks.Server) doctor.Kubernetes {
 			root = cfg.StateStorage.Root
 		}
 		tenants = append(tenants, doctor.Tenant{
-			Namespace: t.Namespace, Rights: inTenants, StateRoot: root, Endpoint: t.Settings["s3.endpoint"],
+			Namespace: t.Namespace, Rights: inTenants, Accounts: t.AccountNames(), StateRoot: root, Endpoint: t.Settings["s3.endpoint"],
 		})
 	}
 	accounts := []string{k.ServiceAccounts.JobManager, k.ServiceAccounts.TaskManager}

@@ -39,7 +39,11 @@ func (c Config) ownerPolicy() policy.Owner {
 	}
 	if k := c.Runtime.Kubernetes; c.Runtime.Kind == kindKubernetes {
 		o.Kubernetes, o.Allow, o.OwnImages, o.TenantRoots = true, k.Jobs.Allow, slices.Sorted(maps.Values(k.Images)), map[string]string{}
+		o.ServiceAccounts, o.MaxDisk = map[string][]string{}, k.Disk.Max
 		for _, t := range k.Tenants {
+			for _, account := range t.ServiceAccounts {
+				o.ServiceAccounts[t.Name] = append(o.ServiceAccounts[t.Name], account.Name)
+			}
 			if root := t.StateStorage.Root; root != "" && root != o.Root {
 				o.TenantRoots[t.Name] = root
 			}

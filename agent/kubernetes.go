@@ -40,6 +40,8 @@ type KubernetesConfig struct {
 	CPULimitFactor  float64           `yaml:"cpuLimitFactor"` // by how much a process may exceed its declared CPU; default: up to two cores
 	ClusterUser     bool              `yaml:"clusterUser"`    // the cluster chooses as whom pods run, as OpenShift does; default: user 9999
 	Lease           LeaseConfig       `yaml:"lease"`          // of JobManagers
+	Disk            render.Disk       `yaml:"disk"`           // of TaskManagers
+	LogFormat       string            `yaml:"logFormat"`      // of Flink: text, the default, or json
 	PodTemplate     PodTemplates      `yaml:"podTemplate"`
 	Jobs            JobsConfig        `yaml:"jobs"`
 	Tenants         []TenantConfig    `yaml:"tenants"`
@@ -91,6 +93,7 @@ type TenantConfig struct {
 	Credentials      CredentialsConfig `yaml:"credentials"`
 	Settings         map[string]string `yaml:"settings"` // Flink configuration that a job may override
 	ImagePullSecrets []string          `yaml:"imagePullSecrets"`
+	ServiceAccounts  []JobAccount      `yaml:"serviceAccounts"` // that jobs may name
 }
 
 // CredentialsConfig names a Secret in the tenant's namespace.
@@ -140,7 +143,7 @@ func (c LeaseConfig) fault(margin int64) string {
 
 // validate names every fault at once.
 func (c KubernetesConfig) validate() []error {
-	var errs []error
+	errs := c.validatePods()
 	need := func(ok bool, field, remedy string, args ...any) {
 		if !ok {
 			errs = append(errs, fmt.Errorf("runtime.kubernetes.%s: %s", field, fmt.Sprintf(remedy, args...)))
@@ -211,6 +214,8 @@ func (c KubernetesConfig) places(stateRoot string, agent map[string]string) (map
 			Allow: c.Jobs.Allow, JobManager: jobManager, TaskManager: taskManager,
 			Agent:             render.Peer{Namespace: c.Namespace, Labels: agent},
 			MetricsNamespaces: c.MetricsFrom,
+
+			JobAccounts: t.jobAccounts(), Disk: c.Disk, JSONLogs: c.LogFormat == logsAsJSON,
 		}
 	}
 	return out, nil

@@ -49,6 +49,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.jobManager.memory", before.JobManager.Memory, after.JobManager.Memory)
 	add(&d, "spec.taskManager.cpu", before.TaskManager.CPU, after.TaskManager.CPU)
 	add(&d, "spec.taskManager.memory", before.TaskManager.Memory, after.TaskManager.Memory)
+	add(&d, FieldTaskManagerDisk, before.TaskManager.Disk, after.TaskManager.Disk)
 	add(&d, "spec.taskManager.slots", before.TaskManager.Slots, after.TaskManager.Slots)
 	add(&d, "spec.standby", before.Standby, after.Standby)
 	add(&d, "spec.shareWith", before.ShareWith, after.ShareWith)

@@ -19,6 +19,7 @@ func sameMeaning(a, b Spec) bool {
 	}
 	adopt(&b.JobManager, a.JobManager, sameResources)
 	adopt(&b.TaskManager.Resources, a.TaskManager.Resources, sameResources)
+	adopt(&b.TaskManager.Disk, a.TaskManager.Disk, func(x, y string) bool { return sameAmount(x, y, ParseMemory) })
 	adopt(&b.Checkpointing.Interval, a.Checkpointing.Interval, func(x, y string) bool { return sameAmount(x, y, time.ParseDuration) })
 	adopt(&b.FlinkConfiguration, a.FlinkConfiguration, a.sameConfiguration)
 	adopt(&b.LogLevels, a.LogLevels, sameLevels)

@@ -46,7 +46,8 @@ type Room struct {
 	Place       string // where runs of this job are made: the namespace of its tenant; empty: a host, which has one place alone
 	Gives       string // short fingerprint of what a run that is made now gets from this place: images, state root, settings; empty: not known
 
-	Pods PodRoom
+	Pods  PodRoom
+	Disks Disks `json:",omitzero"`
 }
 
 // PodRoom is what a place has left of all but memory, such as CPU and the number of pods. Zero: no such limit is known.
@@ -146,6 +147,7 @@ type Process struct {
 	State         ProcessState
 	ID            string // resource id of a TaskManager's start
 	StartedAt     time.Time
+	EndedAt       time.Time `json:",omitzero"` // when it exited; zero: not known
 	ExitCode      int       // valid when exited; 128+n for signal n; -1 when not known
 	Reason        string    // last words: the cause found in its log; empty when none
 	Waiting       string    // why it does not work, though it exists: no node has room, image cannot be pulled; empty: nothing known

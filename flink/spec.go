@@ -104,6 +104,8 @@ type Spec struct {
 	LogLevels map[string]string `json:",omitempty"`
 	// PodTemplate is a pod template of Kubernetes as JSON with its keys in order; empty: none.
 	PodTemplate string `json:",omitzero"`
+	// ServiceAccount is one that the cluster's owner lists for the job's tenant; empty: the tenant's own.
+	ServiceAccount string `json:",omitzero"`
 	// ShareWith names a Flink that the job shares with others of its tenant that say the same; empty: it has one to itself.
 	ShareWith string `json:",omitzero"`
 	// Standby keeps a second JobManager and a spare TaskManager, on other nodes where possible.
@@ -129,6 +131,7 @@ type Resources struct {
 type TaskManager struct {
 	Resources
 	Slots int32
+	Disk  string `json:",omitzero"` // local disk, as a quantity; empty: see Disks
 }
 
 // StartFrom names the snapshot of a job's first start. Later starts ignore it.

@@ -9,7 +9,7 @@ import (
 // plain has quantities in their one form. People write them as Flink, Kubernetes or their own language does. A value that is
 // right already, or that nobody can read, stays as it is.
 func plain(s Spec) Spec {
-	for _, memory := range []*string{&s.JobManager.Memory, &s.TaskManager.Memory, &s.Autoscale.MaxMemory} {
+	for _, memory := range []*string{&s.JobManager.Memory, &s.TaskManager.Memory, &s.TaskManager.Disk, &s.Autoscale.MaxMemory} {
 		*memory = plainMemory(*memory)
 	}
 	for _, cores := range []*string{&s.JobManager.CPU, &s.TaskManager.CPU} {

@@ -74,6 +74,9 @@ func (f *faults) surroundings(s Spec) {
 	f.variables(s.Env)
 	f.javaOptions(s.JavaOptions)
 	f.podTemplate(s.PodTemplate)
+	if s.ServiceAccount != "" && !objectForm.MatchString(s.ServiceAccount) {
+		f.add("spec.serviceAccount", s.ServiceAccount, "must be the name of a ServiceAccount: lower-case letters, digits, dashes and dots")
+	}
 	f.files(s)
 	if len(s.LogLevels) > MaxLogLevels {
 		f.add("spec.logLevels", fmt.Sprint(len(s.LogLevels)), fmt.Sprintf("must be at most %d", MaxLogLevels))
@@ -146,7 +149,8 @@ func (f *faults) javaOptions(all []string) {
 
 // surroundingsEqual reports whether two specs give a program the same surroundings.
 func surroundingsEqual(a, b Spec) bool {
-	return a.PodTemplate == b.PodTemplate && slices.Equal(a.Env, b.Env) && slices.Equal(a.Files, b.Files) && slices.Equal(a.JavaOptions, b.JavaOptions) && maps.Equal(a.LogLevels, b.LogLevels)
+	return a.PodTemplate == b.PodTemplate && a.ServiceAccount == b.ServiceAccount &&
+		slices.Equal(a.Env, b.Env) && slices.Equal(a.Files, b.Files) && slices.Equal(a.JavaOptions, b.JavaOptions) && maps.Equal(a.LogLevels, b.LogLevels)
 }
 
 // diffSurroundings names variables and loggers one by one.
@@ -163,6 +167,7 @@ func diffSurroundings(before, after Spec) []Change {
 	if !slices.Equal(before.JavaOptions, after.JavaOptions) {
 		d = append(d, Change{"spec.javaOptions", argsText(before.JavaOptions), argsText(after.JavaOptions)})
 	}
+	add(&d, "spec.serviceAccount", before.ServiceAccount, after.ServiceAccount)
 	add(&d, "spec.podTemplate", before.PodTemplate, after.PodTemplate)
 	return append(d, diffTable("spec.logLevels", before.LogLevels, after.LogLevels)...)
 }
@@ -184,7 +189,7 @@ func fromObject(secret, configMap KeyOf) string {
 // sizeOfSurroundings is about how many bytes they take on the wire, never less.
 func sizeOfSurroundings(s Spec) int {
 	const each = 8 // tag and length of a field, generously
-	n := 2*len(s.PodTemplate) + sizeOfFiles(s.Files)
+	n := 2*len(s.PodTemplate) + 2*each + len(s.ServiceAccount) + len(s.TaskManager.Disk) + sizeOfFiles(s.Files)
 	for _, v := range s.Env {
 		n += 8*each + len(v.Name) + len(v.Value) + len(v.Secret.Name) + len(v.Secret.Key) + len(v.ConfigMap.Name) + len(v.ConfigMap.Key)
 	}

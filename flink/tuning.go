@@ -93,6 +93,8 @@ func (s Spec) Field(name string) string {
 		return s.TaskManager.Memory
 	case FieldJobManagerMemory:
 		return s.JobManager.Memory
+	case FieldTaskManagerDisk:
+		return s.TaskManager.Disk
 	}
 	key, _ := SettingOf(name)
 	return s.FlinkConfiguration[key]
@@ -109,6 +111,8 @@ func (s Spec) With(name, value string) Spec {
 		s.TaskManager.Memory = value
 	case FieldJobManagerMemory:
 		s.JobManager.Memory = value
+	case FieldTaskManagerDisk:
+		s.TaskManager.Disk = value
 	default:
 		key, is := SettingOf(name)
 		if !is {

@@ -306,6 +306,7 @@ func (f *faults) shape(s Spec) {
 	f.taskManagerMemory(s)
 	f.cpu("spec.taskManager.cpu", s.TaskManager.CPU)
 	f.between("spec.taskManager.slots", s.TaskManager.Slots, 1, MaxSlots)
+	f.disk(s.TaskManager.Disk)
 	f.sharing(s)
 	f.standby(s)
 }

@@ -293,7 +293,7 @@ func anySpec() *rapid.Generator[Spec] {
 		s.AllowNonRestoredState = rapid.Bool().Draw(t, "allowNonRestoredState")
 		s.AllowMajorUpgrade = rapid.Bool().Draw(t, "allowMajorUpgrade")
 		s.Rollback, s.Settle = draw("rollback"), draw("settle")
-		s.TaskManager = TaskManager{Resources{draw("tmcpu"), draw("tmmemory")}, rapid.Int32Range(-1, 70).Draw(t, "slots")}
+		s.TaskManager = TaskManager{Resources: Resources{draw("tmcpu"), draw("tmmemory")}, Slots: rapid.Int32Range(-1, 70).Draw(t, "slots")}
 		s.Healing = Healing{draw("healing"), rapid.SliceOfN(anyRule(text), 0, 3).Draw(t, "rules")}
 		return s
 	})
@@ -337,7 +337,7 @@ func TestDiffNamesEachFieldByItsPath(t *testing.T) {
 	after.Cluster, after.State, after.FlinkVersion, after.Image = "a", "b", "c", "d"
 	after.Jar = Jar{URI: "e", SHA256: "s", EntryClass: "f", Args: []string{"g"}, Libraries: []Library{{URI: "q"}}}
 	after.Parallelism, after.UpgradeMode, after.StateStorage.Root, after.Checkpointing.Interval = 9, "h", "i", "j"
-	after.JobManager, after.TaskManager = Resources{"k", "l"}, TaskManager{Resources{"m", "n"}, 9}
+	after.JobManager, after.TaskManager = Resources{"k", "l"}, TaskManager{Resources: Resources{"m", "n"}, Slots: 9}
 	after.FlinkConfiguration = map[string]string{"x.y": ""}
 	after.StartFrom.Snapshot, after.Switch = "o", "p"
 	want := []string{

@@ -41,8 +41,9 @@ type Kubernetes struct {
 type Tenant struct {
 	Namespace string
 	Rights    []Right
-	StateRoot string // where the state of jobs goes that name no root of their own
-	Endpoint  string // URL or host:port of that storage; "": as StateRoot has it
+	Accounts  []string // that its jobs may name
+	StateRoot string   // where the state of jobs goes that name no root of their own
+	Endpoint  string   // URL or host:port of that storage; "": as StateRoot has it
 }
 
 // Kind is a kind of objects.
@@ -108,7 +109,7 @@ func KubernetesChecks(k Kubernetes) []Check {
 			Check{What: "rights in " + t.Namespace, Look: func(ctx context.Context) []Finding {
 				return []Finding{k.rights(ctx, t.Namespace, t.Rights), k.excess(ctx, t.Namespace)}
 			}},
-			Check{What: "accounts in " + t.Namespace, Look: func(ctx context.Context) []Finding { return []Finding{k.accounts(ctx, t.Namespace)} }},
+			Check{What: "accounts in " + t.Namespace, Look: func(ctx context.Context) []Finding { return []Finding{k.accounts(ctx, t)} }},
 			Check{What: "quota of " + t.Namespace, Look: func(ctx context.Context) []Finding { return []Finding{k.quota(ctx, t.Namespace)} }},
 			Check{What: "state of " + t.Namespace, Look: func(ctx context.Context) []Finding { return []Finding{k.storage(ctx, t)} }},
 		)
@@ -217,11 +218,11 @@ func list(rights []Right) string {
 	return strings.Join(words, ", ")
 }
 
-func (k Kubernetes) accounts(ctx context.Context, namespace string) Finding {
-	what := "accounts in " + namespace
+func (k Kubernetes) accounts(ctx context.Context, t Tenant) Finding {
+	what, all := "accounts in "+t.Namespace, slices.Concat(k.Accounts, t.Accounts)
 	var missing []string
-	for _, name := range k.Accounts {
-		there, err := k.Account(ctx, namespace, name)
+	for _, name := range all {
+		there, err := k.Account(ctx, t.Namespace, name)
 		if err != nil {
 			return Finding{Fail, what, fmt.Sprintf("cannot read %s: %s", name, reason(err)), "see the check of the rights there"}
 		}
@@ -230,13 +231,15 @@ func (k Kubernetes) accounts(ctx context.Context, namespace string) Finding {
 		}
 	}
 	if len(missing) > 0 {
-		return Finding{
-			Fail, what, "missing: " + strings.Join(missing, ", "),
-			"check that the namespace exists and is in tenants[] of the chart's values, then " + chartRemedy,
+		remedy := "check that the namespace exists and is in tenants[] of the chart's values, then " + chartRemedy
+		if slices.Contains(t.Accounts, missing[0]) {
+			remedy = "create the account, or set create: true in its entry of tenants[].serviceAccounts and " + chartRemedy
 		}
+
+		return Finding{Fail, what, "missing: " + strings.Join(missing, ", "), remedy}
 	}
 
-	return Finding{OK, what, strings.Join(k.Accounts, ", "), ""}
+	return Finding{OK, what, strings.Join(all, ", "), ""}
 }
 
 func (k Kubernetes) quota(ctx context.Context, namespace string) Finding {

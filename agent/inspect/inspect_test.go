@@ -202,3 +202,30 @@ func TestAProcessWithoutALogHidesNoOther(t *testing.T) {
 	in.sees("a", true, nil)
 	in.wants(t, "a", "[jm] (cannot read the log of JobManager: waiting to start)\n[tm1] row")
 }
+
+func TestRecordsOfAJSONLogAreMaskedAsText(t *testing.T) {
+	const head, start = `{"timestamp":"T","level":"INFO","logger":"L","thread":"main","message":"`, "T INFO L [main] - "
+	frames := strings.Repeat(`\tat a.B.c(D.java:1)\n`, maxLine/10)
+	text := head + `using password=\"Zq7xyz12\"\n-----BEGIN RSA PRIVATE ` + `KEY-----\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASC\n-----END RSA PRIVATE KEY-----"}` + "\n" +
+		head + `failed","exception":"a.E\n` + frames + `Caused by: a.Root\n"}` + "\n" +
+		head + strings.Repeat(`x\n`, maxRecord) + `"}` + "\n" + head + `last"}`
+	for _, size := range []int{7, len(text)} {
+		var out strings.Builder
+		w := &lines{mask: secret.Mask, emit: func(p []byte) error { _, err := out.Write(p); return err }}
+		for part := range slices.Chunk([]byte(text), size) {
+			if _, err := w.Write(part); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := w.Close(); err != nil {
+			t.Fatal(err)
+		}
+		got := out.String()
+		if strings.Contains(got, "Zq7xyz12") || strings.Contains(got, "MIIEvQ") {
+			t.Errorf("in parts of %d a secret is left: %.300s", size, got)
+		}
+		if !strings.Contains(got, "\nCaused by: a.Root\n") || !strings.HasSuffix(got, "…\n"+start+"last\n") {
+			t.Errorf("in parts of %d it lacks the cause, or ends with %q", size, got[len(got)-100:])
+		}
+	}
+}

@@ -6,11 +6,15 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/secret"
+	"github.com/waterwheel-io/waterwheel/internal/joblog"
 	"github.com/waterwheel-io/waterwheel/internal/printable"
 )
 
 // maxLine is where a line is cut, in bytes.
 const maxLine = 16 << 10
+
+// maxRecord is the same for a line of a JSON log, which has a whole stack trace.
+const maxRecord = 256 << 10
 
 var (
 	keyBegins = regexp.MustCompile(`-----BEGIN [A-Z0-9 ]*PRIVATE KEY`)
@@ -34,14 +38,14 @@ func (w *lines) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
 		part, whole := bytes.CutSuffix(part, []byte("\n"))
 		if !w.skips {
-			w.rest = append(w.rest, part[:min(len(part), maxLine+1-len(w.rest))]...)
+			w.rest = append(w.rest, part[:min(len(part), maxRecord+1-len(w.rest))]...)
 		}
 		switch {
-		case len(w.rest) > maxLine:
-			w.add(string(w.rest[:maxLine]) + "…") // masks know a secret that is cut by this sign
+		case len(w.rest) > maxLine && !bytes.HasPrefix(w.rest, []byte(joblog.JSONStart)), len(w.rest) > maxRecord:
+			w.addRecord(joblog.Text(string(w.rest)) + cutSign)
 			w.skips = true
 		case whole && !w.skips:
-			w.add(string(w.rest))
+			w.addRecord(joblog.Text(string(w.rest)))
 		}
 		w.skips = w.skips && !whole
 		if len(w.out) >= maxData {
@@ -53,8 +57,21 @@ func (w *lines) Write(p []byte) (int, error) {
 	return len(p), w.flush()
 }
 
+// cutSign ends a line that was cut. Masks know by it that a secret may be cut too.
+const cutSign = "…"
+
+// addRecord adds the lines of what stood in one line of the log.
+func (w *lines) addRecord(text string) {
+	w.rest = w.rest[:0]
+	for line := range strings.SplitSeq(text, "\n") {
+		if len(line) > maxLine {
+			line = line[:maxLine] + cutSign
+		}
+		w.add(strings.TrimSuffix(line, "\r"))
+	}
+}
+
 func (w *lines) add(line string) {
-	w.rest, line = w.rest[:0], strings.TrimSuffix(line, "\r")
 	if w.key = w.key && inKey.MatchString(line); w.key {
 		line = secret.Masked
 	} else {
@@ -76,7 +93,7 @@ func (w *lines) flush() error {
 // Close passes on a last line that has no end.
 func (w *lines) Close() error {
 	if len(w.rest) > 0 {
-		w.add(string(w.rest))
+		w.addRecord(joblog.Text(string(w.rest)))
 	}
 	return w.flush()
 }

@@ -23,6 +23,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/kube/keys"
 	"github.com/waterwheel-io/waterwheel/agent/render"
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
@@ -145,7 +146,10 @@ func (r *Runtime) HTTPClient(dial keys.Dial) *http.Client {
 }
 
 // home is where the runs of a tenant are made, and what they get there; see flink.Room.
-type home struct{ namespace, gives string }
+type home struct {
+	namespace, gives string
+	disks            flink.Disks
+}
 
 // homeIn is a tenant's home. What a run gets does not change when its cluster joins a hub.
 func homeIn(p render.Place) (home, error) {
@@ -155,7 +159,7 @@ func homeIn(p render.Place) (home, error) {
 		return home{}, fmt.Errorf("write down what its runs get: %w", err)
 	}
 	sum := sha256.Sum256(text)
-	return home{p.Namespace, hex.EncodeToString(sum[:6])}, nil
+	return home{p.Namespace, hex.EncodeToString(sum[:6]), p.Disk.Disks()}, nil
 }
 
 // homeOf is the home of a job's tenant, nothing while it is not known whose the job is. A tenant that has none is an error:

@@ -115,7 +115,7 @@ func (e *ensuring) admit() error {
 	if want > room.Free() {
 		return refuse(flink.RefusedNoRoom, "the run needs %d MiB of memory, %s has %d MiB left", want>>20, room.Limit, max(room.Free(), 0)>>20)
 	}
-	return nil
+	return admitDisks(e.space.resourceQuotas(), e.place.Disk, e.launch.Spec)
 }
 
 // together does all at once and returns when all are done.

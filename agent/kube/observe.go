@@ -58,7 +58,7 @@ func (r *Runtime) Observe(ctx context.Context, uid string) ([]flink.RunObserved,
 			room.Pods = s.podRoom(runs)
 		}
 	}
-	room.Place, room.Gives = own.namespace, own.gives
+	room.Place, room.Gives, room.Disks = own.namespace, own.gives, own.disks
 	slices.SortStableFunc(out, func(a, b flink.RunObserved) int { return compareRuns(a.Run, b.Run) })
 	return out, room, nil
 }
@@ -147,6 +147,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	}
 	o.TaskManagers = x.processes(x.taskManager, render.TaskManager, taskManagers+spares)
 	r.lookUp(ctx, x.pods, o.TaskManagers)
+	explainClaims(s.resourceQuotas, x.pods, o.TaskManagers)
 	if o.HA = haOf(x.run, x.ha, found.ha); o.HA != nil {
 		o.HA.Renewed = r.memo.renewed(time.Now(), x.ha...)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
+	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
 // Limits of what is told of a pod.
@@ -46,7 +47,7 @@ func processOf(p *corev1.Pod) flink.Process {
 		proc.Reason = ending(last)
 	}
 	if ended(p) {
-		proc.State, proc.ExitCode = flink.ProcessExited, -1
+		proc.State, proc.ExitCode, proc.EndedAt = flink.ProcessExited, -1, endedAt(p)
 		if t := s.State.Terminated; t != nil {
 			proc.ExitCode, proc.StartedAt = int(t.ExitCode), t.StartedAt.Time
 		}
@@ -168,7 +169,7 @@ var cause = regexp.MustCompile(`^(?:Caused by: )?[\w.$]+(?:Exception|Error)\b.*|
 // A cause that names an address outside tells more than what the network said of it: "s3://… : Connection refused".
 func lastWords(message string) string {
 	last, found, place := "", "", ""
-	for line := range strings.Lines(message) {
+	for line := range strings.Lines(joblog.TextOfTail(message)) {
 		line = strings.TrimSpace(line)
 		if line == "" || failure.OfShutdown(line) {
 			continue

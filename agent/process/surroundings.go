@@ -6,12 +6,16 @@ import (
 	"path/filepath"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/policy"
 )
 
 // refuseObjects refuses what only Kubernetes has.
 func refuseObjects(l flink.Launch) error {
 	if l.Spec.PodTemplate != "" {
 		return refuse(flink.RefusedPlace, "spec.podTemplate: this cluster is a host, which has no pods: remove it, or run the job in Kubernetes")
+	}
+	if err := policy.CheckOnHost(l.Spec); err != nil {
+		return refuse(flink.RefusedPlace, "%s", err)
 	}
 	for i, v := range l.Spec.Env {
 		if err := refuseKeys(fmt.Sprintf("spec.env[%d]", i), "a value", v.Secret, v.ConfigMap); err != nil {

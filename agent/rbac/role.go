@@ -49,6 +49,9 @@ func Roles(at Installation) []Role {
 		if at.Logs && h == Agent && p == Tenant {
 			rules = append(rules, Logs().Rule())
 		}
+		if names := at.Accounts[namespace]; len(names) > 0 && h == Agent {
+			rules = append(rules, JobAccounts(names).Rule())
+		}
 
 		return Role{
 			APIVersion: "rbac.authorization.k8s.io/v1", Kind: "Role",

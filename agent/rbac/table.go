@@ -98,6 +98,11 @@ func Logs() Grant {
 	return Grant{Agent, Tenant, "", "pods/log", nil, []string{"get"}, "for `waterwheel logs`, only with inspect.logs; the agent reads only the pods of its jobs"}
 }
 
+// JobAccounts is the grant that the agent gets in a tenant's namespace for the accounts that the owner lists. Grants lacks it.
+func JobAccounts(names []string) Grant {
+	return Grant{Agent, Tenant, "", "serviceaccounts", names, []string{"get"}, "to report a missing account of tenants[].serviceAccounts"}
+}
+
 // Of are the grants of a holder in a place, in the table's order.
 func Of(h Holder, p Place) []Grant {
 	var out []Grant

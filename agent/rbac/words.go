@@ -10,6 +10,8 @@ type Installation struct {
 	Namespace string
 	Tenants   []TenantPlace
 	Logs      bool // the owner allows logs
+	// Accounts are the ServiceAccounts that the owner lists for jobs, by namespace.
+	Accounts map[string][]string
 }
 
 // TenantPlace is a tenant and its namespace.
@@ -48,6 +50,12 @@ func Words(at Installation) string {
 	section("The agent in the namespaces of tenants, "+tenants+", may", inTenants)
 	section(fmt.Sprintf("JobManagers (%s) there may", JobManager), Of(JobManager, Tenant))
 	section(fmt.Sprintf("TaskManagers (%s) there may", TaskManager), Of(TaskManager, Tenant))
+	for _, t := range at.Tenants {
+		if names := at.Accounts[t.Namespace]; len(names) > 0 {
+			title := fmt.Sprintf("In %s, the accounts that jobs may name have these permissions too, and the agent may", t.Namespace)
+			section(title, []Grant{JobAccounts(names)})
+		}
+	}
 	b.WriteString(`Nothing else: no ClusterRole, no other namespace, no nodes, no volumes, no exec, ` + logs + `no creation of pods. Like every
 account, the agent may also ask the API server which APIs it serves and which permissions the agent has.
 

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 )
 
@@ -32,6 +33,10 @@ type Place struct {
 	CPULimitFactor float64
 	// CPUBurst raises each lower CPU limit to two cores.
 	CPUBurst bool `json:",omitzero"`
+
+	Disk        Disk                `json:",omitzero"`
+	JobAccounts map[string]Accounts `json:",omitzero"` // by the names that spec.serviceAccount may have
+	JSONLogs    bool                `json:",omitzero"`
 
 	StateRoot string            // default of spec.stateStorage.root
 	Settings  map[string]string // Flink settings that a spec may override
@@ -71,7 +76,7 @@ type Peer struct {
 
 // What a place is unless it says otherwise.
 const (
-	DefaultTmpSize       = "10Gi"
+	DefaultTmpSize       = flink.UnreservedDisk
 	DefaultJobManagerSA  = "waterwheel-jobmanager"
 	DefaultTaskManagerSA = "waterwheel-taskmanager"
 	PortMetrics          = 9249

@@ -77,6 +77,7 @@ func (r *rendering) taskManagerPod() corev1.PodSpec {
 	}
 	probe(&c, "rpc")
 	p.Containers = []corev1.Container{c}
+	r.reserveDisk(&p)
 	return p
 }
 

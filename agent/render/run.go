@@ -28,6 +28,9 @@ func Run(l flink.Launch, p Place) (Objects, error) {
 	if err := p.checkSurroundings(l.Spec); err != nil {
 		return Objects{}, refuse(flink.RefusedPlace, err)
 	}
+	if account := l.Spec.ServiceAccount; account != "" {
+		p.Accounts = p.JobAccounts[account]
+	}
 	r := rendering{launch: l, place: p, names: names(Name(l.Run))}
 	var err error
 	if r.image, err = image(l.Spec, p.Images); err != nil {
@@ -72,7 +75,7 @@ func (r *rendering) objects() (Objects, error) {
 		FlinkVersion: r.launch.Spec.FlinkVersion, StateRoot: r.place.StateRoot, Upload: uploadDir, Settings: r.place.Settings,
 		Kubernetes: &config.Kubernetes{
 			ClusterID: string(r.names), Namespace: r.place.Namespace, HA: r.ha, RPC: r.names.rpc(), Lease: r.place.Lease,
-			KeyStore: keysDir + "/" + KeyStore, TrustStore: keysDir + "/" + TrustStore, Metrics: PortMetrics,
+			KeyStore: keysDir + "/" + KeyStore, TrustStore: keysDir + "/" + TrustStore, Metrics: PortMetrics, JSONLogs: r.place.JSONLogs,
 		},
 	})
 	if err != nil {

@@ -2,6 +2,8 @@ package render
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,7 +32,10 @@ func (p Place) CheckJob(s flink.Spec) error {
 }
 
 // checkSurroundings refuses what the owner of the cluster does not allow. An error names the field.
-func (p Place) checkSurroundings(s flink.Spec) error { return policy.Allowed(p.Allow).CheckSpec(s) }
+func (p Place) checkSurroundings(s flink.Spec) error {
+	pods := policy.Pods{ServiceAccounts: slices.Sorted(maps.Keys(p.JobAccounts)), MaxDisk: p.Disk.Max}
+	return cmp.Or(policy.Allowed(p.Allow).CheckSpec(s), pods.CheckSpec(s))
+}
 
 func (p Place) allows(what string) bool { return policy.Allowed(p.Allow).Has(what) }
 

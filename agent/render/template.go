@@ -44,6 +44,9 @@ func (r *rendering) addTemplate() error {
 // checkTemplate refuses what only the owner of the cluster may set, and Secrets that are not the job's. merge refuses the rest.
 func (p Place) checkTemplate(t corev1.PodTemplateSpec) error {
 	s := t.Spec
+	if account := cmp.Or(s.ServiceAccountName, s.DeprecatedServiceAccount); account != "" {
+		return fmt.Errorf("spec.serviceAccountName: %q: cannot be set in the pod template: set spec.serviceAccount of the job", account)
+	}
 	left := corev1.PodSpec{
 		PriorityClassName: s.PriorityClassName, SchedulerName: s.SchedulerName, RuntimeClassName: s.RuntimeClassName,
 		DNSConfig: s.DNSConfig, DNSPolicy: s.DNSPolicy, HostAliases: s.HostAliases, ImagePullSecrets: s.ImagePullSecrets,

@@ -62,7 +62,7 @@ func TestAPodTemplateOfAJobMayNotDoEverything(t *testing.T) {
 		"spec.podTemplate: is no pod template":                                `{"spec":{"nodes":1}}`,
 		"spec.podTemplate.spec.priorityClassName: only the owner":             `{"spec":{"priorityClassName":"high"}}`,
 		"spec.podTemplate.spec.hostNetwork: cannot be set":                    `{"spec":{"hostNetwork":true}}`,
-		"spec.podTemplate.spec.serviceAccountName: cannot be set":             `{"spec":{"serviceAccountName":"admin"}}`,
+		"set spec.serviceAccount of the job":                                  `{"spec":{"serviceAccountName":"admin"}}`,
 		"spec.volumes[v]: volumes must be of type":                            `{"spec":{"volumes":[{"name":"v","hostPath":{"path":"/"}}]}}`,
 		"spec.podTemplate.spec.volumes[v]: only the owner":                    `{"spec":{"volumes":[{"name":"v","persistentVolumeClaim":{"claimName":"a"}}]}}`,
 		"spec.podTemplate.spec.volumes[v]: Secret \"jx-t1-r1-rest\" belongs":  `{"spec":{"volumes":[{"name":"v","secret":{"secretName":"jx-t1-r1-rest"}}]}}`,

@@ -9,6 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
+	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
 )
 
@@ -69,7 +70,10 @@ func installation(file string) (rbac.Installation, error) {
 			Kind       string
 			Kubernetes struct {
 				Namespace string
-				Tenants   []struct{ Name, Namespace string }
+				Tenants   []struct {
+					Name, Namespace string
+					ServiceAccounts []agent.JobAccount `yaml:"serviceAccounts"`
+				}
 			}
 		}
 	}
@@ -79,9 +83,10 @@ func installation(file string) (rbac.Installation, error) {
 	if c.Runtime.Kind != "kubernetes" {
 		return rbac.Installation{}, fmt.Errorf("%s: runtime.kind is %q: only kind kubernetes needs permissions", file, c.Runtime.Kind)
 	}
-	at := rbac.Installation{Namespace: c.Runtime.Kubernetes.Namespace, Logs: c.Inspect.Logs}
+	at := rbac.Installation{Namespace: c.Runtime.Kubernetes.Namespace, Logs: c.Inspect.Logs, Accounts: map[string][]string{}}
 	for _, t := range c.Runtime.Kubernetes.Tenants {
 		at.Tenants = append(at.Tenants, rbac.TenantPlace{Name: t.Name, Namespace: t.Namespace})
+		at.Accounts[t.Namespace] = agent.TenantConfig{ServiceAccounts: t.ServiceAccounts}.AccountNames()
 	}
 
 	return at, nil

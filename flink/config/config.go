@@ -135,7 +135,7 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 	c.Log4j = log4j
 	root := StateRoot(l.Spec, place.StateRoot)
 	if place.Kubernetes != nil {
-		c.Log4j = log4jConsole
+		c.Log4j = place.Kubernetes.log4j()
 		if err := place.Kubernetes.check(l.Spec, root); err != nil {
 			return c, s, err
 		}

@@ -40,6 +40,7 @@ type Kubernetes struct {
 	KeyStore   string // path of the REST server's PKCS #12 key store; empty: REST without TLS
 	TrustStore string // path of the PKCS #12 store of those who may call REST
 	Metrics    int    // port of the Prometheus reporter; 0: none
+	JSONLogs   bool   // each record of a log is one JSON object in one line
 }
 
 // Lease is how long a JobManager leads without renewing. Zero fields mean the

@@ -48,7 +48,9 @@ func (v Verdict) OfSnapshot() bool {
 }
 
 // OfMachine reports whether the machine lacks something, which the failure itself says in passing.
-func (v Verdict) OfMachine() bool { return v.ID == "storage-full" || v.ID == "rest-port-taken" }
+func (v Verdict) OfMachine() bool {
+	return v.ID == "storage-full" || v.ID == "rest-port-taken" || v.OfEviction()
+}
 
 // Away reports whether something did not answer that the job needs, its state storage or another address: that can pass,
 // however long it takes.

@@ -1,6 +1,10 @@
 package failure
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
 
 // What the runner of agent/launcher/sql says of a statement: where it is, and what Flink says of it.
 const (
@@ -11,13 +15,13 @@ const (
 
 // rows is the failure table, the more telling rows first: a row further down is
 // often what a row further up looks like from outside.
-var rows = withConnectors([]Row{
+var rows = withConnectors(slices.Concat(podRows, []Row{
 	// What the machine lacks: any other failure around it follows from that.
 	{
 		ID:       "storage-full",
 		Texts:    []string{"No space left on device", "Disk quota exceeded"},
 		Kind:     Transient,
-		Sentence: "the disk is full; free some space where the job runs or keeps its state",
+		Sentence: "the disk is full; free some space where the job runs or keeps its state, or in Kubernetes raise spec.taskManager.disk",
 	},
 	{
 		ID:       "rest-port-taken",
@@ -560,4 +564,4 @@ var rows = withConnectors([]Row{
 		Kind:     Permanent,
 		Sentence: "main() of the program failed; correct the program or its arguments",
 	},
-})
+}))

@@ -17,6 +17,8 @@ type Case struct {
 	Alike     int                 // other jobs of the cluster that failed in the same way lately, see Alike
 	Jobs      int                 // jobs of the cluster
 	Most      int64               // bytes that a TaskManager may get at most: flink.Spec.MostMemory of the user's own spec
+	OwnDisk   string              // of a TaskManager, in the user's own spec
+	Disks     flink.Disks         // that the cluster gives
 	Retried   bool                // the job was stopped, and has not worked since
 	Now       time.Time
 

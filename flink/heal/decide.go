@@ -63,6 +63,9 @@ func (c Case) first(rules []rule) Remedy {
 
 // fires reports whether a sign has enough failures for the rule, and recent ones.
 func (r rule) fires(c Case, s flink.Sign) bool {
+	if r.needs != nil && !r.needs(c) {
+		return false
+	}
 	if c.Retried && r.retry != (Retry{}) {
 		r.lasts /= retryShare
 	}

@@ -36,7 +36,7 @@ func Judge(c Case, d flink.Decision) (flink.Outcome, string) {
 		return flink.Proven, fmt.Sprintf("the failure has not come back for %s", promised)
 	case !works && c.Now.Sub(d.At) >= startWithin && noRoom(c.Run):
 		return flink.Undone, noHelp + "the cluster has no room for the job with these changes"
-	case !works && changed && r.addsMemory() && newTrouble(c, d) != "": // less memory would only bring the first failure back
+	case !works && changed && r.addsRoom() && newTrouble(c, d) != "": // less would only bring the first failure back
 		return flink.Proven, "the failure has not come back, but the job fails in another way (" + newTrouble(c, d) + ")"
 	case !works && newTrouble(c, d) != "":
 		return flink.Undone, noHelp + "since then the job fails in another way (" + newTrouble(c, d) + ")"
@@ -52,8 +52,13 @@ func (r rule) failedAgain(c Case, d flink.Decision) (flink.Sign, bool) {
 	return s, ok && s.Run == c.Run.Run && s.Last.After(d.At)
 }
 
-func (r rule) addsMemory() bool {
-	return slices.ContainsFunc(r.cures, func(c cure) bool { _, is := c.(grow); return is })
+// addsRoom reports whether the rule gives a job more memory or disk.
+func (r rule) addsRoom() bool {
+	return slices.ContainsFunc(r.cures, func(c cure) bool {
+		_, isMemory := c.(grow)
+		_, isDisk := c.(growDisk)
+		return isMemory || isDisk
+	})
 }
 
 // carries reports whether the current run was started with the changes of a decision.

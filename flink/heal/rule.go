@@ -10,9 +10,10 @@ import (
 // rule says what to do about one kind of trouble. One that has neither cures nor words for people leaves the job to Flink.
 type rule struct {
 	id      string
-	symptom string   // what is wrong, in words
-	signs   []string // the failures that it is about, by flink.Sign.ID
-	process string   // whose they are: jobManager, taskManager, or empty for anybody's
+	symptom string          // what is wrong, in words
+	signs   []string        // the failures that it is about, by flink.Sign.ID
+	process string          // whose they are: jobManager, taskManager, or empty for anybody's
+	needs   func(Case) bool // the jobs that it applies to; nil: all
 
 	times  int           // it needs so many failures,
 	within time.Duration // each at most this long after the one before,

@@ -1,6 +1,7 @@
 package heal
 
 import (
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -19,10 +20,11 @@ var outOfMemory = []string{"out-of-heap", "out-of-metaspace", "out-of-direct-mem
 // ofProgram are the failures that can pass, but that a program can also cause after each restart.
 var ofProgram = append([]string{
 	processEnded, "initializer-failed", "no-such-program", "python-worker", "program-port-taken", "service-broken", "out-of-threads", "frame-size",
+	failure.DiskFull, failure.DiskLimit,
 }, outOfMemory...)
 
 // rules is the table, in the order in which it is searched: a rule further down may be about what follows from one further up.
-var rules = []rule{
+var rules = slices.Concat(diskRules, []rule{
 	// Memory. The part that ran out grows, and the process with it, so that no other part gets less.
 	{
 		id: "taskmanager-heap", symptom: "a TaskManager runs out of heap memory",
@@ -175,4 +177,4 @@ var rules = []rule{
 		id: "unreachable-service", symptom: "a service that the job uses does not answer",
 		signs: []string{"service-unreachable", "service-unavailable", "service-unknown-host", "storage-unreachable", "connection-refused"}, within: oneDay,
 	},
-}
+})

@@ -27,6 +27,10 @@ var examples = []struct{ rule, process, text string }{
 	{"taskmanager-direct-memory", taskManager, "java.lang.OutOfMemoryError: Direct buffer memory. The direct out-of-memory error has occurred. This can mean two things: …"},
 	{"taskmanager-direct-memory", "", "java.lang.OutOfMemoryError: Cannot reserve 1048576 bytes of direct buffer memory (allocated: 7348224, limit: 8388608)"},
 	{"taskmanager-container", taskManager, "exited with code 137 (OOMKilled)"},
+	{"taskmanager-disk", taskManager, volumeEviction},
+	{"taskmanager-disk", taskManager, limitEviction},
+	{"taskmanager-claim", "", claimFull},
+	{"node-disk", taskManager, nodeEviction},
 	{"jobmanager-heap", jobManager, "exited with code 239: java.lang.OutOfMemoryError: Java heap space"},
 	{"jobmanager-metaspace", jobManager, "java.lang.OutOfMemoryError: Metaspace"},
 	{"jobmanager-direct-memory", jobManager, "java.lang.OutOfMemoryError: Direct buffer memory"},
@@ -90,6 +94,9 @@ func repeatWorking(s *story, process, text string) (said Remedy, after int) {
 
 // repeatFor is repeat for an example. Without progress, same-failure takes over from the rules that do not act.
 func repeatFor(s *story, rule, process, text string) (said Remedy, after int) {
+	if rule == "taskmanager-claim" {
+		s.Disks, s.Spec.StateStorage.Root = flink.Disks{Kind: flink.DiskOfClaim, Default: "10Gi"}, "s3://b/state"
+	}
 	if rule == "unclassified" || rule == "lost-process" {
 		return repeatWorking(s, process, text)
 	}
@@ -215,6 +222,9 @@ func rendered(t *testing.T, spec flink.Spec, step []flink.Change) {
 		t.Errorf("%v: %v", step, err)
 	}
 	for _, c := range step {
+		if c.Field == flink.FieldTaskManagerDisk {
+			continue // it is for the pod
+		}
 		if before, err := told(spec.With(c.Field, c.Before)); err == nil && before == after { // an error: it does not even start without
 			t.Errorf("Flink %s is not told of %s", spec.FlinkVersion, c.Field)
 		}

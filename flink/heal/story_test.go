@@ -17,7 +17,7 @@ func newStory(version string) *story {
 		FlinkVersion: version, Cluster: "c", Parallelism: 2,
 		Jar: flink.Jar{URI: "local:///opt/flink/usrlib/clicks.jar", EntryClass: "com.example.Clicks"},
 	})
-	s := &story{Case{Spec: spec, Jobs: 20, Most: spec.MostMemory(), Now: noon}}
+	s := &story{Case{Spec: spec, Jobs: 20, Most: spec.MostMemory(), Disks: flink.Disks{Kind: flink.DiskOfNode}, Now: noon}}
 	s.starts()
 	return s
 }

@@ -123,6 +123,7 @@ func (p *ledger) noteInstability(c *RunRecord, j *flink.JobObserved) {
 			p.failed(*j.Cause)
 		}
 	}
+	*f = f.withEviction(p.look(c).TaskManagers)
 	if runs && p.withoutBroker(c) {
 		if runs = false; !f.lasts() || f.verdict().ID != failure.KafkaUnreachable {
 			p.failed(flink.Cause{Message: failure.NoBroker, Task: j.WithoutBroker, By: flink.ByJob})

@@ -24,7 +24,7 @@ func Common(s flink.Spec) flink.Spec {
 	c := flink.Spec{
 		FlinkVersion: s.FlinkVersion, Image: s.Image, StateStorage: s.StateStorage,
 		JobManager: s.JobManager, TaskManager: s.TaskManager,
-		Env: s.Env, Files: s.Files, JavaOptions: s.JavaOptions, LogLevels: s.LogLevels, PodTemplate: s.PodTemplate,
+		Env: s.Env, Files: s.Files, JavaOptions: s.JavaOptions, LogLevels: s.LogLevels, PodTemplate: s.PodTemplate, ServiceAccount: s.ServiceAccount,
 		FlinkConfiguration: maps.Clone(s.FlinkConfiguration),
 	}
 	if s.CheckpointInterval() < shortInterval {

@@ -30,6 +30,7 @@ func Next(c Case) flink.Tuning {
 	b.followMove()
 	b.followSpec()
 	b.followRequests()
+	b.followDiskLimit()
 	if b.run == nil {
 		return b.t
 	}
@@ -106,6 +107,7 @@ func (b *book) forHeal() heal.Case {
 		Spec: b.spec(), Signs: b.t.Signs, Users: b.c.Order.HealingRules(), Run: b.seen, Decisions: b.t.Decisions, Edited: b.t.Edited,
 		Alike: b.c.Alike, Jobs: b.c.Jobs, Most: b.c.Order.Spec.MostMemory(), Retried: b.t.Hopeless != nil, Now: b.c.Now,
 		NoCheckpoints: b.run.Progress.Every < 0,
+		OwnDisk:       b.c.Order.Spec.TaskManager.Disk, Disks: b.c.Seen.Room.Disks,
 	}
 }
 

@@ -29,6 +29,7 @@ func (s *Service) presence(clusterUID string) Presence {
 func (s *Service) clusterNow(c store.Cluster) preview.Cluster {
 	p := s.presence(c.UID)
 	now := preview.Cluster{Name: c.Name, FlinkVersions: p.FlinkVersions, MemoryTotal: p.MemoryTotal, MemoryUsed: p.MemoryUsed}
+	now.IsHost = p.Policy != nil && !p.Policy.Kubernetes
 	switch {
 	case removed(c):
 		now.Absence = preview.Removed

@@ -169,6 +169,8 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	p.field("JobManager", "cpu %s, memory %s", s.GetJobManager().GetCpu(), s.GetJobManager().GetMemory())
 	tm := s.GetTaskManager()
 	p.field("TaskManager", "cpu %s, memory %s, slots %d", tm.GetCpu(), tm.GetMemory(), tm.GetSlots())
+	p.field("Disk", "%s", tm.GetDisk())
+	p.field("Service account", "%s", s.GetServiceAccount())
 	p.tuning(s)
 	p.field("Configuration", "%s", pairs(s.GetFlinkConfiguration()))
 	p.field("First snapshot", "%s", s.GetStartFrom().GetSnapshot())

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,12 @@ func (p *sheet) policy(o *flinkv1.OwnerPolicy) {
 	p.field("State roots", "%s", allowedText(o.GetStateRoots(), "only the cluster's own"))
 	if o.GetKubernetes() {
 		p.field("Optional fields", "%s", allowedText(o.GetAllow(), "none"))
+		var accounts []string
+		for _, tenant := range slices.Sorted(maps.Keys(o.GetServiceAccounts())) {
+			accounts = append(accounts, tenant+": "+allowedText(o.GetServiceAccounts()[tenant], "none"))
+		}
+		p.field("Service accounts", "%s", strings.Join(accounts, "; "))
+		p.field("Largest disk", "%s", o.GetMaxDisk())
 	}
 	p.field("Failure texts", "%s", o.GetFailureTexts())
 	allowed := map[bool]string{true: "allowed", false: "not allowed"}

@@ -110,6 +110,7 @@ func (c *conversion) optional(field string) func() {
 		"spec.jobManager.cpu": &s.JobManager.CPU, "spec.jobManager.memory": &s.JobManager.Memory,
 		"spec.taskManager.cpu": &s.TaskManager.CPU, "spec.taskManager.memory": &s.TaskManager.Memory,
 		"spec.startFrom.snapshot": &s.StartFrom.Snapshot, "spec.autoscale.scaleDownAfter": &s.Autoscale.ScaleDownAfter,
+		"spec.serviceAccount": &s.ServiceAccount, flink.FieldTaskManagerDisk: &s.TaskManager.Disk,
 	} {
 		if name == field && *into != "" {
 			return func() { *into = "" }

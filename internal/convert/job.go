@@ -42,6 +42,8 @@ func convert(root, cluster *node, o Options) (Job, manifest.Faults) {
 	c.libraries()
 	c.image()
 	c.resources()
+	c.disk()
+	c.serviceAccount()
 	c.shape()
 	c.state(root.get("spec", "job"))
 	c.surroundings()

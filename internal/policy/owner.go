@@ -2,8 +2,11 @@ package policy
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // Owner is all that the owner of a cluster has decided about jobs. The agent reports it to the hub.
@@ -16,6 +19,9 @@ type Owner struct {
 	Root        string            // of the state storage
 	TenantRoots map[string]string // of the tenants that have their own
 
+	ServiceAccounts map[string][]string // that jobs may name, by tenant
+	MaxDisk         string              // of a TaskManager; empty: any size
+
 	FailureTexts  string // masked or class
 	Logs, FlinkUI bool   // callers of the hub may read them
 }
@@ -23,8 +29,10 @@ type Owner struct {
 // For is the policy for the jobs of a tenant.
 func (o Owner) For(tenant string) Policy {
 	p := Policy{Lists: o.Lists, Source: "configuration", OwnImages: o.OwnImages, OwnRoot: cmp.Or(o.TenantRoots[tenant], o.Root), Tenant: tenant}
+	p.Also = CheckOnHost
 	if o.Kubernetes {
-		p.Source, p.Also = "chart", o.Allow.CheckSpec
+		pods := Pods{ServiceAccounts: o.ServiceAccounts[tenant], MaxDisk: o.MaxDisk}
+		p.Source, p.Also = "chart", func(s flink.Spec) error { return cmp.Or(o.Allow.CheckSpec(s), pods.CheckSpec(s)) }
 	}
 	return p
 }
@@ -43,7 +51,7 @@ func (l Lists) WithoutLogins() Lists {
 	})
 }
 
-// Hiding leaves out the entries that concern some tenants: those in their state roots, and those with their name in the path.
+// Hiding leaves out the entries that concern some tenants: their accounts, those in their state roots, and those with their name in the path.
 func (o Owner) Hiding(tenants []string) Owner {
 	concerns := func(entry string) bool {
 		path := strings.Split(entry, "/")[1:]
@@ -53,6 +61,8 @@ func (o Owner) Hiding(tenants []string) Owner {
 		})
 	}
 	o.Lists = o.mapped(func(list []string) []string { return slices.DeleteFunc(slices.Clone(list), concerns) })
+	o.ServiceAccounts = maps.Clone(o.ServiceAccounts)
+	maps.DeleteFunc(o.ServiceAccounts, func(tenant string, _ []string) bool { return slices.Contains(tenants, tenant) })
 	return o
 }
 

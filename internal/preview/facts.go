@@ -21,6 +21,7 @@ type Cluster struct {
 	FlinkVersions []string // none: not known
 	MemoryTotal   int64    // 0: no limit is known
 	MemoryUsed    int64
+	IsHost        bool // false: it runs Kubernetes, or that is not known
 }
 
 // Absence is why a cluster cannot act now.

@@ -53,6 +53,9 @@ func (o *Outcome) addShortages(spec flink.Spec, c Cluster) {
 	if versions := c.FlinkVersions; len(versions) > 0 && spec.Image == "" && !slices.Contains(versions, spec.FlinkVersion) {
 		o.warn("Cluster %s has no Flink %s, only %s.", c.Name, spec.FlinkVersion, strings.Join(versions, ", "))
 	}
+	if c.IsHost && spec.TaskManager.Disk != "" {
+		o.warn("Cluster %s is a host, so spec.taskManager.disk has no effect there: the job can use all of its disk.", c.Name)
+	}
 	switch need := spec.MemoryBytes(); {
 	case c.MemoryTotal <= 0:
 	case need > c.MemoryTotal:

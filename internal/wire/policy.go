@@ -9,7 +9,12 @@ import (
 
 // PolicyToProto writes the policy of a cluster's owner, without the state roots that the cluster gives to tenants.
 func PolicyToProto(o policy.Owner) *flinkv1.OwnerPolicy {
+	accounts := map[string]*flinkv1.AllowList{}
+	for tenant, names := range o.ServiceAccounts {
+		accounts[tenant] = allowListToProto(names)
+	}
 	return flinkv1.OwnerPolicy_builder{
+		ServiceAccounts: accounts, MaxDisk: o.MaxDisk,
 		Kubernetes: o.Kubernetes, OwnImages: slices.Clone(o.OwnImages), Allow: allowListToProto(o.Allow),
 		Images: allowListToProto(o.Images), Jars: allowListToProto(o.Jars), StateRoots: allowListToProto(o.StateRoots),
 		FailureTexts: o.FailureTexts, Logs: o.Logs, FlinkUi: o.FlinkUI,
@@ -18,7 +23,15 @@ func PolicyToProto(o policy.Owner) *flinkv1.OwnerPolicy {
 
 // PolicyFromProto reads what PolicyToProto wrote.
 func PolicyFromProto(p *flinkv1.OwnerPolicy) policy.Owner {
+	var accounts map[string][]string
+	for tenant, list := range p.GetServiceAccounts() {
+		if accounts == nil {
+			accounts = map[string][]string{}
+		}
+		accounts[tenant] = allowListFromProto(list)
+	}
 	return policy.Owner{
+		ServiceAccounts: accounts, MaxDisk: p.GetMaxDisk(),
 		Kubernetes: p.GetKubernetes(), OwnImages: slices.Clone(p.GetOwnImages()), Allow: allowListFromProto(p.GetAllow()),
 		Lists: policy.Lists{
 			Images: allowListFromProto(p.GetImages()), Jars: allowListFromProto(p.GetJars()), StateRoots: allowListFromProto(p.GetStateRoots()),

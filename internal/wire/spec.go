@@ -34,7 +34,9 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		Settle:   s.Settle,
 		Rescale:  s.Rescale,
 
-		Standby:     s.Standby,
+		Standby:        s.Standby,
+		ServiceAccount: s.ServiceAccount,
+
 		ShareWith:   s.ShareWith,
 		Connectors:  slices.Clone(s.Connectors),
 		PodTemplate: objectToProto(s.PodTemplate),
@@ -66,7 +68,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		p.JobManager = flinkv1.Resources_builder{Cpu: s.JobManager.CPU, Memory: s.JobManager.Memory}.Build()
 	}
 	if tm := s.TaskManager; tm != (flink.TaskManager{}) {
-		p.TaskManager = flinkv1.TaskManager_builder{Cpu: tm.CPU, Memory: tm.Memory, Slots: tm.Slots}.Build()
+		p.TaskManager = flinkv1.TaskManager_builder{Cpu: tm.CPU, Memory: tm.Memory, Slots: tm.Slots, Disk: tm.Disk}.Build()
 	}
 	if s.Snapshots != (flink.Snapshots{}) {
 		p.Snapshots = flinkv1.Snapshots_builder{Every: s.Snapshots.Every, Keep: s.Snapshots.Keep}.Build()
@@ -99,6 +101,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		TaskManager: flink.TaskManager{
 			Resources: flink.Resources{CPU: tm.GetCpu(), Memory: tm.GetMemory()},
 			Slots:     tm.GetSlots(),
+			Disk:      tm.GetDisk(),
 		},
 		FlinkConfiguration: table(p.GetFlinkConfiguration()),
 		StartFrom:          flink.StartFrom{Snapshot: p.GetStartFrom().GetSnapshot()},
@@ -107,7 +110,9 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		AllowMajorUpgrade:     p.GetAllowMajorUpgrade(),
 		Check:                 p.GetCheck(),
 
-		Standby:     p.GetStandby(),
+		Standby:        p.GetStandby(),
+		ServiceAccount: p.GetServiceAccount(),
+
 		ShareWith:   p.GetShareWith(),
 		Connectors:  list(p.GetConnectors()),
 		PodTemplate: objectFromProto(p.GetPodTemplate()),

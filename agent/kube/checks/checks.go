@@ -125,6 +125,7 @@ type Left struct {
 var counted = []corev1.ResourceName{
 	corev1.ResourceRequestsMemory, corev1.ResourceMemory, corev1.ResourceLimitsMemory,
 	corev1.ResourceRequestsCPU, corev1.ResourceCPU, corev1.ResourceLimitsCPU,
+	corev1.ResourceRequestsEphemeralStorage, corev1.ResourceEphemeralStorage, corev1.ResourceLimitsEphemeralStorage,
 	corev1.ResourcePods, "count/pods", "count/deployments.apps", corev1.ResourceConfigMaps, "count/configmaps",
 	corev1.ResourceSecrets, "count/secrets", corev1.ResourceServices, "count/services",
 }

@@ -48,7 +48,7 @@ items:
       resource:
         cpu: 1
         memory: 2g
-    serviceAccount: flink
+    serviceAccount: billing
     taskManager:
       resource:
         cpu: 2

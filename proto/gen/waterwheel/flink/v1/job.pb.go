@@ -448,6 +448,7 @@ type JobSpec struct {
 	xxx_hidden_Standby               bool                   `protobuf:"varint,39,opt,name=standby"`
 	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
 	xxx_hidden_StateChange           *StateChange           `protobuf:"bytes,37,opt,name=state_change,json=stateChange"`
+	xxx_hidden_ServiceAccount        string                 `protobuf:"bytes,38,opt,name=service_account,json=serviceAccount"`
 	XXX_raceDetectHookData           protoimpl.RaceDetectHookData
 	XXX_presence                     [2]uint32
 	unknownFields                    protoimpl.UnknownFields
@@ -756,6 +757,13 @@ func (x *JobSpec) GetStateChange() *StateChange {
 	return nil
 }
 
+func (x *JobSpec) GetServiceAccount() string {
+	if x != nil {
+		return x.xxx_hidden_ServiceAccount
+	}
+	return ""
+}
+
 func (x *JobSpec) SetCluster(v string) {
 	x.xxx_hidden_Cluster = v
 }
@@ -838,7 +846,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 39)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 40)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -911,6 +919,10 @@ func (x *JobSpec) SetFailover(v *Failover) {
 
 func (x *JobSpec) SetStateChange(v *StateChange) {
 	x.xxx_hidden_StateChange = v
+}
+
+func (x *JobSpec) SetServiceAccount(v string) {
+	x.xxx_hidden_ServiceAccount = v
 }
 
 func (x *JobSpec) HasJar() bool {
@@ -1153,6 +1165,9 @@ type JobSpec_builder struct {
 	Failover *Failover
 	// Allows one change that was refused because of the job's state. The refusal shows what to write here.
 	StateChange *StateChange
+	// The ServiceAccount of the job's pods, one that the cluster's owner lists for its tenant. Default: the tenant's own.
+	// Kubernetes only.
+	ServiceAccount string
 }
 
 func (b0 JobSpec_builder) Build() *JobSpec {
@@ -1180,7 +1195,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 39)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 40)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1201,6 +1216,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Standby = b.Standby
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_StateChange = b.StateChange
+	x.xxx_hidden_ServiceAccount = b.ServiceAccount
 	return m0
 }
 
@@ -3003,6 +3019,7 @@ type TaskManager struct {
 	xxx_hidden_Cpu    string                 `protobuf:"bytes,1,opt,name=cpu"`
 	xxx_hidden_Memory string                 `protobuf:"bytes,2,opt,name=memory"`
 	xxx_hidden_Slots  int32                  `protobuf:"varint,3,opt,name=slots"`
+	xxx_hidden_Disk   string                 `protobuf:"bytes,4,opt,name=disk"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -3053,6 +3070,13 @@ func (x *TaskManager) GetSlots() int32 {
 	return 0
 }
 
+func (x *TaskManager) GetDisk() string {
+	if x != nil {
+		return x.xxx_hidden_Disk
+	}
+	return ""
+}
+
 func (x *TaskManager) SetCpu(v string) {
 	x.xxx_hidden_Cpu = v
 }
@@ -3065,6 +3089,10 @@ func (x *TaskManager) SetSlots(v int32) {
 	x.xxx_hidden_Slots = v
 }
 
+func (x *TaskManager) SetDisk(v string) {
+	x.xxx_hidden_Disk = v
+}
+
 type TaskManager_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3072,6 +3100,9 @@ type TaskManager_builder struct {
 	Memory string
 	// Task slots of one TaskManager, 1 to 64. Default 1.
 	Slots int32
+	// Local disk of one TaskManager, for RocksDB and shuffles, such as 50Gi. Default: the cluster's, or up to 10Gi that are not
+	// reserved. It has no effect on a host.
+	Disk string
 }
 
 func (b0 TaskManager_builder) Build() *TaskManager {
@@ -3081,6 +3112,7 @@ func (b0 TaskManager_builder) Build() *TaskManager {
 	x.xxx_hidden_Cpu = b.Cpu
 	x.xxx_hidden_Memory = b.Memory
 	x.xxx_hidden_Slots = b.Slots
+	x.xxx_hidden_Disk = b.Disk
 	return m0
 }
 
@@ -8502,7 +8534,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xee\x0e\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x97\x0f\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -8550,7 +8582,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"connectors\x12\x18\n" +
 	"\astandby\x18' \x01(\bR\astandby\x129\n" +
 	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x12C\n" +
-	"\fstate_change\x18% \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x1aE\n" +
+	"\fstate_change\x18% \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x12'\n" +
+	"\x0fservice_account\x18& \x01(\tR\x0eserviceAccount\x1aE\n" +
 	"\x17FlinkConfigurationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
@@ -8645,11 +8678,12 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\binterval\x18\x01 \x01(\tR\binterval\"5\n" +
 	"\tResources\x12\x10\n" +
 	"\x03cpu\x18\x01 \x01(\tR\x03cpu\x12\x16\n" +
-	"\x06memory\x18\x02 \x01(\tR\x06memory\"M\n" +
+	"\x06memory\x18\x02 \x01(\tR\x06memory\"a\n" +
 	"\vTaskManager\x12\x10\n" +
 	"\x03cpu\x18\x01 \x01(\tR\x03cpu\x12\x16\n" +
 	"\x06memory\x18\x02 \x01(\tR\x06memory\x12\x14\n" +
-	"\x05slots\x18\x03 \x01(\x05R\x05slots\"'\n" +
+	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
+	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
 	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x8b\x0e\n" +
 	"\tJobStatus\x12/\n" +

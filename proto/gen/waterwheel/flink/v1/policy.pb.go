@@ -22,18 +22,20 @@ const (
 
 // OwnerPolicy is what the owner of a cluster has decided about jobs: docs/operations/policy.md.
 type OwnerPolicy struct {
-	state                   protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Kubernetes   bool                   `protobuf:"varint,1,opt,name=kubernetes"`
-	xxx_hidden_Images       *AllowList             `protobuf:"bytes,2,opt,name=images"`
-	xxx_hidden_Jars         *AllowList             `protobuf:"bytes,3,opt,name=jars"`
-	xxx_hidden_StateRoots   *AllowList             `protobuf:"bytes,4,opt,name=state_roots,json=stateRoots"`
-	xxx_hidden_Allow        *AllowList             `protobuf:"bytes,5,opt,name=allow"`
-	xxx_hidden_OwnImages    []string               `protobuf:"bytes,6,rep,name=own_images,json=ownImages"`
-	xxx_hidden_FailureTexts string                 `protobuf:"bytes,7,opt,name=failure_texts,json=failureTexts"`
-	xxx_hidden_Logs         bool                   `protobuf:"varint,8,opt,name=logs"`
-	xxx_hidden_FlinkUi      bool                   `protobuf:"varint,9,opt,name=flink_ui,json=flinkUi"`
-	unknownFields           protoimpl.UnknownFields
-	sizeCache               protoimpl.SizeCache
+	state                      protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kubernetes      bool                   `protobuf:"varint,1,opt,name=kubernetes"`
+	xxx_hidden_Images          *AllowList             `protobuf:"bytes,2,opt,name=images"`
+	xxx_hidden_Jars            *AllowList             `protobuf:"bytes,3,opt,name=jars"`
+	xxx_hidden_StateRoots      *AllowList             `protobuf:"bytes,4,opt,name=state_roots,json=stateRoots"`
+	xxx_hidden_Allow           *AllowList             `protobuf:"bytes,5,opt,name=allow"`
+	xxx_hidden_OwnImages       []string               `protobuf:"bytes,6,rep,name=own_images,json=ownImages"`
+	xxx_hidden_FailureTexts    string                 `protobuf:"bytes,7,opt,name=failure_texts,json=failureTexts"`
+	xxx_hidden_Logs            bool                   `protobuf:"varint,8,opt,name=logs"`
+	xxx_hidden_FlinkUi         bool                   `protobuf:"varint,9,opt,name=flink_ui,json=flinkUi"`
+	xxx_hidden_ServiceAccounts map[string]*AllowList  `protobuf:"bytes,10,rep,name=service_accounts,json=serviceAccounts" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_MaxDisk         string                 `protobuf:"bytes,11,opt,name=max_disk,json=maxDisk"`
+	unknownFields              protoimpl.UnknownFields
+	sizeCache                  protoimpl.SizeCache
 }
 
 func (x *OwnerPolicy) Reset() {
@@ -124,6 +126,20 @@ func (x *OwnerPolicy) GetFlinkUi() bool {
 	return false
 }
 
+func (x *OwnerPolicy) GetServiceAccounts() map[string]*AllowList {
+	if x != nil {
+		return x.xxx_hidden_ServiceAccounts
+	}
+	return nil
+}
+
+func (x *OwnerPolicy) GetMaxDisk() string {
+	if x != nil {
+		return x.xxx_hidden_MaxDisk
+	}
+	return ""
+}
+
 func (x *OwnerPolicy) SetKubernetes(v bool) {
 	x.xxx_hidden_Kubernetes = v
 }
@@ -158,6 +174,14 @@ func (x *OwnerPolicy) SetLogs(v bool) {
 
 func (x *OwnerPolicy) SetFlinkUi(v bool) {
 	x.xxx_hidden_FlinkUi = v
+}
+
+func (x *OwnerPolicy) SetServiceAccounts(v map[string]*AllowList) {
+	x.xxx_hidden_ServiceAccounts = v
+}
+
+func (x *OwnerPolicy) SetMaxDisk(v string) {
+	x.xxx_hidden_MaxDisk = v
 }
 
 func (x *OwnerPolicy) HasImages() bool {
@@ -225,6 +249,10 @@ type OwnerPolicy_builder struct {
 	Logs bool
 	// Callers of the hub may open Flink's UI.
 	FlinkUi bool
+	// tenants[].serviceAccounts by tenant: what spec.serviceAccount may name.
+	ServiceAccounts map[string]*AllowList
+	// flink.disk.max: the largest spec.taskManager.disk. Empty: any size.
+	MaxDisk string
 }
 
 func (b0 OwnerPolicy_builder) Build() *OwnerPolicy {
@@ -240,6 +268,8 @@ func (b0 OwnerPolicy_builder) Build() *OwnerPolicy {
 	x.xxx_hidden_FailureTexts = b.FailureTexts
 	x.xxx_hidden_Logs = b.Logs
 	x.xxx_hidden_FlinkUi = b.FlinkUi
+	x.xxx_hidden_ServiceAccounts = b.ServiceAccounts
+	x.xxx_hidden_MaxDisk = b.MaxDisk
 	return m0
 }
 
@@ -320,7 +350,7 @@ var File_waterwheel_flink_v1_policy_proto protoreflect.FileDescriptor
 
 const file_waterwheel_flink_v1_policy_proto_rawDesc = "" +
 	"\n" +
-	" waterwheel/flink/v1/policy.proto\x12\x13waterwheel.flink.v1\"\x83\x03\n" +
+	" waterwheel/flink/v1/policy.proto\x12\x13waterwheel.flink.v1\"\xe4\x04\n" +
 	"\vOwnerPolicy\x12\x1e\n" +
 	"\n" +
 	"kubernetes\x18\x01 \x01(\bR\n" +
@@ -334,27 +364,36 @@ const file_waterwheel_flink_v1_policy_proto_rawDesc = "" +
 	"own_images\x18\x06 \x03(\tR\townImages\x12#\n" +
 	"\rfailure_texts\x18\a \x01(\tR\ffailureTexts\x12\x12\n" +
 	"\x04logs\x18\b \x01(\bR\x04logs\x12\x19\n" +
-	"\bflink_ui\x18\t \x01(\bR\aflinkUi\"=\n" +
+	"\bflink_ui\x18\t \x01(\bR\aflinkUi\x12`\n" +
+	"\x10service_accounts\x18\n" +
+	" \x03(\v25.waterwheel.flink.v1.OwnerPolicy.ServiceAccountsEntryR\x0fserviceAccounts\x12\x19\n" +
+	"\bmax_disk\x18\v \x01(\tR\amaxDisk\x1ab\n" +
+	"\x14ServiceAccountsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x124\n" +
+	"\x05value\x18\x02 \x01(\v2\x1e.waterwheel.flink.v1.AllowListR\x05value:\x028\x01\"=\n" +
 	"\tAllowList\x12\x18\n" +
 	"\aentries\x18\x01 \x03(\tR\aentries\x12\x16\n" +
 	"\x06hidden\x18\x02 \x01(\x05R\x06hiddenB\xe4\x01\n" +
 	"\x17com.waterwheel.flink.v1B\vPolicyProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_policy_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_waterwheel_flink_v1_policy_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_waterwheel_flink_v1_policy_proto_goTypes = []any{
 	(*OwnerPolicy)(nil), // 0: waterwheel.flink.v1.OwnerPolicy
 	(*AllowList)(nil),   // 1: waterwheel.flink.v1.AllowList
+	nil,                 // 2: waterwheel.flink.v1.OwnerPolicy.ServiceAccountsEntry
 }
 var file_waterwheel_flink_v1_policy_proto_depIdxs = []int32{
 	1, // 0: waterwheel.flink.v1.OwnerPolicy.images:type_name -> waterwheel.flink.v1.AllowList
 	1, // 1: waterwheel.flink.v1.OwnerPolicy.jars:type_name -> waterwheel.flink.v1.AllowList
 	1, // 2: waterwheel.flink.v1.OwnerPolicy.state_roots:type_name -> waterwheel.flink.v1.AllowList
 	1, // 3: waterwheel.flink.v1.OwnerPolicy.allow:type_name -> waterwheel.flink.v1.AllowList
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	2, // 4: waterwheel.flink.v1.OwnerPolicy.service_accounts:type_name -> waterwheel.flink.v1.OwnerPolicy.ServiceAccountsEntry
+	1, // 5: waterwheel.flink.v1.OwnerPolicy.ServiceAccountsEntry.value:type_name -> waterwheel.flink.v1.AllowList
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_policy_proto_init() }
@@ -368,7 +407,7 @@ func file_waterwheel_flink_v1_policy_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_policy_proto_rawDesc), len(file_waterwheel_flink_v1_policy_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
