@@ -71,7 +71,7 @@ func admitDisks(quotas []*corev1.ResourceQuota, disk render.Disk, spec flink.Spe
 	if size.IsZero() {
 		return nil
 	}
-	s, isShort := shortageOf(quotas, diskCharges(int64(spec.TaskManagers()), size, disk.StorageClass))
+	s, isShort := shortageOf(quotas, diskCharges(int64(spec.TaskManagers()+spec.Spares()), size, disk.StorageClass))
 	switch {
 	case !isShort:
 		return nil
@@ -92,17 +92,27 @@ func explainClaims(quotas func() []*corev1.ResourceQuota, pods []*corev1.Pod, pr
 		if at < 0 || !strings.Contains(procs[i].Waiting, claimMissing) {
 			continue
 		}
-		for _, v := range pods[at].Spec.Volumes {
-			if v.Ephemeral == nil || v.Ephemeral.VolumeClaimTemplate.Spec.StorageClassName == nil {
-				continue
-			}
-			claim := v.Ephemeral.VolumeClaimTemplate.Spec
-			if short, isShort := shortageOf(quotas(), diskCharges(1, *claim.Resources.Requests.Storage(), *claim.StorageClassName)); isShort {
-				procs[i].WaitingReason, procs[i].WantsRoom = "Quota", !short.exceedsQuota()
-				procs[i].Waiting = limited("its volume cannot be created: it needs " + short.String())
-			}
+		if short, isShort := shortageOf(quotas(), claimCharges(pods[at].Spec)); isShort {
+			procs[i].WaitingReason, procs[i].WantsRoom = "Quota", !short.exceedsQuota()
+			procs[i].Waiting = limited("its volume cannot be created: it needs " + short.String())
 		}
 	}
+}
+
+// claimCharges is what the claims that are created for a pod take of a quota.
+func claimCharges(pod corev1.PodSpec) corev1.ResourceList {
+	all := corev1.ResourceList{}
+	for _, v := range pod.Volumes {
+		if v.Ephemeral == nil || v.Ephemeral.VolumeClaimTemplate.Spec.StorageClassName == nil {
+			continue
+		}
+		claim := v.Ephemeral.VolumeClaimTemplate.Spec
+		for name, amount := range diskCharges(1, *claim.Resources.Requests.Storage(), *claim.StorageClassName) {
+			amount.Add(all[name])
+			all[name] = amount
+		}
+	}
+	return all
 }
 
 // endedAt is when a pod that has ended stopped working; zero: it does not tell.

@@ -18,12 +18,7 @@ func (s *space) podRoom(runs []*seen) flink.PodRoom {
 	if len(runs) == 0 {
 		return flink.PodRoom{}
 	}
-	var quotas []*corev1.ResourceQuota
-	for _, o := range s.quotas.GetStore().List() {
-		if q, ok := o.(*corev1.ResourceQuota); ok {
-			quotas = append(quotas, q)
-		}
-	}
+	quotas := s.resourceQuotas()
 	slices.SortFunc(quotas, func(a, b *corev1.ResourceQuota) int { return strings.Compare(a.Name, b.Name) })
 	newest := slices.MaxFunc(runs, func(a, b *seen) int { return compareRuns(a.run, b.run) })
 	return podRoomOf(quotas, newest.taskManager.Spec.Template.Spec)
@@ -59,6 +54,9 @@ func thousandthsOf(p corev1.PodSpec) map[corev1.ResourceName]int64 {
 			takes["requests."+name] += request.MilliValue()
 			takes["limits."+name] += limit.MilliValue()
 		}
+	}
+	for name, amount := range claimCharges(p) {
+		takes[name] += amount.MilliValue()
 	}
 	return takes
 }

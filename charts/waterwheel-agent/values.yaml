@@ -52,6 +52,8 @@ tenants:
     #   stateStorage: {root: …, …}       overrides stateStorage below, key by key
     #   settings: {}                     Flink options, override flink.settings
     #   serviceAccountAnnotations: {}    for jobs' accounts: the cloud's identity for storage
+    #   serviceAccounts: []              that jobs may name in spec.serviceAccount: [{name: billing, annotations: {…}}];
+    #                                    with create: false the account exists
     #   imagePullSecrets: []             for Flink's images: Secrets in the tenant's namespace
     #   networkPolicy: {egress: [], ingress: []}    Kubernetes rules; without egress rules, pods may connect anywhere but to
     #                                               the cloud's metadata address; {metadata: true} allows that too
@@ -85,6 +87,16 @@ flink:
   # CPU limit of a process, as a multiple of its request. auto: the request, but at least two cores, unless a quota or a LimitRange
   # of the namespace bounds CPU limits.
   cpuLimitFactor: auto
+  # Local disks of TaskManagers. Changes apply to new runs.
+  disk:
+    # For jobs without spec.taskManager.disk. Empty: up to 10Gi, not reserved. Set it on GKE Autopilot, which then gives only 1Gi.
+    default: ""
+    # The largest disk that a job or its healing may ask for. Empty: any.
+    max: ""
+    # Each disk is a volume of this class, deleted with its pod. Empty: ephemeral storage of the node.
+    storageClass: ""
+  # Format of Flink's logs: text or json. Changes apply to new runs.
+  logFormat: text
   # Namespaces whose pods may read Flink's metrics. Empty: all.
   metricsNamespaces: []
   # Flink options for all jobs; a job's own options override them.
@@ -167,7 +179,7 @@ networkPolicy:
   enabled: true
   # Peers that may read metrics. Empty: all.
   metricsFrom: []
-  # CIDR blocks of hub and API server. Empty: any address, at their ports.
+  # CIDR blocks of hub and API server. Empty: any address, at their ports. For the API server that also holds for jobs with egress rules.
   hubCIDRs: []
   apiServerCIDRs: []
   # Ports behind the API server's Service: see `kubectl -n default get endpointslices kubernetes`. minikube: 8443, MicroK8s: 16443.

@@ -15,7 +15,7 @@ func reachesMetadata(p *networkingv1.NetworkPolicy) bool {
 	return slices.ContainsFunc(p.Spec.Egress, func(rule networkingv1.NetworkPolicyEgressRule) bool {
 		port := len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool { return p.Port.IntValue() == 80 })
 		to := len(rule.To) == 0 || slices.ContainsFunc(rule.To, func(to networkingv1.NetworkPolicyPeer) bool {
-			return to.IPBlock != nil && to.IPBlock.CIDR == "0.0.0.0/0" && !slices.Contains(to.IPBlock.Except, metadataAddress)
+			return to.IPBlock != nil && slices.Contains([]string{"0.0.0.0/0", metadataAddress}, to.IPBlock.CIDR) && !slices.Contains(to.IPBlock.Except, metadataAddress)
 		})
 		return port && to
 	})
@@ -23,7 +23,12 @@ func reachesMetadata(p *networkingv1.NetworkPolicy) bool {
 
 func TestJobsReachTheCloudsMetadataOnlyIfThatWasAllowed(t *testing.T) {
 	t.Parallel()
+	const egress, gke = "tenants[0].networkPolicy.egress[0].ports[0].port=9092", `iam\.gke\.io/gcp-service-account=a@b`
 	for set, want := range map[string]bool{
+		egress: false,
+		egress + ",tenants[0].networkPolicy.metadata=true":                                      true,
+		egress + ",tenants[0].serviceAccountAnnotations." + gke:                                 true,
+		"tenants[0].serviceAccounts[0].name=a,tenants[0].serviceAccounts[0].annotations." + gke: true,
 		"clusterName=eu-1":                       false,
 		"tenants[0].networkPolicy.metadata=true": true,
 		`tenants[0].serviceAccountAnnotations.iam\.gke\.io/gcp-service-account=a@b`:                                         true,

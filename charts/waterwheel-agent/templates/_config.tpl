@@ -67,6 +67,14 @@ runtime:
     {{- if ne (toString (.Values.flink.cpuLimitFactor | default "auto")) "auto" }}
     cpuLimitFactor: {{ .Values.flink.cpuLimitFactor }}
     {{- end }}
+    {{- with .Values.flink.disk }}
+    {{- if or .default .max .storageClass }}
+    disk: {{ toJson . }}
+    {{- end }}
+    {{- end }}
+    {{- if eq (.Values.flink.logFormat | default "text") "json" }}
+    logFormat: json
+    {{- end }}
     {{- if include "agent.openshift" . }}
     clusterUser: true
     {{- end }}
@@ -115,6 +123,12 @@ runtime:
         imagePullSecrets:
           {{- range . }}
           - {{ if kindIs "map" . }}{{ .name }}{{ else }}{{ . }}{{ end }}
+          {{- end }}
+        {{- end }}
+        {{- with .serviceAccounts }}
+        serviceAccounts:
+          {{- range . }}
+          - {name: {{ .name | quote }}, taskManager: {{ include "agent.taskManagerAccount" . | quote }}}
           {{- end }}
         {{- end }}
         {{- with $settings }}

@@ -39,7 +39,8 @@ kustomize.toolkit.fluxcd.io/prune: disabled
 before an upgrade and may need it. */ -}}
 {{- define "agent.metadata" -}}
 {{- $there := lookup "networking.k8s.io/v1" "NetworkPolicy" .namespace "waterwheel-tenant" -}}
-{{- $open := or (hasKey (.tenant.serviceAccountAnnotations | default dict) "iam.gke.io/gcp-service-account") (has dict (dig "spec" "egress" list $there)) -}}
+{{- $wasOpen := and (not (.tenant.networkPolicy).egress) (has dict (dig "spec" "egress" list $there)) -}}
+{{- $open := or (include "agent.gkeIdentity" .tenant) $wasOpen -}}
 {{- if dig "metadata" $open (.tenant.networkPolicy | default dict) }}true{{ end -}}
 {{- end }}
 
@@ -142,6 +143,7 @@ flink.images: 1.20 without quotes is the number 1.2; write "1.20"
 {{- end }}
 {{- end }}
 {{- include "agent.storageFaults" (dict "at" "stateStorage" "of" .Values.stateStorage) }}
+{{- include "agent.diskFaults" . }}
 {{- $names := dict }}{{- $spaces := dict }}
 {{- range $i, $_ := .Values.tenants }}
 {{- $at := printf "tenants[%d]" $i }}
@@ -169,6 +171,7 @@ flink.images: 1.20 without quotes is the number 1.2; write "1.20"
 {{ $at }}.namespace: {{ .name }} cannot use the system namespace {{ $ns }}; choose another one
 {{- end }}
 {{- include "agent.storageFaults" (dict "at" (printf "%s.stateStorage" $at) "of" (.stateStorage | default dict)) }}
+{{- include "agent.accountFaults" (dict "at" $at "of" .) }}
 {{- $_ := set $names .name true }}{{ $_ := set $spaces $ns .name }}
 {{- end }}
 {{- $duration := "^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$" }}

@@ -47,6 +47,13 @@ rules:
     resources: [pods/log]
     verbs: [get]
   {{- end }}
+  {{- if .serviceAccounts }}
+  # to report a missing account of tenants[].serviceAccounts
+  - apiGroups: [""]
+    resources: [serviceaccounts]
+    resourceNames: {{ include "agent.accountNames" . }}
+    verbs: [get]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -125,6 +132,13 @@ spec:
       {{- end }}
     # parts of runs among themselves; the policies of the runs say which
     - to: [{podSelector: {matchLabels: {waterwheel.dev/managed-by: agent}}}]
+    {{- if include "agent.metadata" (dict "tenant" . "namespace" $ns) }}
+    # The cloud's metadata address, also as IPv6; behind it, GKE's server for Workload Identity; and EKS Pod Identity.
+    - to:
+        {{- range list "169.254.169.254/32" "fd00:ec2::254/128" "169.254.169.252/32" "169.254.170.23/32" "fd00:ec2::23/128" }}
+        - ipBlock: {cidr: {{ . | quote }}}
+        {{- end }}
+    {{- end }}
     {{- toYaml $policy.egress | nindent 4 }}
     {{- else if include "agent.metadata" (dict "tenant" . "namespace" $ns) }}
     - {}
