@@ -82,18 +82,21 @@ func admitDisks(quotas []*corev1.ResourceQuota, disk render.Disk, spec flink.Spe
 	return refuse(flink.RefusedNoRoom, "the disks of the run need %s", s)
 }
 
-// claimMissing begins what the scheduler says of a pod whose claim was not created.
-const claimMissing = "waiting for ephemeral volume controller to create"
+// lacksClaim reports whether the scheduler waits for a claim of the pod to be created.
+func lacksClaim(p *corev1.Pod) bool {
+	c := condition(p, corev1.PodScheduled)
+	return p.DeletionTimestamp == nil && c != nil && strings.Contains(c.Message, "waiting for ephemeral volume controller to create")
+}
 
 // explainClaims says of the processes whose claims a quota refuses that they wait for room. Their pods do not tell.
 func explainClaims(quotas func() []*corev1.ResourceQuota, pods []*corev1.Pod, procs []flink.Process) {
 	for i := range procs {
 		at := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return p.Name == procs[i].ID })
-		if at < 0 || !strings.Contains(procs[i].Waiting, claimMissing) {
+		if at < 0 || !lacksClaim(pods[at]) {
 			continue
 		}
 		if short, isShort := shortageOf(quotas(), claimCharges(pods[at].Spec)); isShort {
-			procs[i].WaitingReason, procs[i].WantsRoom = "Quota", !short.exceedsQuota()
+			procs[i].WaitingReason, procs[i].WantsRoom = flink.WaitsForQuota, !short.exceedsQuota()
 			procs[i].Waiting = limited("its volume cannot be created: it needs " + short.String())
 		}
 	}
