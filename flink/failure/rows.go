@@ -483,7 +483,7 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 	},
 	{
 		ID:       "taskmanager-silent",
-		Texts:    []string{"The heartbeat of TaskManager with id"},
+		Texts:    []string{"The heartbeat of TaskManager with id", "Heartbeat of TaskManager with id"},
 		Kind:     Transient,
 		Sentence: "a TaskManager does not answer; it will be replaced if it does not recover",
 	},

@@ -10,7 +10,7 @@ import (
 
 func TestALostTaskManagerIsExplainedOnlyByAnEvictionOfThatTime(t *testing.T) {
 	now := time.Date(2030, 1, 31, 8, 0, 0, 0, time.UTC)
-	lost := Instability{}.with(flink.Cause{Class: "org.apache.flink.runtime.jobmaster.JobMasterException", Message: "TaskManager with id tm-1 is no longer reachable."}, now)
+	lost := Instability{}.with(flink.Cause{Class: "java.util.concurrent.TimeoutException", Message: "Heartbeat of TaskManager with id tm-1 timed out."}, now)
 	for ago, isTheCause := range map[time.Duration]bool{10 * time.Second: true, -5 * time.Second: true, time.Hour: false} {
 		evicted := flink.Process{State: flink.ProcessExited, EndedAt: now.Add(-ago), Reason: `Evicted: Usage of EmptyDir volume "tmp" exceeds the limit "10Gi".`}
 		got := lost.withEviction([]flink.Process{evicted, {State: flink.ProcessRunning}})
