@@ -32,7 +32,9 @@ func jobManagerAt(ip string, changes ...func(*corev1.Pod)) *corev1.Pod {
 	return p
 }
 
-func beingDeleted(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(time.Now().Add(time.Hour))) }
+func beingDeleted(p *corev1.Pod) {
+	p.DeletionTimestamp = new(metav1.NewTime(time.Now().Add(time.Hour)))
+}
 
 func onSilentNode(p *corev1.Pod) {
 	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}

@@ -29,14 +29,13 @@ func TestNodesFrozenWithAllPods(t *testing.T) {
 		t.Errorf("the timeline does not tell of the node:\n%s", history)
 	}
 
-	job.Spec.Rescale()
+	job.Spec.JavaOptions = append(job.Spec.JavaOptions, "-Dedited=true")
 	job.Apply(t)
 	job.WaitNewRun(t)
 	job.Spec.State = "suspended"
 	job.Apply(t)
 	job.Wait(t, "suspended", func(o framework.Object) bool { return o.Status.State == "Suspended" })
 	job.Spec.State = "running"
-	job.Spec.Rescale()
 	job.Apply(t)
 	job.WaitNewRun(t)
 	stranded := slices.DeleteFunc(kube.Pods(t, job, framework.AllRoles), func(pod kind.Pod) bool { return pod.Node != node })

@@ -52,7 +52,9 @@ func TestAnOutageIsBlamedOnALostNode(t *testing.T) {
 			situation: plan.NodeLost, why: "hold the room", advice: "kubectl taint node dead",
 		},
 		"no lease takes the job from its JobManager": {
-			change:    func(r *flink.RunObserved) { r.JobManager, r.HA, r.REST = lostFor(time.Hour), nil, flink.REST{Asked: true} },
+			change: func(r *flink.RunObserved) {
+				r.JobManager, r.HA, r.REST = lostFor(time.Hour), nil, flink.REST{Asked: true}
+			},
 			situation: plan.NodeLost, why: "may still run there", advice: "kubectl taint node dead",
 		},
 	} {

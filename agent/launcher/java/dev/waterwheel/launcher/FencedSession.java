@@ -86,6 +86,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     @Override
     protected HighAvailabilityServices createHaServices(Configuration config, Executor io, RpcSystemUtils rpc) throws Exception {
         services = super.createHaServices(config, io, rpc);
+        StandbyWarmUp.start(config, services);
         Departures.start(config, services, (RpcService) rpcField().get(this));
         return wrap(HighAvailabilityServices.class, services, (method, args, flink) -> {
             switch (method.getName()) {

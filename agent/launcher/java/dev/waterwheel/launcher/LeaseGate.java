@@ -29,11 +29,14 @@ final class LeaseGate {
             return null;
         }
         try {
-            Object election = Cluster.field(AbstractHaServices.class, DefaultLeaderElectionService.class).get(services);
-            Object driver = Cluster.field(DefaultLeaderElectionService.class, LeaderElectionDriver.class).get(election);
+            Object election = Cluster.field(AbstractHaServices.class, DefaultLeaderElectionService.class)
+                    .get(services);
+            Object driver = Cluster.field(DefaultLeaderElectionService.class, LeaderElectionDriver.class)
+                    .get(election);
             return new LeaseGate(((LeaderElectionDriver) driver)::hasLeadership);
         } catch (ReflectiveOperationException | LinkageError e) {
-            LoggerFactory.getLogger(LeaseGate.class).warn("This build of Flink takes checkpoints without a look at its lease", e);
+            LoggerFactory.getLogger(LeaseGate.class)
+                    .warn("This build of Flink takes checkpoints without a look at its lease", e);
             return null;
         }
     }

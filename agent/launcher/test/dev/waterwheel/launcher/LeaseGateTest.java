@@ -26,7 +26,10 @@ class LeaseGateTest {
     private final LeaseGate gate = new LeaseGate(leads::get);
 
     private static Method method(Class<?> type, String name) {
-        return Stream.of(type.getMethods()).filter(method -> method.getName().equals(name)).findFirst().orElseThrow();
+        return Stream.of(type.getMethods())
+                .filter(method -> method.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -45,7 +48,8 @@ class LeaseGateTest {
 
     @Test
     void aCheckpointThatWasRecordedDuringATakeoverIsNotCommitted() {
-        assertThrows(PossibleInconsistentStateException.class, () -> gate.call(RECORD, null, () -> leads.getAndSet(false)));
+        assertThrows(
+                PossibleInconsistentStateException.class, () -> gate.call(RECORD, null, () -> leads.getAndSet(false)));
     }
 
     @Test
