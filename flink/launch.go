@@ -35,6 +35,8 @@ type Program struct {
 	AllowLoss   bool
 	Inputs      string // see Spec.ProgramInputs
 	KeyGroups   int32  // see Spec.KeyGroups
+	// WarmUpFor is the id of the job whose start a check prepares; empty: none.
+	WarmUpFor string
 }
 
 // ProgramOf is the program of a spec.

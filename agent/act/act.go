@@ -102,6 +102,7 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 	case plan.Preflight:
 		return at(seen, a.Run, func(e string) error {
 			program := seated(a.Program, seen, a.Run)
+			program.WarmUpFor = a.Run.JobID()
 			err := d.await(ctx, a.Run, a.Kind(), out, func(ctx context.Context) (plan.Outcome, error) {
 				graph, err := d.flink.Plan(ctx, e, program, a.State)
 				if len(graph.Vertices) == 0 && graph.Unread == "" {

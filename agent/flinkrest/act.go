@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -77,7 +76,7 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 		return flink.Graph{}, cutOff("check the program", err)
 	}
 	if p.Seat == nil { // else it has long been warm, and has no slots to spare
-		c.warmUp(ctx, endpoint, p.Parallelism)
+		c.warmUp(ctx, endpoint, p)
 	}
 	var graph flink.Graph
 	if snapshot != "" {
@@ -131,17 +130,6 @@ const keyEdit = "waterwheel.check-of-edit"
 
 // keyKeyGroups is the option by which the launcher learns of flink.Program.KeyGroups.
 const keyKeyGroups = "waterwheel.key-groups"
-
-// warmUpLimit is above the time after which WarmUp.java gives up.
-const warmUpLimit = 20 * time.Second
-
-// warmUp runs a small job in the processes of a new run, so that the program's job starts faster. It may fail.
-func (c *Client) warmUp(ctx context.Context, endpoint string, parallelism int32) {
-	body := programBody{EntryClass: launcher.Package + ".WarmUp", Parallelism: parallelism, JobID: launcher.WarmUpJob}
-	if err := c.call(ctx, warmUpLimit, http.MethodPost, endpoint, "/jars/"+jarID+"/run", body, new(any)); err != nil {
-		c.log.DebugContext(ctx, "the new run is not warmed up", "err", err)
-	}
-}
 
 // run has the JobManager run main() of a class of the program's or the launcher's jar.
 func (c *Client) run(ctx context.Context, endpoint, how string, body programBody, answer any) error {

@@ -74,11 +74,12 @@ func (c *Client) Observe(ctx context.Context, endpoint string, q flink.RESTQuery
 			r.OtherJobs = append(r.OtherJobs, j.ID)
 		}
 	}
-	if r.Job != nil {
+	if r.Job != nil && !q.Replaced {
 		note(c.details(ctx, endpoint, r.Job))
 		note(c.wanted(ctx, endpoint, q, r.Job))
 	}
-	if !q.Shared && !q.Replaced && r.Job != nil && (r.Job.State == flink.JobFinished || r.Job.State == flink.JobCanceled) {
+	stopped := stop.Trigger != nil && stop.Trigger.Completed && stop.Trigger.Location != "" && stop.Trigger.Failure == nil
+	if !q.Shared && !q.Replaced && !stopped && r.Job != nil && (r.Job.State == flink.JobFinished || r.Job.State == flink.JobCanceled) {
 		r.Program = c.main(ctx, endpoint)
 	}
 	r.Trigger, r.TriggerGone = stop.Trigger, stop.TriggerGone

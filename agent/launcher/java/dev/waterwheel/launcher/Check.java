@@ -47,6 +47,7 @@ public final class Check {
                 graph.setJobName(Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
             }
             FenceSetup.noteChecked(graph, env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY));
+            Preparation.noteChecked(graph);
             compileOperators(graph, program.getUserCodeClassLoader());
             env.executeAsync(graph);
         }

@@ -3,8 +3,10 @@ package dev.waterwheel.launcher;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -17,6 +19,9 @@ import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
 import org.apache.flink.runtime.checkpoint.CheckpointStatsSnapshot;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStats;
 import org.apache.flink.runtime.dispatcher.DispatcherGateway;
+import org.apache.flink.runtime.execution.ExecutionState;
+import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
+import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
 import org.apache.flink.runtime.messages.FlinkJobNotFoundException;
 import org.apache.flink.runtime.scheduler.ExecutionGraphInfo;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -38,7 +43,7 @@ final class Cluster {
     final Collection<JobID> submitted;
     /** The directory that the agent named for the job's checkpoints, whatever the program sets; null: none. */
     final String checkpoints;
-    private final DispatcherGateway gateway;
+    final DispatcherGateway gateway;
 
     @SuppressWarnings("unchecked")
     Cluster(StreamExecutionEnvironment env) throws ReflectiveOperationException {
@@ -112,6 +117,36 @@ final class Cluster {
             }
             throw e;
         }
+    }
+
+    /** Changes each time that this JobManager becomes the leader. */
+    Object leadership() {
+        return gateway.getFencingToken();
+    }
+
+    /** The object behind the gateway, which has the JobManager's jars and class loaders. */
+    Object dispatcher() {
+        Object address = Fields.get(Proxy.getInvocationHandler(gateway), "rpcEndpoint");
+        Object actor = Fields.get(Fields.get(address, "actorCell"), "_actor");
+        return Objects.requireNonNull(Fields.get(actor, "rpcEndpoint"), "This version of Flink has another dispatcher");
+    }
+
+    /** Throws if the job has ended. */
+    boolean allTasksRun(JobID job) throws Exception {
+        AccessExecutionGraph graph = Cluster.<AccessExecutionGraph>ask(gateway, "requestJob", job).get();
+        if (graph.getState().isTerminalState()) {
+            throw new IllegalStateException("The job is " + graph.getState());
+        }
+        boolean all = graph.getState() == JobStatus.RUNNING;
+        for (AccessExecutionVertex task : graph.getAllExecutionVertices()) {
+            all &= task.getExecutionState() == ExecutionState.RUNNING || task.getExecutionState() == ExecutionState.FINISHED;
+        }
+        return all;
+    }
+
+    /** Completes as soon as a job has ended, in whichever way. Flink's client would ask ever more rarely. */
+    CompletableFuture<?> awaitEnd(JobID job) {
+        return ask(gateway, "requestJobResult", job);
     }
 
     void cancel(JobID job) {

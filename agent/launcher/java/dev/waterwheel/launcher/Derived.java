@@ -21,9 +21,7 @@ final class Derived {
     }
 
     static synchronized Path from(Path source, String purpose, Maker maker) throws IOException {
-        // Fetched jars are named by their content, and each use of one changes its time.
-        Object version = source.startsWith(Jars.DIRECTORY) ? "" : Files.getLastModifiedTime(source);
-        String name = "derived-" + Jar.hash(source + "\n" + Files.size(source) + "\n" + version + "\n" + purpose);
+        String name = "derived-" + Jar.hash(source + "\n" + versionOf(source) + "\n" + purpose);
         Path jar = Files.createDirectories(Jars.DIRECTORY).resolve(name + ".jar");
         if (!JarCache.touch(jar)) {
             Path part = jar.resolveSibling(name + ".part");
@@ -32,6 +30,11 @@ final class Derived {
             Files.move(part, jar, StandardCopyOption.ATOMIC_MOVE);
         }
         return jar;
+    }
+
+    /** Changes when a file is replaced. Fetched jars are named by their content, and each use of one changes its time. */
+    static String versionOf(Path file) throws IOException {
+        return Files.size(file) + "\n" + (file.startsWith(Jars.DIRECTORY) ? "" : Files.getLastModifiedTime(file));
     }
 
     /** Null: it is no jar. Java ignores such an entry of a class path, and Flink reports it if it is the program. */

@@ -89,6 +89,7 @@ final class Fence {
 
     /** Says that a stop with a savepoint follows. Its savepoint commits without passing the store, so it is announced first. */
     static void expectStop(JobID job, boolean byAgent) {
+        FirstCheckpoints.cancel(job);
         Fence fence = of(job);
         if (fence != null) {
             fence.stop = new Stop(byAgent);

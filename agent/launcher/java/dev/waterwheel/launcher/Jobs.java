@@ -129,7 +129,7 @@ final class Jobs extends Submitter {
     }
 
     /** Since Flink 2 the graph has an id of its own, which comes before the configured one. */
-    private static void name(Pipeline pipeline, JobID id) throws ReflectiveOperationException {
+    static void name(Pipeline pipeline, JobID id) throws ReflectiveOperationException {
         try {
             pipeline.getClass().getMethod("setJobId", JobID.class).invoke(pipeline, id);
         } catch (NoSuchMethodException e) {

@@ -61,7 +61,8 @@ final class KeyGroups {
         if (groups == 0 || graph.getJobType() != JobType.STREAMING || !keepsChains) {
             return;
         }
-        if (graph.getStreamNodes().stream().anyMatch(KeyGroups::chainsSources) && !saved.values().stream().allMatch(max -> max == groups)) {
+        if (graph.getStreamNodes().stream().anyMatch(KeyGroups::chainsSources)
+                && !saved.values().stream().allMatch(max -> max == groups)) {
             return;
         }
         Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
@@ -83,7 +84,8 @@ final class KeyGroups {
 
     /** Such an operator has the state of its sources in its own task, which {@link #chains} does not show. */
     private static boolean chainsSources(StreamNode node) {
-        return node.getOperatorFactory() != null && node.getOperatorFactory().getChainingStrategy() == ChainingStrategy.HEAD_WITH_SOURCES;
+        return node.getOperatorFactory() != null
+                && node.getOperatorFactory().getChainingStrategy() == ChainingStrategy.HEAD_WITH_SOURCES;
     }
 
     private static Stream<String> idsOf(StreamNode node, byte[] generated) {

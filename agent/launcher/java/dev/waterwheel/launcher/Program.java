@@ -58,7 +58,10 @@ final class Program {
         JobID run = Jobs.idOf(config);
         if (last == null || !last.run.equals(run) || last.first.isCompletedExceptionally()) {
             Program next = new Program(cluster, config, run, command, again);
-            PackagedProgram program = UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
+            PackagedProgram opened = UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
+            Preparation prepared = Preparation.take(cluster, config, run, command[0]);
+            PackagedProgram program = prepared == null ? opened : prepared.programFor(opened);
+            next.jobs.uploaded = prepared == null ? null : prepared.jars;
             last = next;
             Cluster.daemon(() -> next.run(config, program), "main() of the program").start();
         }

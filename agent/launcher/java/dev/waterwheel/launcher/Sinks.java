@@ -27,6 +27,7 @@ final class Sinks {
     private final StreamGraph graph;
     private final FenceSetup setup;
     private final List<Properties> kafkaClients = new ArrayList<>();
+    private boolean anyCommits;
 
     private Sinks(StreamGraph graph, FenceSetup setup) {
         this.graph = graph;
@@ -38,6 +39,13 @@ final class Sinks {
         Sinks sinks = new Sinks(graph, setup);
         graph.getStreamNodes().forEach(sinks::judgeNode);
         return sinks.kafkaClients;
+    }
+
+    /** False if each sink is known to show its rows without a checkpoint. */
+    static boolean mayWaitForCheckpoints(StreamGraph graph) {
+        Sinks sinks = new Sinks(graph, new FenceSetup());
+        graph.getStreamNodes().forEach(sinks::judgeNode);
+        return sinks.anyCommits || sinks.setup.limits.contains(UNKNOWN);
     }
 
     private void judgeNode(StreamNode node) {
@@ -61,6 +69,7 @@ final class Sinks {
     /** SQL's files and the lake formats commit in operators of their own, and end with a sink that discards. */
     private void judgeLastOperator(StreamNode last, StreamNode end) {
         if (FileSinks.isPartOfTable(last)) {
+            anyCommits = true;
             StreamNode writer = FileSinks.writerOfTable(graph, last);
             String name = writer == null ? nameOf(last) : FileSinks.nameOfTable(writer);
             FileSinks.limitsOfTable(graph, writer, last).forEach(limit -> addLimit(limit, name));
@@ -85,6 +94,7 @@ final class Sinks {
             }
             return;
         }
+        anyCommits = true;
         noteKafkaPrefix(sink);
         if (FileSinks.isFileSink(sink)) {
             FileSinks.limitsOf(sink).forEach(limit -> addLimit(limit, name));

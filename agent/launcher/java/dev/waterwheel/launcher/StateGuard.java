@@ -30,7 +30,7 @@ final class StateGuard {
     private static final Logger LOG = LoggerFactory.getLogger(StateGuard.class);
 
     /** This program compares the state itself. */
-    private static final String SQL = "dev.waterwheel.sql.Sql";
+    static final String SQL = "dev.waterwheel.sql.Sql";
 
     private static final Duration CHECK_PATIENCE = Duration.ofSeconds(20);
 

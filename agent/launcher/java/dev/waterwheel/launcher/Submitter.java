@@ -8,10 +8,14 @@ import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.PipelineExecutor;
 import org.apache.flink.core.execution.PipelineExecutorFactory;
 import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
+import org.apache.flink.streaming.api.graph.StreamGraph;
 
 /** Stands between a program and the JobManager's executor: each job passes through {@link #execute}. */
 class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactory {
     final Cluster cluster;
+
+    /** Null: no jars were uploaded ahead. */
+    UploadedJars uploaded;
 
     Submitter(Cluster cluster) {
         this.cluster = cluster;
@@ -20,9 +24,18 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
     CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
         KeyGroups.choose(pipeline, config, classes);
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
+        boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
         KafkaSinks.wrap(pipeline, config);
         IcebergCommitters.wrap(pipeline, config, classes);
-        return cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
+        CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)
+                ? uploaded.submit(cluster, pipeline, config, classes)
+                : cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
+        uploaded = null;
+        if (checkpointsEarly) {
+            long interval = ((StreamGraph) pipeline).getCheckpointConfig().getCheckpointInterval();
+            accepted.thenAccept(job -> FirstCheckpoints.start(cluster, job.getJobID(), interval));
+        }
+        return accepted;
     }
 
     @Override

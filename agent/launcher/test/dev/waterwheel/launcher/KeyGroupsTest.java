@@ -46,7 +46,9 @@ class KeyGroupsTest {
         for (int i = 0; i < saved.length; i++) {
             int max = saved[i];
             if (max > 0) {
-                tasks.get(i).getOperatorIDs().forEach(id -> snapshot.put(id.getGeneratedOperatorID().toHexString(), max));
+                tasks.get(i)
+                        .getOperatorIDs()
+                        .forEach(id -> snapshot.put(id.getGeneratedOperatorID().toHexString(), max));
             }
         }
         StreamGraph graph = graph(env -> {});

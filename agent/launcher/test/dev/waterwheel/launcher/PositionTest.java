@@ -27,11 +27,14 @@ class PositionTest {
 
     /** Each two characters are one element of the state. */
     private static OperatorState operator(OperatorID id, String name, String elements, String coordinator) {
-        long[] offsets = LongStream.range(0, elements.length() / 2).map(i -> 2 * i).toArray();
-        OperatorStreamStateHandle handle =
-                new OperatorStreamStateHandle(Map.of(name, new StateMetaInfo(offsets, Mode.SPLIT_DISTRIBUTE)), bytes(elements));
+        long[] offsets =
+                LongStream.range(0, elements.length() / 2).map(i -> 2 * i).toArray();
+        OperatorStreamStateHandle handle = new OperatorStreamStateHandle(
+                Map.of(name, new StateMetaInfo(offsets, Mode.SPLIT_DISTRIBUTE)), bytes(elements));
         OperatorState state = Runs.state(id);
-        state.putState(0, OperatorSubtaskState.builder().setManagedOperatorState(handle).build());
+        state.putState(
+                0,
+                OperatorSubtaskState.builder().setManagedOperatorState(handle).build());
         if (!coordinator.isEmpty()) {
             state.setCoordinatorState(bytes(coordinator));
         }
@@ -62,6 +65,8 @@ class PositionTest {
 
     @Test
     void aSourceWithoutStateHasNone() throws IOException {
-        assertEquals(Map.of("digest", "", "complete", false), position(Runs.state(SOURCE), operator(OTHER, "pending", "t1", "")));
+        assertEquals(
+                Map.of("digest", "", "complete", false),
+                position(Runs.state(SOURCE), operator(OTHER, "pending", "t1", "")));
     }
 }

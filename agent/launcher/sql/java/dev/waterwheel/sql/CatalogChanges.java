@@ -87,7 +87,7 @@ final class CatalogChanges {
         return Reflect.field(tables.getCatalogManager(), "catalogs");
     }
 
-    private static boolean anyLasting(TableEnvironmentImpl tables) {
+    static boolean anyLasting(TableEnvironmentImpl tables) {
         return catalogs(tables).values().stream().anyMatch(DryCatalog::isLasting);
     }
 

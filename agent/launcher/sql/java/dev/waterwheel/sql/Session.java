@@ -111,6 +111,12 @@ final class Session {
         }
     }
 
+    /** Whether the script has no catalog but those in memory, and no module or jar of its own. */
+    boolean usesOnlyBuiltIns() {
+        return !CatalogChanges.anyLasting(tables) && List.of(tables.listModules()).equals(List.of("core")) && tables.listUserDefinedFunctions().length == 0
+                && Reflect.<ResourceManager>field(tables, "resourceManager").getResources().isEmpty();
+    }
+
     /** Has the jars that the script has added too. */
     ClassLoader classes() {
         return Reflect.<ResourceManager>field(tables, "resourceManager").getUserClassLoader();

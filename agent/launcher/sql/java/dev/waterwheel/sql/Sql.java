@@ -51,7 +51,12 @@ public final class Sql {
     private void run() throws Exception {
         Plan before = planOfSnapshot();
         done.addAll(before.done);
-        Session session = new Session(config, script, CatalogChanges.dryRun(done));
+        if (config.containsKey(KeptPlan.PLAN_AHEAD)) {
+            planAhead(before);
+            return;
+        }
+        Session kept = KeptPlan.take(script, config);
+        Session session = kept != null ? kept : new Session(config, script, CatalogChanges.dryRun(done));
         if (!before.wasMadeOf(script)) {
             session.order.check(!start.snapshot.isEmpty());
         }
@@ -79,6 +84,23 @@ public final class Sql {
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
         if (verdict != null && !verdict.accepted.isEmpty()) {
             leaveStateBehind(session.job().graph);
+        }
+        env.executeAsync(session.job().graph);
+    }
+
+    /** Goes once through what the start does, without questions to other systems, and keeps a plan for it. */
+    private void planAhead(Plan before) throws Exception {
+        Session session = new Session(config, script, CatalogChanges.dryRun(done));
+        if (!session.batch) {
+            Operators operators = new Operators(session, before);
+            Verdict verdict = new Verdict(new Matching(before, operators.plan, snapshot), isEdit(before), Map.of(), consent);
+            verdict.record();
+            operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
+            PlanStore.JSON.writeValueAsBytes(operators.plan);
+        }
+        if (KeptPlan.followsFromInputs(session)) {
+            session = new Session(config, script, CatalogChanges.dryRun(done));
+            KeptPlan.keep(session, config);
         }
         env.executeAsync(session.job().graph);
     }
