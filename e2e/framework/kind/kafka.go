@@ -16,12 +16,14 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
 )
 
+const kafkaSecret = "kafka"
+
 // StartKafka starts a broker on this machine, where pods reach it as they reach the storage. Its password is in a Secret.
 func (p *Platform) StartKafka(t *testing.T, o kafka.Options) *kafka.Broker {
 	t.Helper()
 	host, err := cluster.HostAddress(t.Context(), p.Engine)
 	framework.Must(t, err)
-	o.Host, o.Secret = host.String(), "kafka"
+	o.Host, o.Secret = host.String(), kafkaSecret
 	if p.mirror == nil {
 		dir, err := kafkadist.Cache(t.Context(), "", connector.Jars([]string{"kafka"}, p.version, false))
 		framework.Must(t, err)
@@ -31,19 +33,20 @@ func (p *Platform) StartKafka(t *testing.T, o kafka.Options) *kafka.Broker {
 		p.mirror.Start()
 	}
 	for _, name := range p.Names() {
-		p.useMirror(t, name)
-		p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found")
-		t.Cleanup(func() { p.Kubectl(t, name, "delete", "secret", o.Secret, "--ignore-not-found") })
-		p.Kubectl(t, name, "create", "secret", "generic", o.Secret, "--from-literal", "password="+kafka.Password)
+		p.prepareForKafka(t, name)
 	}
 	return kafka.Start(t, o)
 }
 
-func (p *Platform) useMirror(t *testing.T, name string) {
+// prepareForKafka gives a cluster the mirror of connectors and the Secret.
+func (p *Platform) prepareForKafka(t *testing.T, name string) {
 	t.Helper()
 	p.UpgradeAgent(t, name, map[string]any{"maven": map[string]any{"mirror": p.mirror.URL}})
 	framework.Eventually(t, "the end of the agent without a mirror", func(ctx context.Context) error {
 		ending, err := p.Node(name).Kubectl(ctx, "-n", fleet.AgentNamespace, "get", "pods", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}")
 		return framework.Unless(strings.TrimSpace(ending) == "", err, "it is terminating")
 	})
+	p.Kubectl(t, name, "delete", "secret", kafkaSecret, "--ignore-not-found")
+	t.Cleanup(func() { p.Kubectl(t, name, "delete", "secret", kafkaSecret, "--ignore-not-found") })
+	p.Kubectl(t, name, "create", "secret", "generic", kafkaSecret, "--from-literal", "password="+kafka.Password)
 }

@@ -90,7 +90,7 @@ func (p *Platform) SecondCluster(t *testing.T) {
 	framework.Must(t, p.AddSecond(framework.Context(t)))
 	p.clients[p.Name(1)] = flinkClient(p.Customers[1])
 	if p.mirror != nil {
-		p.useMirror(t, p.Name(1))
+		p.prepareForKafka(t, p.Name(1))
 	}
 }
 
