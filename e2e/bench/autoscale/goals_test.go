@@ -68,11 +68,11 @@ func TestAnHoursWaitSavesRescales(t *testing.T) {
 	var sum result
 	for i, r := range tryAll(all, rules[0].new) {
 		sum.add(r[0])
-		if all[i].name == busyDay && (r[0].rescales > 20 || r[0].kept < each.kept) {
+		if all[i].name == busyDay && (r[0].rescales > 10 || r[0].kept < each.kept) {
 			t.Errorf("%s: %d changes, goal kept %.1f%%", busyDay, r[0].rescales, 100*r[0].kept)
 		}
 	}
-	if n := float64(len(all)); sum.kept/n < 0.995 || sum.over/n > 1.4 {
+	if n := float64(len(all)); sum.kept/n < 0.995 || sum.over/n > 1.25 {
 		t.Errorf("on average the goal is kept %.2f%% of the time, at %.2f times the least cost", 100*sum.kept/n, sum.over/n)
 	}
 }
