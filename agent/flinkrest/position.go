@@ -10,7 +10,9 @@ import (
 // of the observation.
 func (c *Client) position(ctx context.Context, endpoint string, q flink.PositionQuery, job *flink.JobObserved) {
 	at := job.Latest.CompletedAt
-	if !q.Wanted || job.Latest.Path == "" || at.Equal(q.Known) || flink.JobTerminal(job.State) {
+	isNew := job.Latest.Path != "" && !at.Equal(q.Known)
+	wasEnded := job.State == flink.JobFinished || job.State == flink.JobCanceled
+	if !q.Wanted || !isNew || wasEnded {
 		return
 	}
 	job.Position = flink.Position{At: at}

@@ -38,7 +38,9 @@ func notePosition(s flink.Sign, j *flink.JobObserved) flink.Sign {
 		}
 		s.Position = p
 	}
-	s.Unproven = s.Unproven || j.Latest.CompletedAt.After(s.First) && !knowsPosition(s, j)
+	if j.Latest.CompletedAt.After(s.First) { // a position that is as before also speaks for the checkpoints that nobody read
+		s.Unproven = !knowsPosition(s, j)
+	}
 	return s
 }
 

@@ -64,6 +64,22 @@ func TestProgressIsJudgedByThePositionOfTheSources(t *testing.T) {
 	}
 }
 
+func TestALaterPositionSpeaksForOneThatWasNotRead(t *testing.T) {
+	s := newStory("2.3")
+	for n := 0; n < 20 && Decide(s.Case).Stop == ""; n++ {
+		s.pass(20 * time.Second)
+		if n == 5 {
+			s.checkpoints(time.Second, "", false)
+		} else {
+			s.checkpoints(time.Second, "7", true)
+		}
+		s.fails("a.B: no")
+	}
+	if r := Decide(s.Case); !strings.Contains(r.Stop, "makes no progress") {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestThePositionIsReadOnlyWhileAStopMayFollow(t *testing.T) {
 	s := newStory("2.3")
 	s.fails("java.net.ConnectException: Connection refused")

@@ -76,12 +76,12 @@ func overridesOf(run, spec flink.Spec) []flink.Override {
 // followSpec ends what the user's spec has overtaken.
 func (b *book) followSpec() {
 	asked := flink.Asked{Generation: b.c.Order.Generation, Restart: b.c.Order.Restart}
-	if b.t.Asked != asked {
+	isNew := b.t.Asked != asked
+	if isNew {
 		if b.t.Asked != (flink.Asked{}) { // a person looked at it: what failed before is forgiven
 			b.t.Edited, b.t.Signs, b.t.Hopeless = b.c.Now, heal.Forgive(b.t.Signs), nil
 		}
 		b.t.Asked = asked
-		defer b.forgetCalm()
 	}
 	for _, o := range slices.Clone(b.t.Overrides) {
 		spec := b.c.Order.Spec
@@ -98,6 +98,9 @@ func (b *book) followSpec() {
 		default:
 			b.end(d, flink.Replaced, "the spec was changed to "+orUnset(spec.Field(o.Field)))
 		}
+	}
+	if isNew {
+		b.forgetCalm()
 	}
 }
 
