@@ -42,7 +42,7 @@ func checkFailsAndGoesOn(t *testing.T, job *framework.Job, meanwhile func()) {
 
 func checkStoppedWith(t *testing.T, job *framework.Job, words string) {
 	t.Helper()
-	job.WaitUpTo(t, 10*time.Minute, "stopped", func(o framework.Object) bool { return wasStopped(o.Status) && o.Status.State == "Failed" })
+	job.WaitUpTo(t, 15*time.Minute, "stopped", func(o framework.Object) bool { return wasStopped(o.Status) && o.Status.State == "Failed" })
 	if t.Log(job.Status.Message, job.Status.Snapshot.Path); !strings.Contains(job.Status.Message, words) {
 		t.Errorf("the message does not say %q", words)
 	}

@@ -96,3 +96,14 @@ func TestThePositionIsReadOnlyWhileAStopMayFollow(t *testing.T) {
 		t.Errorf("after progress: %+v", q)
 	}
 }
+
+func TestRandomRowsAreToldFromOtherSources(t *testing.T) {
+	s := newStory("2.3")
+	s.fails("a.B: no")
+	for connector, want := range map[string]bool{"datagen": true, "kafka": false} {
+		spec := flink.Spec{SQL: "CREATE TABLE t (n INT) WITH ('connector' = '" + connector + "'); INSERT INTO u SELECT 'datagen' FROM t"}
+		if q := AskPosition(s.Signs, spec); q.Generated != want {
+			t.Errorf("%s: %+v", connector, q)
+		}
+	}
+}
