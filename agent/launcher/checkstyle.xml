@@ -21,6 +21,7 @@
             <property name="max" value="80"/>
         </module>
         <module name="IllegalImport">
+            <property name="illegalPkgs" value="sun.security, sun.nio"/> <!-- sun.misc is exported, and has the only way to a signal -->
             <property name="illegalClasses" value="org.junit.jupiter.api.Disabled"/>
         </module>
         <module name="RegexpSinglelineJava">

@@ -42,8 +42,8 @@ func checkNoFailure(t *testing.T, env *framework.Env, job *framework.Job) string
 	t.Helper()
 	job.WaitReported(t)
 	history := env.Run(t, "describe", "job", job.Name)
-	if t.Log(history); strings.Contains(history, "Failure") || strings.Contains(history, "Failing") {
-		t.Errorf("%s is said to have failed", job.Name)
+	if !strings.Contains(history, "Failures, newest last\nnone") || strings.Contains(history, "Failing") {
+		t.Errorf("%s is said to have failed:\n%s", job.Name, history)
 	}
 	return history
 }

@@ -203,12 +203,13 @@ func (p *facts) whyNotTakingOver(n *RunRecord) string {
 	return ""
 }
 
-// loadProgram runs main() as a check does, which takes its time out of the gap. The state is its own, so nothing is compared.
+// loadProgram goes through the steps of a check, which makes the start as quick as at an edit. The state is the program's own, so
+// nothing is judged.
 func loadProgram(p *pass, n *RunRecord) *Plan {
 	if n.Phase != PhaseWarming {
 		return nil
 	}
-	return p.act(Checking, p.state(n), p.preflight(n, ""), loadingProgram, n.Run, p.reason(n), p.atWork(n))
+	return p.act(Checking, p.state(n), p.preflight(n, p.m.Snapshot.Path), loadingProgram, n.Run, p.reason(n), p.atWork(n))
 }
 
 func switchFromEvicted(p *pass, n *RunRecord) *Plan {

@@ -66,7 +66,7 @@ func (p *facts) blameLostNode(sit Situation, msg string, s said) (Situation, str
 	switch replacement := waitingReplacement(seen); {
 	case hasJobManager && !c.HA:
 		why, msg = why+nodeMayRunJob, msg+fmt.Sprintf(markOutOfService, node.name)
-	case replacement.WaitingReason == "Quota":
+	case replacement.WaitingReason == flink.WaitsForQuota:
 		why, msg = why+nodeHoldsQuota, msg+fmt.Sprintf(markOutOfService, node.name)
 		s.about.Quote = flink.Quote{Text: replacement.Waiting}
 	case replacement.WantsRoom:
