@@ -267,7 +267,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.reconcile = reconcile.New(reconcile.Config{
 		Store:   jobs{a.records},
-		Observe: inspected(a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p), inspector),
+		Observe: a.view.countingRescales(inspected(a.governed(held(a.masked(observe.New(deps.Runtime, deps.Flink, deps.Snapshots).Observe), hold), p), inspector)),
 		Act:     a.maskedOutcomes(act.New(deps.Runtime, deps.Flink).Do),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/figures"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 )
 
@@ -23,12 +24,27 @@ type view struct {
 type seenJob struct {
 	order  flink.Order
 	status flink.Status
+
+	rescales int32 // see figures.Running
 }
 
 func (v *view) put(o flink.Order, s flink.Status) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.jobs[o.UID] = seenJob{o, s}
+	v.jobs[o.UID] = seenJob{o, s, v.jobs[o.UID].rescales}
+}
+
+// countingRescales takes from each look at a job how many of its restarts were rescales.
+func (v *view) countingRescales(look observer) observer {
+	return func(ctx context.Context, o flink.Order, m plan.Memory) (flink.Observed, error) {
+		v.mu.Lock()
+		if j, ok := v.jobs[o.UID]; ok && m.Current != nil {
+			j.rescales = m.Current.Rescales.Restarts.Times
+			v.jobs[o.UID] = j
+		}
+		v.mu.Unlock()
+		return look(ctx, o, m)
+	}
 }
 
 func (v *view) drop(uid string) {
@@ -58,7 +74,7 @@ func (v *view) running() []figures.Running {
 		hasTasks := s.State == flink.Running || s.State == flink.Upgrading || s.State == flink.Failing
 		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
-				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term,
+				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales,
 				Scaled: s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})
 		}

@@ -130,7 +130,7 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 	case plan.CancelJob:
 		return at(seen, a.Run, func(e string) error { return d.flink.Cancel(ctx, e, a.JobID) })
 	}
-	return fmt.Errorf("action %T is not known", a)
+	return d.doRescale(ctx, a, seen, out)
 }
 
 // at calls f with the endpoint of a run's JobManager.

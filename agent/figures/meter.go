@@ -10,8 +10,23 @@ import (
 // meter turns the counts of one run into rates and lag. It has no effects.
 type meter struct {
 	last     flink.Counted
-	restarts float64
+	restarts float64              // after failures
+	counted  float64              // all restarts, as Flink counts them
 	keptUp   map[string]time.Time // when each source last read all that arrived
+}
+
+// failures are the restarts that Flink has counted, without those of rescales. A rescale is known before Flink counts it, and a
+// count that falls would be taken for that of a new JobManager.
+func (m *meter) failures(counted float64, rescales int32) float64 {
+	if counted < 0 {
+		return counted
+	}
+	least := m.restarts
+	if counted < m.counted {
+		least = 0
+	}
+	m.counted = counted
+	return max(counted-float64(rescales), least)
 }
 
 // next takes a count, and the figures that were read with it. The load has no vertices if it is unfit for decisions.

@@ -28,7 +28,8 @@ const (
 type Running struct {
 	UID, JobID, Endpoint string
 	Term                 int32
-	Scaled               bool // its load is wanted too
+	Scaled               bool  // its load is wanted too
+	Rescales             int32 // restarts of its tasks that were no failures
 }
 
 // Flink is what a JobManager tells of a job.
@@ -153,6 +154,7 @@ func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures
 	if j.meter.repeats(counted) {
 		return f, flink.Load{}, errors.New("the JobManager has no newer metrics")
 	}
+	f.Restarts = j.meter.failures(f.Restarts, r.Rescales)
 	f, load := j.meter.next(f, counted)
 	if j.steady++; len(load.Vertices) == 0 {
 		j.steady = 0

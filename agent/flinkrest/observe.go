@@ -69,7 +69,7 @@ func (c *Client) Observe(ctx context.Context, endpoint string, q flink.RESTQuery
 		switch {
 		case j.ID == q.JobID:
 			r.Job = j.observed()
-		case j.ID == launcher.WarmUpJob: // not of the program, and over soon
+		case launcher.IsWarmUpJob(j.ID): // not of the program, and over soon
 		case len(r.OtherJobs) < maxOtherJobs:
 			r.OtherJobs = append(r.OtherJobs, j.ID)
 		}

@@ -25,12 +25,16 @@ func (c *Client) Tool(ctx context.Context, endpoint, class string, args []string
 }
 
 func (c *Client) tool(ctx context.Context, limit time.Duration, endpoint, class string, args []string, answer any) error {
+	body := programBody{EntryClass: launcher.Package + "." + class, Args: args, Parallelism: 1}
+	return wrap("run tool "+class, c.runTool(ctx, limit, endpoint, body, answer))
+}
+
+func (c *Client) runTool(ctx context.Context, limit time.Duration, endpoint string, body programBody, answer any) error {
 	var plan struct {
 		Plan struct {
 			Name string `json:"name"`
 		} `json:"plan"`
 	}
-	body := programBody{EntryClass: launcher.Package + "." + class, Args: args, Parallelism: 1}
 	err := c.call(ctx, limit, http.MethodPost, endpoint, "/jars/"+jarID+"/plan", body, &plan)
 	if err == nil {
 		if err = json.Unmarshal([]byte(plan.Plan.Name), answer); err != nil {
@@ -40,7 +44,7 @@ func (c *Client) tool(ctx context.Context, limit time.Duration, endpoint, class 
 	if missing(err, body.EntryClass) {
 		err = ErrNoTools
 	}
-	return wrap("run tool "+class, err)
+	return err
 }
 
 // missing reports whether a program failed since the JobManager does not know a class.

@@ -2,6 +2,8 @@ package launcher
 
 import (
 	_ "embed"
+	"fmt"
+	"strings"
 )
 
 // FileName is the name of the jar's file beside a run and in its ConfigMap of jars.
@@ -12,6 +14,14 @@ const Package = "dev.waterwheel.launcher"
 
 // WarmUpJob is the id of the small job that warms up the processes of a new run, see WarmUp.java. It is no job of the program.
 const WarmUpJob = "0000000000000000000000000000face"
+
+// LaterWarmUpJob is the id of such a job for the TaskManagers that a rescale adds. Flink takes each id once.
+func LaterWarmUpJob(number int32) string { return fmt.Sprintf("%028xface", number) }
+
+// IsWarmUpJob reports whether an id is that of any warm-up.
+func IsWarmUpJob(id string) bool {
+	return strings.HasPrefix(id, WarmUpJob[:20]) && strings.HasSuffix(id, "face")
+}
 
 // NoProgram is a jar without content. It stands for the program in a JobManager that fetches the program itself: Flink runs
 // the launcher only with some jar.

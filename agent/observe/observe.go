@@ -66,6 +66,9 @@ func (o *Observer) Observe(ctx context.Context, order flink.Order, m plan.Memory
 			ask.Archive = runs[i].Archive
 		}
 		o.ask(ctx, &runs[i], ask, at)
+		if j, c := runs[i].REST.Job, m.Current; j != nil && c != nil && c.Run == run {
+			j.Restarts = c.Rescales.Restarts.Without(*j)
+		}
 	}
 	o.forget(order.UID, runs)
 	seen := flink.Observed{At: at, Runs: runs, Room: room}

@@ -14,6 +14,7 @@ type Spec struct {
 	SQL                   string // runs instead of the jar
 	Parallelism           int
 	UpgradeMode, Switch   string
+	Rescaling             string // spec.rescale; empty: its default
 	Sizing                string // YAML: resources and the interval of checkpoints
 	Extra                 string // YAML: further fields of spec, indented by two spaces
 }
@@ -24,6 +25,9 @@ func (j *Job) Manifest() string {
 	program := fmt.Sprintf("jar: {uri: %q, sha256: %q, entryClass: %s, args: %s}", s.Jar, s.SHA256, s.Class, list(s.Args))
 	if s.SQL != "" {
 		program = fmt.Sprintf("sql: %q", s.SQL)
+	}
+	if s.Rescaling != "" {
+		program += "\n  rescale: " + s.Rescaling
 	}
 	return fmt.Sprintf(`apiVersion: waterwheel.dev/v1
 kind: Job
@@ -49,5 +53,5 @@ func list(items []string) []byte {
 	return text
 }
 
-// Rescale switches between the parallelisms 1 and 2: the smallest edit that needs a new run.
-func (s *Spec) Rescale() { s.Parallelism = 3 - s.Parallelism }
+// Rescale switches between the parallelisms 1 and 2 by a new run: the smallest edit that brings one.
+func (s *Spec) Rescale() { s.Parallelism, s.Rescaling = 3-s.Parallelism, "new-run" }

@@ -31,6 +31,8 @@ type job struct {
 	tasks     tasks
 	fence
 
+	asked int32 // parallelism that it gets at its next checkpoint; 0: no other one
+
 	number      int64 // of its last snapshot
 	checkpoints []File
 	completed   int64
@@ -123,6 +125,7 @@ func (j *job) checkpoint(at time.Time) {
 	j.completed++
 	j.keep(retained)
 	j.tasks.checkpointAt = at.Add(l.Spec.CheckpointInterval())
+	j.rescale(at)
 }
 
 func (j *job) keep(checkpoints int) {

@@ -18,6 +18,7 @@ type Place struct {
 	Fences      bool     // they have these tools, a fence and a witness; set it while no agent runs. Runs keep what they began with
 	OlderFences bool     // as agents whose fences tell neither of progress nor of checked sinks; set it before a job starts
 	Replica     bool     // it reads a copy of Storage: nobody else sees what its witnesses write
+	Rescales    bool     // with Fences: its jobs can be rescaled in place; set it while no job is rescaled
 	Shares      bool     // jobs can share a Flink; set it before the agent starts
 	Memory      int64    // bytes that runs may declare; 0: any; set it before the agent starts
 	Storage     *Storage // set it before the agent starts; its lock guards what follows
@@ -210,6 +211,8 @@ func (p *Place) Ensure(_ context.Context, l flink.Launch) error {
 		p.runs[l.Run] = &cluster{launch: l, endpoint: "fake://" + l.Run.Name(), started: time.Now(), fences: p.Fences}
 	} else if sharing.Is(l.Run.UID) {
 		c.launch = l // it grows and shrinks
+	} else {
+		c.launch.Spec.Parallelism, c.launch.Spec.Slots = l.Spec.Parallelism, l.Spec.Slots
 	}
 	return nil
 }

@@ -20,6 +20,8 @@ const (
 	CrashesWithState = "com.example.CrashesWithState" // the same, and Works cannot restore its checkpoints
 	OtherMeaning     = "com.example.OtherMeaning"     // works, and is not proven to fit the state of other programs
 	CrashesInMeaning = "com.example.CrashesInMeaning" // has that meaning, and fails as CrashesLate does
+	ReadsParallelism = "com.example.ReadsParallelism" // works, and hands its parallelism to a function
+	CrashesWhenWide  = "com.example.CrashesWhenWide"  // fails as CrashesLate does at a parallelism above 3
 )
 
 // meaning is what the state of a program means.
@@ -80,6 +82,10 @@ func failure(s flink.Spec, needsMemory int64) (time.Duration, flink.Cause) {
 		return s.CheckpointInterval() * 3 / 10, bug
 	case CrashesLate, CrashesWithState, CrashesInMeaning:
 		return s.CheckpointInterval() * 12 / 10, bug
+	case CrashesWhenWide:
+		if s.Parallelism > 3 {
+			return s.CheckpointInterval() * 12 / 10, bug
+		}
 	}
 	if has, _ := flink.ParseMemory(s.TaskManager.Memory); has < needsMemory {
 		return s.CheckpointInterval() * 15 / 10, flink.Cause{Class: "java.lang.OutOfMemoryError", Message: "Java heap space", By: flink.ByJob}

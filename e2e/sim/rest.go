@@ -56,6 +56,7 @@ func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) (ou
 		if c = r.place.of(c, q.JobID); c.job != nil {
 			out.Job, out.Trigger = c.job.observe(), c.job.triggered(q.TriggerID)
 			c.job.tellFence(q, out.Job)
+			c.job.tellVertices(out.Job)
 			out.TriggerGone = q.TriggerID != "" && out.Trigger == nil
 		}
 		return nil

@@ -26,6 +26,7 @@ func TestScalingSwitchesColdInAFullCluster(t *testing.T) {
 	host.LimitMemory(t, env, "2Gi")
 	job := troubleJob(t, env, "--rate", "1500", "--cost", "2ms", "--work", "sleep")
 	job.Spec.Sizing, job.Spec.Extra = "  taskManager: {slots: 1}", autoscaled
+	job.Spec.Rescaling = "new-run"
 	job.Start(t)
 	job.WaitUpTo(t, 6*time.Minute, "scaled to what fits", func(o framework.Object) bool { return o.Ready() && o.Status.Flink.Parallelism == 3 })
 	checkKeyGroups(t, job, 720, "after scaling")

@@ -58,7 +58,7 @@ func randomEvents(t *testing.T, env *framework.Env, job *framework.Job) map[stri
 		}
 	}
 	apply := func() { run(job.Manifest(), "apply", "-f", "-") }
-	rescale := func() { s.Rescale(); apply() }
+	rescale := func() { s.Parallelism = 3 - s.Parallelism; apply() } // up in place, down by a new run
 	kill := func(role framework.Role) {
 		for _, cluster := range env.Clusters {
 			env.KillFlink(t, cluster, job.FlinkUID, role)

@@ -2,7 +2,6 @@ package plan_test
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -60,7 +59,7 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		}
 		return plan.Outcome{}
 	}
-	panic(fmt.Sprintf("no such action: %T", a))
+	return w.actInPlace(a)
 }
 
 // inMain reports whether an act waits for the program's main(), which takes a while each time that it runs.
@@ -153,6 +152,7 @@ func (w *world) ensure(l flink.Launch) plan.Outcome {
 		}
 		w.runs = append(w.runs, r)
 	}
+	w.resize(r, l)
 	if r.kube != nil {
 		w.ensureKube(r)
 		return plan.Outcome{}

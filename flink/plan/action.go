@@ -97,4 +97,6 @@ type Outcome struct {
 	// Fetching is which jar the JobManager fetches before main() can run, with AtWork; empty: none.
 	Fetching string
 	Graph    *Graph // of the job that a Preflight checked; nil: not known
+
+	Rescale *flink.RescaleCheck // the answer to a CheckRescale
 }

@@ -88,7 +88,7 @@ func (p *pass) putBack(r *RunRecord, s flink.RunObserved) *Plan {
 // launchOf is what a run's Flink cluster is brought up from, and put back from.
 func (p *facts) launchOf(r *RunRecord) flink.Launch {
 	return flink.Launch{
-		Run: r.Run, Tenant: p.order.Tenant, Name: p.order.Name, Spec: r.Spec, Generation: r.Generation, Restart: r.Restart,
+		Run: r.Run, Tenant: p.order.Tenant, Name: p.order.Name, Spec: r.sized(), Generation: r.Generation, Restart: r.Restart,
 		Annotations: p.order.Annotations, Schemes: p.snapshotSchemes(r),
 	}
 }

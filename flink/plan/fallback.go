@@ -149,5 +149,5 @@ func (p *facts) startFails(pl *Plan) bool {
 	}
 	c := p.m.Current
 	j := p.look(c).REST.Job
-	return !p.suspend() && (p.m.Failures > mayFail || j != nil && j.Restarts > mayFail && !p.differs(c))
+	return !p.suspend() && (p.m.Failures > mayFail || j != nil && c.failuresOfVersion(*j) > mayFail && !p.differs(c))
 }

@@ -229,6 +229,7 @@ func (p *facts) worksSince(c *RunRecord) string {
 	if !c.Recovered.IsZero() {
 		msg += fmt.Sprintf(recoveredAt, when(c.Recovered), brief(c.Restored))
 	}
+	msg += p.rescaleWords(c)
 	if p.m.Loss != nil {
 		msg += ". " + p.lossWords()
 	}

@@ -102,6 +102,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 		return
 	}
 	c.Retention = or(j.Retention, c.Retention)
+	p.noteRescale(c, *j)
 	p.noteLimits(c, *j)
 	p.noteGroups(c, *j)
 	p.noteSnapshot(c, *j)
@@ -422,6 +423,9 @@ func Note(m Memory, a Action, out Outcome, now time.Time) Memory {
 	m = m.clone()
 	if e, ok := a.(EndRun); ok {
 		return m.ended(e.Run, out, now)
+	}
+	if c := m.Current; c != nil {
+		c.Rescales.Step.note(a, out, now)
 	}
 	r := m.of(a)
 	if r == nil {

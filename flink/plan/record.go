@@ -87,6 +87,7 @@ type Job struct {
 	AfterJob          time.Time      // since when it has finished while its program goes on; zero: it does not
 	MainSeen          bool           // its program was seen at work since then
 	Progress          Progress       `json:",omitzero"` // of its checkpoints
+	Rescales          Rescales       `json:",omitzero"`
 	Commits           Commits        `json:",omitzero"` // of what its sinks took over with a snapshot
 }
 

@@ -38,7 +38,7 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 	if j == nil {
 		return nil
 	}
-	calm := p.now.Sub(c.PhaseSince) >= lasts && (j.Cause == nil || p.now.Sub(j.Cause.At) >= lasts)
+	calm := p.now.Sub(c.versionSince()) >= lasts && (j.Cause == nil || p.now.Sub(j.Cause.At) >= lasts)
 	saved := c.Checkpoint.Run == c.Run || c.Progress.Every <= 0
 	if calm && saved && j.AllRunning() {
 		p.hasSettled(c)
@@ -82,7 +82,7 @@ func (p *facts) onTrial(c *RunRecord) bool {
 	if f := p.m.Refused; f != nil && f.Run == c.Run {
 		until = f.At // it may take long to end after that
 	}
-	young := until.Sub(c.PhaseSince) < returnWithin*c.Spec.SettleTime()
+	young := until.Sub(c.versionSince()) < returnWithin*c.Spec.SettleTime()
 	return s != nil && (young || s.Failing == c.Run) && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }
 
@@ -121,7 +121,7 @@ func (p *facts) before() Version {
 // giveUpFailing ends a run whose tasks fail again and again before its version has settled.
 func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	j := p.look(c).REST.Job
-	if j == nil || j.Restarts <= mayFail || j.Cause == nil || p.outgrewStable(c) {
+	if j == nil || c.failuresOfVersion(*j) <= mayFail || j.Cause == nil || p.outgrewStable(c) {
 		return nil
 	}
 	p.noteFailing(c, *j)
@@ -133,7 +133,7 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 	default:
 		cause := ofCause(p.m.Instability.located(*j.Cause), failure.AtRunning, p.order.Spec)
 		cause.Detail = p.remedy(*j.Cause)
-		p.refuse(c, rolledBack, ledBy(fmt.Sprintf(failedUnsettled, times(int(j.Restarts)), age(p.now.Sub(c.PhaseSince))), cause))
+		p.refuse(c, rolledBack, ledBy(fmt.Sprintf(failedUnsettled, times(int(c.failuresOfVersion(*j))), age(p.now.Sub(c.versionSince()))), cause))
 	}
 	if p.m.Stable.Generation == c.Generation {
 		return p.cancel(c, endsTuned, c.Run)
@@ -151,7 +151,7 @@ func (p *facts) outgrewStable(c *RunRecord) bool {
 // noteFailing keeps a run on trial that has failed ever since its start, however late the agent sees that.
 func (p *ledger) noteFailing(c *RunRecord, j flink.JobObserved) {
 	s, settle := p.m.Stable, c.Spec.SettleTime()
-	often := p.now.Sub(j.Cause.At) < settle && int64(p.now.Sub(c.PhaseSince)/settle) < int64(j.Restarts)
+	often := p.now.Sub(j.Cause.At) < settle && int64(p.now.Sub(c.versionSince())/settle) < int64(c.failuresOfVersion(j))
 	if often && s != nil && !flink.SameRun(s.Spec, c.Spec) {
 		p.m.Stable = new(*s)
 		p.m.Stable.Failing = c.Run

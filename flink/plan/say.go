@@ -49,6 +49,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	p.m.Said = p.was.copied() // of what is said in one pass the last counts
 	msg, s = p.tellWaiting(sit, msg, s)
 	sit, msg, s = p.blameLostNode(sit, msg, s)
+	msg, s = p.tellWhyNewRun(sit, msg, s)
 	msg, s = p.tellLeft(sit, msg, s)
 	if sit == NoRoom && p.saidFor(sit) > waitingLong {
 		s.stalled = string(NoRoom)

@@ -175,6 +175,7 @@ var verbs = map[string]func(s *script, rest string) error{
 	"evict":    (*script).evict,
 	"turn":     (*script).setTurn,
 	"vertices": (*script).setVertices,
+	"in-place": (*script).setRescaler,
 	"program": func(s *script, rest string) error { // overrides its configuration, from the next hand-in on
 		if s.w.drops = rest == "drops"; !s.w.drops {
 			s.w.to = rest
@@ -349,6 +350,8 @@ func (s *script) edited(rest string) (flink.Spec, error) {
 			spec.StateChange = flink.StateChange{ID: s.refused, State: value}
 		case "rollback":
 			spec.Rollback = value
+		case "rescale":
+			spec.Rescale = value
 		case "settle":
 			spec.Settle = value
 		case "interval":
@@ -447,7 +450,7 @@ func target(a plan.Action) string {
 	case plan.OrderDeparture:
 		return a.Run.String() + " " + cmp.Or(string(a.Departure), "none")
 	}
-	return "?"
+	return targetInPlace(a)
 }
 
 func (s *script) current() (*run, error) {

@@ -36,6 +36,7 @@ func (w *world) observe() flink.Observed {
 				j.Uncommitted = []flink.FailedCommits{{Vertex: "orders: Writer -> orders: Committer", Count: w.fault.fenced}}
 			}
 		}
+		w.seeRescales(r, q, &o)
 		ob.Runs = append(ob.Runs, o)
 	}
 	if q.SnapshotPath != "" {
@@ -159,7 +160,7 @@ func (w *world) seeJob(r *run, j *job) *flink.JobObserved {
 	if j == nil {
 		return nil
 	}
-	par := r.launch.Spec.Parallelism
+	par := r.jobSpec().Parallelism
 	o := &flink.JobObserved{
 		ID: j.id, Name: r.launch.Name, State: j.state, TasksTotal: par, Parallelism: r.reduced(), Wanted: par, StartTime: j.start,
 		Restored: j.restored, Latest: j.latest, Completed: j.done, Cause: j.cause, Restarts: j.restarts,

@@ -28,6 +28,7 @@ const (
 	NodeLost         Situation = "NodeLost"         // a node with processes of the run does not answer
 	SpecChanged      Situation = "SpecChanged"      // a next run is needed
 	Tuning           Situation = "Tuning"           // the agent changes settings of the job by itself
+	Rescaling        Situation = "Rescaling"        // the run gets another parallelism in place
 	RestartAsked     Situation = "RestartAsked"     // a next run of the same spec is needed
 	Evicted          Situation = "Evicted"          // its pods were told to leave their node
 	TakingSavepoint  Situation = "TakingSavepoint"  // stop with savepoint under way

@@ -143,11 +143,14 @@ var running = []step{
 	stopHopeless,        // no restart helps, and each may do harm
 	replaceTaskManagers, // whatever else is wanted: what runs is healed first, so that it can be stopped with its state
 	stopToSuspend,
+	rescaleInPlace,
 	edit,
 	replaceEvicted,
 	replaceDamaged,
 	replaceHung,
 	replaceTooSmall,
+	waitForRescale,
+	recordSize,
 	tryOut,
 	dropSuccessor,
 	waitForTaskManagers,
@@ -162,6 +165,16 @@ var running = []step{
 	tellUnstable,
 	tellLostNode,
 	tellInSync,
+}
+
+// Only another parallelism is wanted. The run gets it in place, or the change is left to an edit.
+var rescaling = []step{
+	beginRescale,
+	waitUntilSteady,
+	checkRescale,
+	addTaskManagers,
+	warmAddedSlots,
+	beginAsking,
 }
 
 // Something else is wanted than runs. It comes up beside the old run where there is room for two, and nothing stops for what

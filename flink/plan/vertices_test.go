@@ -57,7 +57,7 @@ func (w *world) groups(s flink.Spec) map[string]int32 {
 
 // reduced is the parallelism at which Flink runs a job, given its slots.
 func (r *run) reduced() int32 {
-	par := r.launch.Spec.Parallelism
+	par := r.jobSpec().Parallelism
 	if len(r.groups) == 0 {
 		return par
 	}

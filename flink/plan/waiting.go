@@ -75,7 +75,7 @@ func jobManagerWaits(r *RunRecord, s flink.RunObserved) string {
 // tellWaiting adds to what is said of a run that comes up, or comes back, why its processes do not work.
 func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 	switch sit {
-	case Warming, Starting, TasksNotRunning, Silent, Recovering, TaskManagerLost, NothingToSave:
+	case Warming, Starting, TasksNotRunning, Silent, Recovering, TaskManagerLost, NothingToSave, Rescaling:
 	default:
 		return msg, s
 	}

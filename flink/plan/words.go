@@ -21,6 +21,25 @@ const (
 	deletingObjects        = "Deleting: the job has ended; not removed yet: %s"
 )
 
+// Rescaling in place.
+const (
+	rescalingRun            = "Rescaling run %s in place to parallelism %d: %s"
+	rescalingWhy            = "it is being rescaled in place to parallelism %d: %s"
+	rescaleChecks           = "checking the program, so it is not known yet whether it needs a new run"
+	rescaleWaitsForTasks    = "waiting for its tasks to run"
+	rescaleAdds             = "%d of %d TaskManagers are ready"
+	rescaleWarms            = "warming up the added TaskManagers"
+	rescaleTakesCheckpoint  = "its tasks restart after the next checkpoint"
+	rescaleRestarts         = "its tasks restart"
+	rescaleDone             = "all its tasks run"
+	rescaleRecords          = "Setting the TaskManagers of run %s to %d after a rescale in place"
+	rescaleRecordsWhy       = "a rescale in place is ending"
+	rescaleNotReady         = "the TaskManagers for the new parallelism were not ready within %s"
+	rescaleByNewRun         = "A new run brings the new parallelism, because "
+	rescaledAt              = ". Rescaled in place to parallelism %d at %s"
+	rescaleLeftTaskManagers = ". A rescale that was given up has left it more TaskManagers than it needs (%d); its next run has none of them"
+)
+
 // Bringing a run up.
 const (
 	startingFlink        = "Starting Flink %s for run %s, %s"

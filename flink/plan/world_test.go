@@ -62,6 +62,7 @@ type world struct {
 	graphLast  bool          // of a job that ended its JobManager deletes the record of checkpoints first, then the graph
 	tidies     time.Duration // between the two
 	vertices   []*vertex     // of the program; none: nothing is told of them
+	rescaler   rescaler
 }
 
 // faults are what goes wrong next; the counts go down as they strike.
@@ -145,7 +146,8 @@ type run struct {
 	kube       *kube            // nil: a host
 	groups     map[string]int32 // of its job, see world.groups: Flink starts it with a slot for each, if need be
 
-	said said
+	said  said
+	scale scale
 
 	inMain    string // kind of the act that its program's main() ran for last
 	mainSince time.Time
@@ -231,7 +233,7 @@ func (r *run) slots(now time.Time) bool {
 			n++
 		}
 	}
-	return n >= int(r.launch.Spec.TaskManagers()) && n*int(r.launch.Spec.TaskManager.Slots) >= len(r.groups)
+	return n >= int(r.jobSpec().TaskManagers()) && n*int(r.launch.Spec.TaskManager.Slots) >= len(r.groups)
 }
 
 func (w *world) find(id flink.Run) *run {
@@ -267,7 +269,7 @@ func (w *world) calm() bool {
 		if !r.alive() || r.kube != nil && r.kube.ended {
 			continue
 		}
-		if j := r.job; j == nil || j.state != flink.JobRunning && !flink.JobTerminal(j.state) || !r.slots(w.now) {
+		if j := r.job; j == nil || j.state != flink.JobRunning && !flink.JobTerminal(j.state) || !r.slots(w.now) || r.scale.isDue() {
 			return false
 		}
 		for _, t := range r.triggers {
@@ -340,6 +342,9 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 	if !w.now.Before(j.nextChk) {
 		j.nextChk = w.now.Add(r.launch.Spec.CheckpointInterval())
 		w.checkpoint(r, j)
+	}
+	if w.rescales(r, j) {
+		return
 	}
 	for _, t := range r.triggers {
 		if t.done || w.now.Sub(t.at) < saveTime || w.fault.saveStuck {

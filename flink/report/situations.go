@@ -68,6 +68,7 @@ var steps = []Situation{
 		Name: "Evicted", Says: "It is being moved off a node",
 		Means: "Kubernetes has told its pods to leave, for example for a drain. That is no failure",
 	},
+	{Name: "Rescaling", Says: "It gets another parallelism inside its run"},
 	{Name: "TakingSavepoint", Says: "It stops with a savepoint", Remedies: []flink.RemedyKind{flink.RemedyRestartUnsaved}},
 	{Name: "Canceling", Says: "It is being canceled"},
 	{Name: "Switching", Says: "The next version takes over", SaysWhileRunning: "A new version is being prepared beside it"},

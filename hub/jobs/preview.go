@@ -113,6 +113,8 @@ func (s *Service) editOf(t *store.Txn, o outcome, c change) preview.Edit {
 	from := namedPath{"spec.startFrom.snapshot", e.Want.StartFrom.Snapshot}
 	if o.exists {
 		e.Job, e.RestartsAnyway = s.jobNow(t, o.have, c.heard), s.restartsAnyway(t, o.have, c)
+		rescales, _ := s.offers(o.home.UID, o.have.UID, feed.RescalesInPlace)
+		e.OlderAgent = !rescales
 		if e.Job.MayHaveState {
 			from = namedPath{}
 		}

@@ -37,6 +37,7 @@ var names = map[plan.Situation]string{
 	plan.NoRoom:           "wait for memory",
 	plan.SpecChanged:      "prepare the next run",
 	plan.RestartAsked:     "prepare the next run",
+	plan.Rescaling:        "rescale in place",
 	plan.Warming:          "start Flink",
 	plan.Checking:         "check the program",
 	plan.CheckingSnapshot: "check the snapshot",

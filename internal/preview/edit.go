@@ -16,6 +16,7 @@ type Edit struct {
 
 	RestartsAnyway string // why a running job restarts although the spec needs no new run; empty: it does not
 	Forbidden      string // why the owner of Cluster allows no run of Want; empty: it is allowed, or that is not known
+	OlderAgent     bool   // the agent of Cluster cannot rescale in place
 }
 
 // Action is what the edit does if the cluster accepts it.
@@ -104,6 +105,10 @@ func (e Edit) Outcome(check Check) Outcome {
 		o.refuse(e.Cluster, e.Forbidden)
 		return o
 	}
+	if e.rescalesInPlace() {
+		e.sayRescale(&o)
+		return o
+	}
 	if needsRun {
 		o.addShortages(e.Want, e.Cluster)
 	}
@@ -162,6 +167,7 @@ func (e Edit) sayRestart(o *Outcome) {
 	if e.RestartsAnyway != "" {
 		o.say("%s", e.RestartsAnyway)
 	}
+	e.sayWhyNewRun(o)
 	switch {
 	case e.Want.Switch == flink.SwitchCold:
 		o.say("The job restarts: the old run stops before the new one starts.")
@@ -171,6 +177,10 @@ func (e Edit) sayRestart(o *Outcome) {
 		o.say("The job restarts: the new run comes up and is checked beside the old one, then takes over.")
 	}
 	o.sayStop(e.Job, e.Want)
+	e.sayRollback(o)
+}
+
+func (e Edit) sayRollback(o *Outcome) {
 	if e.Want.ReturnsWhenFailing() && e.Job.Fallback.Good != nil {
 		o.say("If the new version fails twice within %s, the job returns to the last good one.", e.Want.SettleTime())
 	}

@@ -117,6 +117,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
             JobID job = (JobID) graph.getClass().getMethod("getJobID").invoke(graph);
             Configuration config = (Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph);
             SavepointRestoreSettings start = (SavepointRestoreSettings) graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
+            Outline.register(job, config);
             Fence.register(job, FenceSetup.of(config), !start.restoreSavepoint() && !Jobs.isLater(config));
         }
         return result;

@@ -25,6 +25,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
         KeyGroups.choose(pipeline, config, classes);
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
+        Outline.attach(pipeline);
         KafkaSinks.wrap(pipeline, config);
         IcebergCommitters.wrap(pipeline, config, classes);
         CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)
