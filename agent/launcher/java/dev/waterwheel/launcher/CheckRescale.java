@@ -60,7 +60,8 @@ public final class CheckRescale {
         String[] command = Arrays.copyOfRange(args, 2, args.length);
         Map<String, Object> answer;
         try {
-            answer = check(JobID.fromHexString(args[0]), config, command, Integer.parseInt(args[1]), env.getParallelism());
+            answer = check(
+                    JobID.fromHexString(args[0]), config, command, Integer.parseInt(args[1]), env.getParallelism());
         } catch (Exception | LinkageError e) {
             LOG.warn("It is not known whether the job can be rescaled in place", e);
             answer = obstacle("CheckFailed");
@@ -119,7 +120,8 @@ public final class CheckRescale {
                 UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length))) {
             Pipeline[] pipeline = new Pipeline[1];
             // The output is not suppressed: that would take it from the running program too.
-            Exit.guard(() -> pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, false));
+            Exit.guard(() ->
+                    pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, false));
             return new Built((StreamGraph) pipeline[0]);
         }
     }

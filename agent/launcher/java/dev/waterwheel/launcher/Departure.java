@@ -69,7 +69,8 @@ final class Departure {
         if (order == Order.NOW || isLastCall) {
             return Step.HAND_OVER;
         }
-        boolean agentMayReplaceRun = order == Order.STAY || order == Order.AWAITED && sinceFirstPod.compareTo(AGENT_ANSWERS_WITHIN) < 0;
+        boolean agentMayReplaceRun =
+                order == Order.STAY || order == Order.AWAITED && sinceFirstPod.compareTo(AGENT_ANSWERS_WITHIN) < 0;
         boolean allPodsAreTold = sinceLastPod.compareTo(DRAIN_TAKES) >= 0;
         return isReplaced && allPodsAreTold && !agentMayReplaceRun ? Step.HAND_OVER : Step.WORK_ON;
     }

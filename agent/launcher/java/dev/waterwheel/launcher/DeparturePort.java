@@ -70,8 +70,14 @@ final class DeparturePort {
     static void serve(Listener listener) throws IOException {
         ServerSocket server = new ServerSocket(PORT, MOST_CALLERS);
         Executor callers = new ThreadPoolExecutor(
-                0, MOST_CALLERS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> Cluster.daemon(task, "waterwheel-departure-call"));
-        Cluster.daemon(() -> accept(server, callers, listener), "waterwheel-departure-port").start();
+                0,
+                MOST_CALLERS,
+                10,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                task -> Cluster.daemon(task, "waterwheel-departure-call"));
+        Cluster.daemon(() -> accept(server, callers, listener), "waterwheel-departure-port")
+                .start();
     }
 
     private static void accept(ServerSocket server, Executor callers, Listener listener) {

@@ -32,6 +32,7 @@ final class Departures implements DeparturePort.Listener {
     private static final Duration CANCELS_TAKE = Duration.ofMillis(200);
     /** Leaving TaskManagers have given up their slots by then. */
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
+
     private static final int EXIT_OF_SIGTERM = 143;
 
     private static final class LeavingPod {
@@ -48,6 +49,7 @@ final class Departures implements DeparturePort.Listener {
     private final Endpoints flink;
     /** Null without high availability: then the pod has no rights in Kubernetes, and no other JobManager can take its jobs. */
     private final RunConfigMaps configMaps;
+
     private final Map<String, LeavingPod> leaving = new ConcurrentHashMap<>();
     private final Semaphore arrivals = new Semaphore(0);
     private volatile Instant standbyCalledAt = Instant.EPOCH;
@@ -62,11 +64,14 @@ final class Departures implements DeparturePort.Listener {
         Termination.ofPod().ifPresent(termination -> {
             try {
                 boolean isHighlyAvailable = HighAvailabilityMode.isHighAvailabilityModeActivated(config);
-                Departures departures = new Departures(new Endpoints(rpc), isHighlyAvailable ? new RunConfigMaps(config) : null);
+                Departures departures =
+                        new Departures(new Endpoints(rpc), isHighlyAvailable ? new RunConfigMaps(config) : null);
                 DeparturePort.serve(departures);
-                Cluster.daemon(departures::decideForever, "waterwheel-departures").start();
+                Cluster.daemon(departures::decideForever, "waterwheel-departures")
+                        .start();
                 if (isHighlyAvailable) {
-                    Cluster.daemon(() -> departures.standBy(services), "waterwheel-standby").start();
+                    Cluster.daemon(() -> departures.standBy(services), "waterwheel-standby")
+                            .start();
                 }
                 termination.putOff(departures::stay);
             } catch (IOException | ReflectiveOperationException | LinkageError e) {
@@ -80,19 +85,24 @@ final class Departures implements DeparturePort.Listener {
             return;
         }
         LOG.info("This pod is to leave. It works on until its work is taken over, at most until {}", killedAt);
-        while (Instant.now().plus(SHUTDOWN_TAKES).isBefore(killedAt) && !mayLeave(OWN_POD, Duration.between(Instant.now(), killedAt))) {
+        while (Instant.now().plus(SHUTDOWN_TAKES).isBefore(killedAt)
+                && !mayLeave(OWN_POD, Duration.between(Instant.now(), killedAt))) {
             Termination.showSignOfLife();
         }
     }
 
     @Override
     public boolean mayLeave(String name, Duration timeLeft) {
-        LeavingPod pod = leaving.computeIfAbsent(name, unknown -> new LeavingPod(Instant.now().plus(timeLeft)));
+        LeavingPod pod = leaving.computeIfAbsent(
+                name, unknown -> new LeavingPod(Instant.now().plus(timeLeft)));
         pod.askedAt = Instant.now();
         if (arrivals.availablePermits() == 0) {
             arrivals.release();
         }
-        return pod.mayLeave.copy().completeOnTimeout(false, CALL_EVERY.toMillis(), TimeUnit.MILLISECONDS).join();
+        return pod.mayLeave
+                .copy()
+                .completeOnTimeout(false, CALL_EVERY.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     @Override
@@ -169,9 +179,13 @@ final class Departures implements DeparturePort.Listener {
             departure.order = leavesItself ? Departure.Order.NOW : Departure.Order.WHEN_REPLACED;
         }
         Instant now = Instant.now();
-        departure.sinceFirstPod = Duration.between(times(pods, pod -> pod.toldAt).min(Comparator.naturalOrder()).orElseThrow(), now);
-        departure.sinceLastPod = Duration.between(times(pods, pod -> pod.toldAt).max(Comparator.naturalOrder()).orElseThrow(), now);
-        departure.timeLeft = Duration.between(now, times(pods, pod -> pod.killedAt).min(Comparator.naturalOrder()).orElseThrow());
+        departure.sinceFirstPod = Duration.between(
+                times(pods, pod -> pod.toldAt).min(Comparator.naturalOrder()).orElseThrow(), now);
+        departure.sinceLastPod = Duration.between(
+                times(pods, pod -> pod.toldAt).max(Comparator.naturalOrder()).orElseThrow(), now);
+        departure.timeLeft = Duration.between(
+                now,
+                times(pods, pod -> pod.killedAt).min(Comparator.naturalOrder()).orElseThrow());
         boolean hasStandby = standbyCalledAt.plus(CALL_EVERY.multipliedBy(4)).isAfter(now);
         departure.isReplaced = (hasStandby || !leavesItself) && flink.hasSlotsWithout(pods.keySet());
         return departure;
@@ -184,10 +198,15 @@ final class Departures implements DeparturePort.Listener {
     private void handOver(Map<String, LeavingPod> pods, Duration timeLeft) {
         LOG.info("Taking a checkpoint, after which these leave: {}", pods.keySet());
         boolean leavesItself = pods.containsKey(OWN_POD);
-        Duration limit = Stream.of(timeLeft.minus(SHUTDOWN_TAKES.multipliedBy(2)), CHECKPOINT_LIMIT).min(Comparator.naturalOrder()).orElseThrow();
+        Duration limit = Stream.of(timeLeft.minus(SHUTDOWN_TAKES.multipliedBy(2)), CHECKPOINT_LIMIT)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
         await(flink.checkpoint(CHECKPOINT_LIMIT), limit);
         Termination.pause(COMMITS_TAKE);
-        await(flink.restartTasks(leavesItself ? null : pods.keySet(), leavesItself ? CHECKPOINT_LIMIT : RESTART_PAUSE), CALL_EVERY);
+        await(
+                flink.restartTasks(
+                        leavesItself ? null : pods.keySet(), leavesItself ? CHECKPOINT_LIMIT : RESTART_PAUSE),
+                CALL_EVERY);
         if (leavesItself && configMaps != null && flink.leads()) {
             pods.forEach((name, pod) -> {
                 if (!name.equals(OWN_POD)) {
@@ -202,6 +221,7 @@ final class Departures implements DeparturePort.Listener {
     }
 
     private static void await(CompletableFuture<Void> done, Duration limit) {
-        done.completeOnTimeout(null, Math.max(limit.toMillis(), 0), TimeUnit.MILLISECONDS).join();
+        done.completeOnTimeout(null, Math.max(limit.toMillis(), 0), TimeUnit.MILLISECONDS)
+                .join();
     }
 }

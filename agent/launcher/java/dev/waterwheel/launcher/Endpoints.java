@@ -35,6 +35,7 @@ final class Endpoints {
 
     /** The service's endpoints by their actors, and the lock that guards them. */
     private final Map<?, ?> actors;
+
     private final Object lock;
 
     Endpoints(RpcService service) throws ReflectiveOperationException {
@@ -44,7 +45,10 @@ final class Endpoints {
 
     private <T> List<T> running(Class<T> type) {
         synchronized (lock) {
-            return actors.values().stream().filter(type::isInstance).map(type::cast).collect(Collectors.toList());
+            return actors.values().stream()
+                    .filter(type::isInstance)
+                    .map(type::cast)
+                    .collect(Collectors.toList());
         }
     }
 
@@ -62,9 +66,11 @@ final class Endpoints {
         try {
             for (ResourceManager<?> manager : running(ResourceManager.class)) {
                 ResourceManagerGateway gateway = manager.getSelfGateway(ResourceManagerGateway.class);
-                CompletableFuture<Collection<TaskManagerInfo>> all = call(ResourceManagerGateway.class, gateway, "requestTaskManagerInfo", ANSWERS_WITHIN);
+                CompletableFuture<Collection<TaskManagerInfo>> all =
+                        call(ResourceManagerGateway.class, gateway, "requestTaskManagerInfo", ANSWERS_WITHIN);
                 for (TaskManagerInfo info : all.get(ANSWERS_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
-                    spare += info.getNumberAvailableSlots() - (leaving.contains(info.getResourceId().toString()) ? info.getNumberSlots() : 0);
+                    spare += info.getNumberAvailableSlots()
+                            - (leaving.contains(info.getResourceId().toString()) ? info.getNumberSlots() : 0);
                 }
             }
         } catch (Exception e) {
@@ -78,7 +84,12 @@ final class Endpoints {
     CompletableFuture<Void> checkpoint(Duration limit) {
         List<CompletableFuture<?>> taken = new ArrayList<>();
         for (JobMaster job : running(JobMaster.class)) {
-            taken.add(call(JobMasterGateway.class, job.getSelfGateway(JobMasterGateway.class), "triggerCheckpoint", limit, CheckpointType.CONFIGURED)
+            taken.add(call(
+                            JobMasterGateway.class,
+                            job.getSelfGateway(JobMasterGateway.class),
+                            "triggerCheckpoint",
+                            limit,
+                            CheckpointType.CONFIGURED)
                     .exceptionally(e -> {
                         LOG.info("No checkpoint was taken for the leaving pods: {}", e.toString());
                         return null;
@@ -99,7 +110,9 @@ final class Endpoints {
                 try {
                     restartInMainThread(job, taskManagers, pause);
                 } catch (ReflectiveOperationException | RuntimeException e) {
-                    LOG.warn("Cannot restart the tasks of this build of Flink. It will count the leaving pods as a failure", e);
+                    LOG.warn(
+                            "Cannot restart the tasks of this build of Flink. It will count the leaving pods as a failure",
+                            e);
                 }
                 done.complete(null);
             };
@@ -113,7 +126,8 @@ final class Endpoints {
         return CompletableFuture.allOf(begun.toArray(new CompletableFuture<?>[0]));
     }
 
-    private static void restartInMainThread(JobMaster job, Set<String> taskManagers, Duration pause) throws ReflectiveOperationException {
+    private static void restartInMainThread(JobMaster job, Set<String> taskManagers, Duration pause)
+            throws ReflectiveOperationException {
         Object scheduler = Cluster.field(JobMaster.class, SchedulerNG.class).get(job);
         if (!(scheduler instanceof AdaptiveScheduler)) {
             return; // a batch job repeats only the tasks that it loses
@@ -125,12 +139,16 @@ final class Endpoints {
             return;
         }
         Class<?> withGraph = state.getClass().getSuperclass();
-        ExecutionGraph graph = (ExecutionGraph) method(withGraph, "getExecutionGraph").invoke(state);
+        ExecutionGraph graph =
+                (ExecutionGraph) method(withGraph, "getExecutionGraph").invoke(state);
         if (taskManagers != null && !usesAny(graph, taskManagers)) {
             return;
         }
         List<Object> args = new ArrayList<>(List.of(
-                graph, method(withGraph, "getExecutionGraphHandler").invoke(state), method(withGraph, "getOperatorCoordinatorHandler").invoke(state), pause));
+                graph,
+                method(withGraph, "getExecutionGraphHandler").invoke(state),
+                method(withGraph, "getOperatorCoordinatorHandler").invoke(state),
+                pause));
         Method goToRestarting = method(AdaptiveScheduler.class, "goToRestarting");
         if (goToRestarting.getParameterCount() > args.size() + 1) {
             args.add(null); // Flink 2 can be told the next parallelism
@@ -142,7 +160,8 @@ final class Endpoints {
     private static boolean usesAny(ExecutionGraph graph, Set<String> taskManagers) {
         for (ExecutionVertex task : graph.getAllExecutionVertices()) {
             TaskManagerLocation location = task.getCurrentAssignedResourceLocation();
-            if (location != null && taskManagers.contains(location.getResourceID().toString())) {
+            if (location != null
+                    && taskManagers.contains(location.getResourceID().toString())) {
                 return true;
             }
         }
@@ -151,7 +170,8 @@ final class Endpoints {
 
     /** Calls a method of a gateway whose last parameter is a timeout. */
     @SuppressWarnings("unchecked")
-    private static <T> CompletableFuture<T> call(Class<?> type, Object gateway, String name, Duration timeout, Object... args) {
+    private static <T> CompletableFuture<T> call(
+            Class<?> type, Object gateway, String name, Duration timeout, Object... args) {
         try {
             for (Method method : type.getMethods()) {
                 if (method.getName().equals(name) && method.getParameterCount() == args.length + 1) {

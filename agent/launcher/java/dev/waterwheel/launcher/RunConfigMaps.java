@@ -50,10 +50,14 @@ final class RunConfigMaps {
     void releaseLease() {
         try {
             client().checkAndUpdateConfigMap(run + "-cluster-config-map", leader -> {
-                leader.getAnnotations().computeIfPresent(LEASE_ANNOTATION,
-                        (key, lease) -> lease.replaceFirst("\"holderIdentity\"\\s*:\\s*\"[^\"]*\"", "\"holderIdentity\":\"\""));
-                return Optional.of(leader);
-            }).get(RELEASE_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+                        leader.getAnnotations()
+                                .computeIfPresent(
+                                        LEASE_ANNOTATION,
+                                        (key, lease) -> lease.replaceFirst(
+                                                "\"holderIdentity\"\\s*:\\s*\"[^\"]*\"", "\"holderIdentity\":\"\""));
+                        return Optional.of(leader);
+                    })
+                    .get(RELEASE_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
         } catch (Exception e) {
             LOG.warn("The lease is left to expire: {}", e.toString());
         }

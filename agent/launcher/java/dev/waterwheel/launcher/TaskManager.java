@@ -60,7 +60,8 @@ public final class TaskManager {
 
     private static boolean isOfTask(StackTraceElement[] stack) {
         for (StackTraceElement frame : stack) {
-            if (frame.getClassName().equals(Task.class.getName()) && frame.getMethodName().equals("run")) {
+            if (frame.getClassName().equals(Task.class.getName())
+                    && frame.getMethodName().equals("run")) {
                 return true;
             }
         }

@@ -30,14 +30,16 @@ final class Termination {
 
     /** Is empty outside a pod. */
     static Optional<Termination> ofPod() {
-        return Optional.ofNullable(System.getenv(GRACE_VARIABLE)).map(seconds -> new Termination(Duration.ofSeconds(Long.parseLong(seconds))));
+        return Optional.ofNullable(System.getenv(GRACE_VARIABLE))
+                .map(seconds -> new Termination(Duration.ofSeconds(Long.parseLong(seconds))));
     }
 
     /** Calls stay at the first SIGTERM with the end of the grace, and shuts Flink down when it returns. */
     void putOff(Consumer<Instant> stay) {
         SignalHandler.register(LOG); // it registers only once, so it will not replace the handler below
         shutDown = Signal.handle(TERM, signal -> {
-            Thread.currentThread().setContextClassLoader(Termination.class.getClassLoader()); // the thread of a signal has none
+            Thread.currentThread()
+                    .setContextClassLoader(Termination.class.getClassLoader()); // the thread of a signal has none
             try {
                 if (!signalled.getAndSet(true)) {
                     stay.accept(Instant.now().plus(grace));

@@ -28,7 +28,14 @@ class DepartureTest {
         "ended, 0, 0, 300, , true, LEAVE",
         "ended, 290, 290, 10, , true, LEAVE"
     })
-    void decidesWhenPodsGo(String order, int sinceFirst, int sinceLast, int left, Integer withoutJob, boolean isReplaced, String step) {
+    void decidesWhenPodsGo(
+            String order,
+            int sinceFirst,
+            int sinceLast,
+            int left,
+            Integer withoutJob,
+            boolean isReplaced,
+            String step) {
         Departure departure = new Departure();
         departure.order = Departure.Order.of(order);
         departure.sinceFirstPod = Duration.ofSeconds(sinceFirst);
