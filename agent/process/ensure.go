@@ -234,12 +234,8 @@ func (e *ensuring) startTaskManagers(ctx context.Context, recorded []started, al
 
 // start records one process start, then makes it.
 func (e *ensuring) start(ctx context.Context, p config.Process, ro role) error {
-	var own []string
-	if ro.jobManager {
-		own = append(own, e.dir.launcher())
-	}
 	env := e.variables()
-	path, err := classPath(ctx, env, own...)
+	path, err := classPath(ctx, env, e.dir.launcher())
 	if err != nil {
 		return err
 	}

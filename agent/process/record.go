@@ -40,7 +40,7 @@ func (d runDir) files() string  { return d.path("files") }
 // usrlib holds the jars that stand beside the program's.
 func (d runDir) usrlib() string { return filepath.Join(d.upload(), "usrlib") }
 
-// launcher is where the agent's own jar stands for the JobManager.
+// launcher is where the agent's own jar stands, for all processes.
 func (d runDir) launcher() string { return d.path(launcher.FileName) }
 
 // read returns the record; false when there is none yet.

@@ -3,6 +3,7 @@ package plan_test
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -210,13 +211,13 @@ func TestWhateverHappensToARescaleTheLawsHoldAndTheJobGetsItsParallelism(t *test
 	rapid.Check(t, func(t *rapid.T) {
 		s, faults, end := newScript(), lines, heal
 		if rapid.Bool().Draw(t, "kubernetes") {
-			faults, end = append(kubeLines, "in-place pending no node has room"), healKubernetes
+			faults, end = append(slices.Clip(kubeLines), "in-place pending no node has room"), healKubernetes
 			must(t, s.do("kubernetes"))
 		}
 		must(t, s.do("in-place exact"))
 		all := faults
 		for len(all) < 2*len(faults) {
-			all = append(all[:len(all):len(all)], rescaleLines...)
+			all = append(slices.Clip(all), rescaleLines...)
 		}
 		playLines(t, s, all)
 		end(t, s)

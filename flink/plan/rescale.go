@@ -65,7 +65,7 @@ func beginRescale(p *pass, c *RunRecord) *Plan {
 		return p.declineRescale(c, why)
 	}
 	if p.seen.ForbidsSpec(p.order.Spec) != "" || p.lacksRoomToGrow(c) {
-		c.Rescales.Step = RescaleStep{}
+		p.dropRescaleStep(c)
 		return p.first(editing, c)
 	}
 	if s := &c.Rescales.Step; s.Phase == "" {
@@ -216,11 +216,7 @@ func beginAsking(p *pass, c *RunRecord) *Plan {
 func askForParallelism(p *pass, c *RunRecord) *Plan {
 	s, j := &c.Rescales.Step, p.look(c).REST.Job
 	if late := p.now.Sub(s.Since) > stopLimit; late || s.Attempts >= maxAttempts && j != nil && runsInFull(*j) {
-		version := s.Version
-		c.Rescales.Restarts.Times = max(c.Rescales.Restarts.Times-1, 0)
-		p.declineRescale(c, flink.RescaleNotApplied)
-		c.Rescales.Declined = version
-		return again
+		return p.giveUpAsking(c)
 	}
 	if j == nil || !j.AllRunning() {
 		if p.now.Sub(s.Since) >= stuckLimit {
@@ -233,6 +229,22 @@ func askForParallelism(p *pass, c *RunRecord) *Plan {
 		how.action = c.rescaleAction(s.vertices())
 	}
 	return p.sayRescale(c, how, rescaleTakesCheckpoint)
+}
+
+// giveUpAsking leaves the version of the step to a new run, since Flink did not take its parallelism.
+func (p *ledger) giveUpAsking(c *RunRecord) *Plan {
+	r := &c.Rescales
+	r.Restarts.Times = max(r.Restarts.Times-1, 0)
+	r.Step, r.Declined, r.Obstacle = RescaleStep{}, r.Step.Version, flink.RescaleNotApplied
+	return again
+}
+
+func (p *ledger) dropRescaleStep(c *RunRecord) { c.Rescales.Step = RescaleStep{} }
+
+// isRescaled records that a job runs all tasks of its step.
+func (p *ledger) isRescaled(c *RunRecord) {
+	c.Rescales.Step, c.RunningAt = RescaleStep{}, p.now
+	p.isBack(c)
 }
 
 // rescaleAction has a checkpoint of its own for each attempt. Without vertices it takes only that.
@@ -271,8 +283,7 @@ func waitForRescale(p *pass, c *RunRecord) *Plan {
 
 // finishRescale takes a checkpoint at once: sinks with transactions show no output before one.
 func (p *pass) finishRescale(c *RunRecord) *Plan {
-	c.Rescales.Step, c.RunningAt = RescaleStep{}, p.now
-	p.isBack(c)
+	p.isRescaled(c)
 	return p.sayRescale(c, said{action: c.rescaleAction(nil)}, rescaleDone)
 }
 

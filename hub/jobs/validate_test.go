@@ -84,5 +84,5 @@ func TestAPreviewKnowsWhenAnotherSpellingRestarts(t *testing.T) {
 
 	w, uid := afterBadEdit(t)
 	w.report(t, uid, refusesGeneration(2))
-	says(w, badEdit(), "tries it again. The job restarts")
+	says(w, badEdit(), "each edit tries it again. Not known whether it is rescaled in place")
 }

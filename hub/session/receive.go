@@ -302,7 +302,7 @@ func trim(st *flink.Status) {
 	}
 	for i := range st.Transitions {
 		t := &st.Transitions[i]
-		shorten(&t.Situation, (*string)(&t.State), &t.Message, &t.Headline)
+		shorten(&t.Situation, (*string)(&t.State), &t.Message, &t.Headline, &t.Node)
 	}
 	trimExplanation(st.Explanation)
 	for i := range st.Links.Logs {

@@ -77,7 +77,7 @@ func TestLiveNamesAreCompleted(t *testing.T) {
 		"snapshot export job/clicks s":        "savepoints/t1-r3-0",
 		"restart clicks --from ":              "s3://b/savepoints/t1-r3-0/sp",
 		"get jobs -o ":                        "wide json yaml name",
-		"explain spec.taskManager.":           "spec.taskManager.cpu spec.taskManager.memory spec.taskManager.slots",
+		"explain spec.taskManager.":           "spec.taskManager.cpu spec.taskManager.memory spec.taskManager.slots spec.taskManager.disk",
 		"explain job.spec.autoscale.parallel": "job.spec.autoscale.parallelism",
 	} {
 		if got := completed(t, completionHub(), line); got != want {

@@ -35,6 +35,9 @@ FIELDS:
       Bytes of each TaskManager: "1Gi", "512Mi", "1500M".
   slots <integer, default 1>
       Task slots of one TaskManager, 1 to 64. Default 1.
+  disk <string>
+      Local disk of one TaskManager, for RocksDB and shuffles, such as 50Gi. Default: the cluster's,
+      or up to 10Gi that are not reserved. It has no effect on a host.
 `,
 	} {
 		got := new(fakeHub).do(t.Context(), "", "explain", path)

@@ -275,7 +275,8 @@ func TestRulesAreThoseOfValidation(t *testing.T) {
 		if f.Default != "" && f.Type() == "string" {
 			check(f.Default, true, true)
 		}
-		if slices.Contains(f.Also, "number") && !strings.HasSuffix(strings.ToLower(f.Path), "memory") && !strings.HasSuffix(f.Path, "memory.max") {
+		isBytes := strings.HasSuffix(strings.ToLower(f.Path), "memory") || strings.HasSuffix(f.Path, "memory.max") || strings.HasSuffix(f.Path, ".disk")
+		if slices.Contains(f.Also, "number") && !isBytes {
 			check(2.3, true, true)
 		}
 	}

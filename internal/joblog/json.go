@@ -80,7 +80,7 @@ func unescape(to *strings.Builder, s string) (rest string) {
 			return ""
 		case kind == 'u': // Log4j escapes only control characters
 			code, _ := strconv.ParseUint(s[:4], 16, 16)
-			to.WriteString(string(rune(code)))
+			to.WriteRune(rune(code))
 			s = s[4:]
 		case escapes[kind] != 0:
 			to.WriteByte(escapes[kind])

@@ -48,8 +48,8 @@ func TestOtherLinesStayAsTheyAre(t *testing.T) {
 
 func TestATailThatBeginsInsideARecordKeepsItsCauses(t *testing.T) {
 	all := recorded(t)
-	failure := all[len(all)-1]
-	got := joblog.TextOfTail(failure[strings.Index(failure, "outer"):] + "\n" + all[0] + "\n")
+	_, fromTheMiddle, _ := strings.Cut(all[len(all)-1], "outer")
+	got := joblog.TextOfTail("outer" + fromTheMiddle + "\n" + all[0] + "\n")
 	if !strings.Contains(got, "\nCaused by: java.io.IOException: s3://b/c: password=\"Zq7xyz12\"\n") || !strings.HasSuffix(got, "] - plain\n") {
 		t.Errorf("%q", got)
 	}

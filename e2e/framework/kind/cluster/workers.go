@@ -65,13 +65,13 @@ func (c *Cluster) connectPods(ctx context.Context) error {
 		return err
 	}
 	for node, own := range subnets {
-		script := fmt.Sprintf(wiring, own, podSubnet)
+		script := fmt.Appendf(nil, wiring, own, podSubnet)
 		for peer, subnet := range subnets {
 			if peer != node {
-				script += fmt.Sprintf("ip route replace %s via %s\n", subnet, c.addresses[peer])
+				script = fmt.Appendf(script, "ip route replace %s via %s\n", subnet, c.addresses[peer])
 			}
 		}
-		if _, err := c.ExecOn(ctx, node, "sh", "-ec", script); err != nil {
+		if _, err := c.ExecOn(ctx, node, "sh", "-ec", string(script)); err != nil {
 			return fmt.Errorf("connect the pods of %s: %w", node, err)
 		}
 	}

@@ -122,7 +122,11 @@ public final class CheckRescale {
             // The output is not suppressed: that would take it from the running program too.
             Exit.guard(() ->
                     pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, false));
-            return new Built((StreamGraph) pipeline[0]);
+            StreamGraph graph = (StreamGraph) pipeline[0];
+            Built built = new Built(graph);
+            AddedTaskManagers.noteCode(
+                    NeededCode.of(graph).withReferences(program.getMainClassName(), program.getUserCodeClassLoader()));
+            return built;
         }
     }
 

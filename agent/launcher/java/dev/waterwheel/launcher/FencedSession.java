@@ -118,6 +118,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
             Configuration config = (Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph);
             SavepointRestoreSettings start = (SavepointRestoreSettings) graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
             Outline.register(job, config);
+            if (Outline.of(job) != null) {
+                AddedTaskManagers.noteJob(job, graph);
+            }
             Fence.register(job, FenceSetup.of(config), !start.restoreSavepoint() && !Jobs.isLater(config));
         }
         return result;

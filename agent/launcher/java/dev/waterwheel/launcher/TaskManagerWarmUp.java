@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.functions.RichMapFunction;
@@ -33,6 +34,10 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
         return new TaskManagerWarmUp(null, List.of(), List.of(), new NeededCode());
     }
 
+    TaskManagerWarmUp with(NeededCode needed) {
+        return new TaskManagerWarmUp(job, jars, classPath, needed);
+    }
+
     @Override
     public void open(OpenContext context) {
         if (job == null) {
@@ -42,7 +47,11 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
             Environment task = (Environment) Fields.get(getRuntimeContext(), "taskEnvironment");
             Object taskExecutor = Fields.get(task.getTaskManagerActions(), "this$0");
             Object libraries = Fields.get(taskExecutor, "libraryCacheManager");
-            PreparedClassLoader.prepare(libraries, job, jars, classPath, code::loadForTaskManager);
+            Object loaded = Fields.get(libraries, "cacheEntries");
+            boolean runsJobAlready = loaded instanceof Map && ((Map<?, ?>) loaded).containsKey(job);
+            if (!runsJobAlready) {
+                PreparedClassLoader.prepare(libraries, job, jars, classPath, code::loadForTaskManager);
+            }
         } catch (IOException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(TaskManagerWarmUp.class).warn("The job's classes are loaded only at its start", e);
         }

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Does what it can of a run's start while the old run still works: see {@link Preparation}. Then a small job takes that to the
- * TaskManagers, and takes a checkpoint. Takes the same arguments as {@link Launcher}; without any, only a small job runs.
+ * TaskManagers, and takes a checkpoint. Takes the same arguments as {@link Launcher}; without any, only a small job runs,
+ * in the slots that a rescale has added.
  */
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -45,6 +46,11 @@ public final class WarmUp {
     public static void main(String[] args) throws Exception {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Cluster cluster = new Cluster(env);
+        TaskManagerWarmUp forRescale = AddedTaskManagers.warmUp();
+        if (args.length == 0 && forRescale != null) {
+            runSmallJob(cluster, Jobs.idOf((Configuration) env.getConfiguration()), env.getParallelism(), forRescale);
+            return;
+        }
         if (args.length == 0) {
             env.getCheckpointConfig().disableCheckpointing(); // the job would wait for its last one
             addKeyedSum(env.fromSequence(1, env.getParallelism()));
