@@ -3,7 +3,7 @@ package memory
 // What the classes of a program in SQL or Python take with object storage and Kubernetes, and a quarter more, in MiB. A share
 // of a small process is less than that.
 const (
-	jobManagerClasses  = 192
+	jobManagerClasses  = 208
 	taskManagerClasses = 124
 )
 

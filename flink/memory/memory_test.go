@@ -156,8 +156,8 @@ func TestClassesHaveRoomInASmallProcess(t *testing.T) {
 		settings                settings
 		jobManager, taskManager int64 // metaspace, in MiB
 	}{
-		{"by default", 512, "", nil, 192, 124},
-		{"Python beside it", 576, memory.PythonRunner, nil, 192, 124},
+		{"by default", 512, "", nil, 208, 124},
+		{"Python beside it", 576, memory.PythonRunner, nil, 208, 124},
 		{"a larger one has more anyway", 2048, "", nil, 384, 256},
 		{"the smallest needs its heap", 320, "", nil, 128, 91},
 		{"a heap that is set", 512, "", settings{"jobmanager.memory.heap.size": "260m", "taskmanager.memory.task.heap.size": "150m"}, 128, 102},

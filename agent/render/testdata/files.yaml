@@ -363,9 +363,9 @@ spec:
         - -XX:Tier4MinInvocationThreshold=6000
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
-        - -Xmx205m
+        - -Xmx189m
         - -XX:MaxDirectMemorySize=51m
-        - -XX:MaxMetaspaceSize=192m
+        - -XX:MaxMetaspaceSize=208m
         - -Djavax.net.ssl.trustStore=$(WATERWHEEL_FILES)/trust.jks
         - -Djava.io.tmpdir=/tmp
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties

@@ -361,9 +361,9 @@ spec:
         - -XX:Tier4MinInvocationThreshold=6000
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
-        - -Xmx205m
+        - -Xmx189m
         - -XX:MaxDirectMemorySize=51m
-        - -XX:MaxMetaspaceSize=192m
+        - -XX:MaxMetaspaceSize=208m
         - -Duser.timezone=$(TZ)
         - -XX:+UseZGC
         - -Djava.io.tmpdir=/tmp

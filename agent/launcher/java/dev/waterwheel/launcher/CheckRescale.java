@@ -33,6 +33,9 @@ public final class CheckRescale {
     /** A JobManager that runs out of metaspace ends, and its job with it. */
     private static final double MOST_METASPACE = 0.85;
 
+    /** SQL shares its planner with the job that runs, so a build adds only the classes of runner and connectors. */
+    private static final double MOST_METASPACE_FOR_SQL = 0.92;
+
     /** What a program builds at one parallelism. It holds none of the program's classes. */
     static final class Built {
         final String shape;
@@ -77,7 +80,7 @@ public final class CheckRescale {
         }
         List<Built> builds = new ArrayList<>();
         for (int parallelism : List.of(present, wanted)) {
-            if (lacksMetaspace()) {
+            if (lacksMetaspace(command[0].equals(StateGuard.SQL) ? MOST_METASPACE_FOR_SQL : MOST_METASPACE)) {
                 return obstacle("Metaspace");
             }
             builds.add(build(config, command, parallelism));
@@ -130,18 +133,18 @@ public final class CheckRescale {
         }
     }
 
-    private static boolean lacksMetaspace() {
-        if (isMetaspaceFull()) {
+    private static boolean lacksMetaspace(double most) {
+        if (isMetaspaceFull(most)) {
             System.gc(); // unloads the classes of earlier checks
         }
-        return isMetaspaceFull();
+        return isMetaspaceFull(most);
     }
 
-    private static boolean isMetaspaceFull() {
+    private static boolean isMetaspaceFull(double most) {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getName().equals("Metaspace"))
                 .map(MemoryPoolMXBean::getUsage)
-                .anyMatch(usage -> usage.getMax() > 0 && usage.getUsed() > MOST_METASPACE * usage.getMax());
+                .anyMatch(usage -> usage.getMax() > 0 && usage.getUsed() > most * usage.getMax());
     }
 
     private static Map<String, Object> obstacle(String name) {
