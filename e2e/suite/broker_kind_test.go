@@ -9,7 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
 
-func startKafka(t *testing.T, _ *framework.Env, o kafka.Options) *kafka.Broker {
+func startKafka(t *testing.T, env *framework.Env, o kafka.Options) *kafka.Broker {
 	t.Helper()
-	return kube.StartKafka(t, o)
+	return kube.StartKafka(t, env, o)
 }

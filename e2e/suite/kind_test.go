@@ -30,7 +30,7 @@ var (
 )
 
 func onPlatform(ctx context.Context, runTests func()) error {
-	return kind.Run(ctx, kind.Options{Version: flinkVersion, Keep: *keep}, func(p *kind.Platform) {
+	return kind.RunWith(ctx, kind.Options{Version: flinkVersion, Keep: *keep}, func(p *kind.Platform) {
 		kube = p
 		runTests()
 	})

@@ -242,7 +242,7 @@ func (p *pass) sayEvicted(c *RunRecord, how said) *Plan {
 	if p.order.Deleted || p.suspend() || c.leaves() {
 		st = p.stopState()
 	}
-	if how.ready = st == flink.Running; how.about.Why == "" {
+	if how.ready = st == flink.Running && !p.outdated(c); how.about.Why == "" {
 		how.about = p.ofEviction(c)
 	}
 	return p.say(Evicted, st, fmt.Sprintf(runEvicted, c.Run, how.about.Detail), how)

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 	options := kind.Options{Version: *version, Compact: true, Keep: *keep, ChartDefaults: true}
 	if *onHost {
 		m.Run()
-	} else if err := kind.Run(context.Background(), options, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
+	} else if err := kind.RunWith(context.Background(), options, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -125,7 +125,8 @@ func setup(t *testing.T, release string) (*framework.Env, *kafka.Broker) {
 		return host.New(t, bin, *version), kafka.Start(t, options)
 	}
 	framework.Must(t, kube.UseRelease(t.Context(), release))
-	return kube.New(t), kube.StartKafka(t, options)
+	env := kube.New(t)
+	return env, kube.StartKafka(t, env, options)
 }
 
 // newJob has the default resources. It takes a checkpoint each second, since rows are committed only then.

@@ -53,8 +53,8 @@ func (p *Platform) KillHub(t *testing.T) {
 // Partition implements framework.Platform.
 func (p *Platform) Partition(t *testing.T, cluster string) func() {
 	t.Helper()
-	framework.Must(t, p.Node(cluster).Block(framework.Context(t), p.AgentsAddress()))
-	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).Unblock(framework.Context(t))) })
+	framework.Must(t, p.Node(cluster).BlockPort(framework.Context(t), p.AgentsAddress()))
+	return framework.Undo(t, func() { framework.Must(t, p.Node(cluster).UnblockPorts(framework.Context(t))) })
 }
 
 // Crash implements framework.Platform. When the node is back, high availability starts its jobs again.
@@ -69,8 +69,8 @@ func (p *Platform) Crash(t *testing.T, cluster string) (back func()) {
 func (p *Platform) Freeze(t *testing.T, cluster string) (thaw func()) {
 	t.Helper()
 	c := p.Node(cluster)
-	framework.Must(t, c.Pause(framework.Context(t), c.Nodes()...))
-	return framework.Undo(t, func() { framework.Must(t, c.Unpause(framework.Context(t), c.Nodes()...)) })
+	framework.Must(t, c.Pause(framework.Context(t)))
+	return framework.Undo(t, func() { framework.Must(t, c.Unpause(framework.Context(t))) })
 }
 
 // StopAPIServer takes the API server of a cluster away.

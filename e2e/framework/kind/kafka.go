@@ -19,7 +19,7 @@ import (
 const kafkaSecret = "kafka"
 
 // StartKafka starts a broker on this machine, where pods reach it as they reach the storage. Its password is in a Secret.
-func (p *Platform) StartKafka(t *testing.T, o kafka.Options) *kafka.Broker {
+func (p *Platform) StartKafka(t *testing.T, _ *framework.Env, o kafka.Options) *kafka.Broker {
 	t.Helper()
 	host, err := cluster.HostAddress(t.Context(), p.Engine)
 	framework.Must(t, err)

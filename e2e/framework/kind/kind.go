@@ -43,8 +43,13 @@ type Options struct {
 	ChartDefaults bool
 }
 
-// Run creates the clusters, calls tests, and removes the clusters.
-func Run(ctx context.Context, o Options, tests func(*Platform)) error {
+// Run is RunWith for all three clusters and a Flink version such as 2.3.
+func Run(ctx context.Context, version string, tests func(*Platform)) error {
+	return RunWith(ctx, Options{Version: version}, tests)
+}
+
+// RunWith creates the clusters, calls tests, and removes the clusters.
+func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 	root, err := source.Root(ctx)
 	if err != nil {
 		return err

@@ -110,9 +110,9 @@ func (p *Platform) KillPod(t *testing.T, pod Pod) {
 func (p *Platform) FreezeNode(t *testing.T, node string) (thaw func()) {
 	t.Helper()
 	c := p.Customers[0]
-	framework.Must(t, c.Pause(framework.Context(t), node))
+	framework.Must(t, c.PauseNodes(framework.Context(t), node))
 	return framework.Undo(t, func() {
-		framework.Must(t, c.Unpause(framework.Context(t), node))
+		framework.Must(t, c.UnpauseNodes(framework.Context(t), node))
 		framework.Eventually(t, "the return of "+node, func(ctx context.Context) error {
 			taints, err := c.Kubectl(ctx, "get", "node", node, "-o", `jsonpath={.spec.taints[?(@.key!="node.kubernetes.io/unschedulable")].key}`)
 			return framework.Unless(taints == "", err, "it has the taints %s", taints)

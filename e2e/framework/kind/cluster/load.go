@@ -13,10 +13,15 @@ import (
 	"sigs.k8s.io/kind/pkg/cluster/nodeutils"
 )
 
-// LoadImage makes the images of an archive (as docker save writes them) known to
+// LoadImage is LoadImageInto for all nodes.
+func (c *Cluster) LoadImage(ctx context.Context, archive string) (sent bool, err error) {
+	return c.LoadImageInto(ctx, archive, c.Nodes())
+}
+
+// LoadImageInto makes the images of an archive (as docker save writes them) known to
 // some nodes. Those that a node has already, by content, are not sent again;
 // sent says whether any were.
-func (c *Cluster) LoadImage(ctx context.Context, archive string, to []string) (sent bool, err error) {
+func (c *Cluster) LoadImageInto(ctx context.Context, archive string, to []string) (sent bool, err error) {
 	manifest, err := tarball.LoadManifest(func() (io.ReadCloser, error) { return os.Open(archive) })
 	if err != nil {
 		return false, fmt.Errorf("read %s: %w", archive, err)

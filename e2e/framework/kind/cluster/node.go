@@ -22,14 +22,20 @@ func (c *Cluster) ExecOn(ctx context.Context, node string, args ...string) (stri
 	return c.engine.Docker(ctx, append([]string{"exec", node}, args...)...)
 }
 
-// Pause freezes nodes with all that runs in them.
-func (c *Cluster) Pause(ctx context.Context, nodes ...string) error {
+// Pause freezes all nodes.
+func (c *Cluster) Pause(ctx context.Context) error { return c.PauseNodes(ctx, c.Nodes()...) }
+
+// Unpause ends Pause.
+func (c *Cluster) Unpause(ctx context.Context) error { return c.UnpauseNodes(ctx, c.Nodes()...) }
+
+// PauseNodes freezes nodes with all that runs in them.
+func (c *Cluster) PauseNodes(ctx context.Context, nodes ...string) error {
 	_, err := c.engine.Docker(ctx, append([]string{"pause"}, nodes...)...)
 	return err
 }
 
-// Unpause lets paused nodes go on.
-func (c *Cluster) Unpause(ctx context.Context, nodes ...string) error {
+// UnpauseNodes lets paused nodes go on.
+func (c *Cluster) UnpauseNodes(ctx context.Context, nodes ...string) error {
 	_, err := c.engine.Docker(ctx, append([]string{"unpause"}, nodes...)...)
 	return err
 }

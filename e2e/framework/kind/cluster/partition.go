@@ -10,17 +10,30 @@ import (
 // with the nodes.
 const blocked = "WATERWHEEL-BLOCKED"
 
-// Block drops every packet of the connections from pods to an address, also where that is a port of their own node.
+// BlockPort drops every packet of the connections from pods to an address, also where that is a port of their own node.
 // Connections stay open and hear nothing.
-func (c *Cluster) Block(ctx context.Context, peer netip.AddrPort) error {
+func (c *Cluster) BlockPort(ctx context.Context, peer netip.AddrPort) error {
 	const script = `if iptables -w -N %[1]s; then iptables -w -I FORWARD -j %[1]s; fi
 iptables -w -A %[1]s -p tcp -m conntrack --ctorigdst %[2]s --ctorigdstport %[3]d -j DROP`
 	return c.onAwakeNodes(ctx, fmt.Sprintf(script, blocked, peer.Addr(), peer.Port()))
 }
 
-// Unblock ends every Block.
-func (c *Cluster) Unblock(ctx context.Context) error {
+// UnblockPorts ends every BlockPort.
+func (c *Cluster) UnblockPorts(ctx context.Context) error {
 	return c.onAwakeNodes(ctx, fmt.Sprintf("if iptables -w -S %[1]s; then iptables -w -F %[1]s; fi", blocked))
+}
+
+// Block drops every packet between the nodes, with their pods, and an address.
+func (c *Cluster) Block(ctx context.Context, peer netip.Addr) error { return c.filter(ctx, "-I", peer) }
+
+// Unblock ends one Block.
+func (c *Cluster) Unblock(ctx context.Context, peer netip.Addr) error {
+	return c.filter(ctx, "-D", peer)
+}
+
+func (c *Cluster) filter(ctx context.Context, verb string, peer netip.Addr) error {
+	const script = `for rule in "INPUT -s" "OUTPUT -d" "FORWARD -s" "FORWARD -d"; do iptables -w %s $rule %s -j DROP; done`
+	return c.onAwakeNodes(ctx, fmt.Sprintf(script, verb, peer))
 }
 
 func (c *Cluster) onAwakeNodes(ctx context.Context, script string) error {

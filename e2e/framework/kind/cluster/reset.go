@@ -32,12 +32,12 @@ func (c *Cluster) endFaults(ctx context.Context) error {
 	}
 	for _, node := range c.Nodes() {
 		if !slices.Contains(awake, node) {
-			if err := c.Unpause(ctx, node); err != nil {
+			if err := c.UnpauseNodes(ctx, node); err != nil {
 				return err
 			}
 		}
 	}
-	if err := c.Unblock(ctx); err != nil {
+	if err := c.UnblockPorts(ctx); err != nil {
 		return err
 	}
 	if _, err := c.Exec(ctx, "sh", "-c", fmt.Sprintf("[ ! -e %[1]s ] || mv %[1]s %[2]s", apiAway, apiManifest)); err != nil {

@@ -113,19 +113,32 @@ func (b *Base) store(ctx context.Context) error {
 	return err
 }
 
-// cluster makes a cluster of this world, or opens the one of that name.
-func (b *Base) cluster(ctx context.Context, name string, workers int) (*cluster.Cluster, error) {
-	name = b.o.Name + "-" + name
-	if c, err := cluster.Open(ctx, b.Engine, name); err == nil {
-		return c, nil
+// Cluster makes a cluster, or opens the one of that name, and loads images into it.
+func (b *Base) Cluster(ctx context.Context, o cluster.Options, images ...image.Archive) (*cluster.Cluster, error) {
+	o.Image, o.Progress, o.Artifacts = b.node, b.Say, b.o.Artifacts
+	c, err := cluster.Open(ctx, b.Engine, o.Name)
+	if err != nil {
+		if c, err = cluster.Create(ctx, b.Engine, o); err != nil {
+			return nil, err
+		}
 	}
-	return cluster.Create(ctx, b.Engine, cluster.Options{Name: name, Image: b.node, Workers: workers, Progress: b.Say, Artifacts: b.o.Artifacts})
+	for _, a := range images {
+		if err := b.Load(ctx, c, a, c.Nodes()); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// cluster is Cluster for one of this world.
+func (b *Base) cluster(ctx context.Context, name string, workers int) (*cluster.Cluster, error) {
+	return b.Cluster(ctx, cluster.Options{Name: b.o.Name + "-" + name, Workers: workers})
 }
 
 // Load gives an image to some nodes of a cluster.
 func (b *Base) Load(ctx context.Context, c *cluster.Cluster, a image.Archive, nodes []string) error {
 	began := time.Now()
-	sent, err := c.LoadImage(ctx, a.Path, nodes)
+	sent, err := c.LoadImageInto(ctx, a.Path, nodes)
 	if err != nil {
 		return fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
