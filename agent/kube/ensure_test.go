@@ -192,7 +192,7 @@ func TestARunIsPutBackAsItWasMadeWhateverThePlaceSaysNow(t *testing.T) {
 	steered.Spec.UpgradeMode, steered.Spec.Switch, steered.Spec.StartFrom.Snapshot = flink.UpgradeStateless, flink.SwitchCold, "s3://bucket/a"
 	a.ensure(steered)
 	other := l
-	other.Spec.Parallelism = 8
+	other.Spec.TaskManager.Memory = "3Gi"
 	if err := a.Ensure(t.Context(), other); err == nil || !strings.Contains(err.Error(), "another spec") {
 		t.Errorf("the same run with another spec: %v", err)
 	}

@@ -36,7 +36,7 @@ func TestQuotasAreTheRoomAndSayWhyPodsAreNotMade(t *testing.T) {
 	want := flink.Room{MemoryTotal: 4 << 30, Limit: "resource quota jobs of namespace " + c.namespace, Place: c.namespace}
 	is := func() string {
 		_, room, err := a.Observe(t.Context(), l.Run.UID)
-		room.Gives = ""
+		room = flink.Room{MemoryTotal: room.MemoryTotal, MemoryUsed: room.MemoryUsed, Limit: room.Limit, Place: room.Place}
 		if err != nil || room != want {
 			return fmt.Sprintf("%+v, %v", room, err)
 		}
