@@ -61,7 +61,8 @@ func (x *seen) isEvicted(p *corev1.Pod) bool {
 // hasLeft reports whether a pod has ended because it was told to.
 func hasLeft(p *corev1.Pod) bool {
 	last := terminated(mainStatus(p))
-	return p.DeletionTimestamp != nil && ended(p) && p.Status.Reason == "" && (last == nil || last.Reason != "OOMKilled")
+	hasOwnCause := p.Status.Reason != "" || last != nil && last.Reason == "OOMKilled"
+	return p.DeletionTimestamp != nil && ended(p) && !hasOwnCause
 }
 
 // eviction is nil if no pod of the run is evicted.
@@ -99,7 +100,8 @@ func (x *seen) staying(d *appsv1.Deployment) (n int32) {
 	for _, p := range x.pods {
 		ready := condition(p, corev1.PodReady)
 		isOwn := p.Labels[render.LabelComponent] == d.Labels[render.LabelComponent]
-		if isOwn && p.DeletionTimestamp == nil && ready != nil && ready.Status == corev1.ConditionTrue {
+		isReady := ready != nil && ready.Status == corev1.ConditionTrue
+		if isOwn && isReady && p.DeletionTimestamp == nil {
 			n++
 		}
 	}
