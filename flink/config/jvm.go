@@ -29,6 +29,18 @@ func jvmFlags(declared int64) []string {
 	return append(flags, lateOptimizer...)
 }
 
+// firstHeap is what a start fills anyway, in MiB.
+const firstHeap = 128
+
+// sizeFlags take MiB. A JVM grows heap and metaspace only after a full collection, so both begin with room for a start: else one
+// of those pauses falls between the old run's stop and the new run's first row.
+func sizeFlags(heap, direct, metaspace int64) []string {
+	return []string{
+		megs("-Xmx", heap), megs("-Xms", min(heap, firstHeap)), megs("-XX:MaxDirectMemorySize=", direct),
+		megs("-XX:MetaspaceSize=", metaspace), megs("-XX:MaxMetaspaceSize=", metaspace),
+	}
+}
+
 // lateOptimizer lets the optimizing compiler begin ten times later than by
 // default. With the defaults it takes half of the CPU time of a start, for code
 // that runs only then. What a job runs for hours is optimized all the same, within seconds.

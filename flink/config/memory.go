@@ -21,8 +21,7 @@ func jobManager(spec flink.Spec, place Place) (Process, error) {
 	if len(faults) > 0 {
 		return Process{}, refused("spec.jobManager.memory", spec.JobManager.Memory, faults[0])
 	}
-	jvm := jvmFlags(declared)
-	jvm = append(jvm, megs("-Xmx", m.Heap), megs("-XX:MaxDirectMemorySize=", m.Direct), megs("-XX:MaxMetaspaceSize=", m.Metaspace))
+	jvm := append(jvmFlags(declared), sizeFlags(m.Heap, m.Direct, m.Metaspace)...)
 	return Process{JVM: withOptions(jvm, spec, place), Main: jobManagerMain}, nil
 }
 
@@ -35,10 +34,7 @@ func taskManager(spec flink.Spec, place Place) (Process, memory.TaskManager, err
 	if len(faults) > 0 {
 		return Process{}, m, refused("spec.taskManager.memory", spec.TaskManager.Memory, faults[0])
 	}
-	jvm := jvmFlags(declared)
-	heap := m.FrameworkHeap + m.TaskHeap
-	jvm = append(jvm, megs("-Xmx", heap), megs("-Xms", min(heap, 64)),
-		megs("-XX:MaxDirectMemorySize=", m.FrameworkOffHeap+m.TaskOffHeap+m.Network), megs("-XX:MaxMetaspaceSize=", m.Metaspace))
+	jvm := append(jvmFlags(declared), sizeFlags(m.FrameworkHeap+m.TaskHeap, m.FrameworkOffHeap+m.TaskOffHeap+m.Network, m.Metaspace)...)
 	p := Process{JVM: withOptions(jvm, spec, place), Main: taskManagerMain}
 	for _, o := range []Entry{
 		{"taskmanager.cpu.cores", cores(spec.TaskManager.CPU)},

@@ -360,7 +360,9 @@ spec:
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
         - -Xmx189m
+        - -Xms128m
         - -XX:MaxDirectMemorySize=51m
+        - -XX:MetaspaceSize=208m
         - -XX:MaxMetaspaceSize=208m
         - -Djava.io.tmpdir=/tmp
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties
@@ -705,8 +707,9 @@ spec:
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
         - -Xmx376m
-        - -Xms64m
+        - -Xms128m
         - -XX:MaxDirectMemorySize=187m
+        - -XX:MetaspaceSize=204m
         - -XX:MaxMetaspaceSize=204m
         - -Djava.io.tmpdir=/tmp
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties

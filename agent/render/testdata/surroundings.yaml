@@ -362,7 +362,9 @@ spec:
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
         - -Xmx189m
+        - -Xms128m
         - -XX:MaxDirectMemorySize=51m
+        - -XX:MetaspaceSize=208m
         - -XX:MaxMetaspaceSize=208m
         - -Duser.timezone=$(TZ)
         - -XX:+UseZGC
@@ -722,8 +724,9 @@ spec:
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
         - -Xmx376m
-        - -Xms64m
+        - -Xms128m
         - -XX:MaxDirectMemorySize=187m
+        - -XX:MetaspaceSize=204m
         - -XX:MaxMetaspaceSize=204m
         - -Duser.timezone=$(TZ)
         - -XX:+UseZGC

@@ -170,6 +170,6 @@ final class NeededCode implements Serializable {
     /** The job will not need all of these classes, so they must leave room for those that it does need. */
     private static boolean isGettingFull(MemoryPoolMXBean pool) {
         long max = pool.getUsage().getMax();
-        return max > 0 && pool.getUsage().getUsed() > max / 3 * 2;
+        return max > 0 && pool.getUsage().getUsed() > max / 4 * 3;
     }
 }

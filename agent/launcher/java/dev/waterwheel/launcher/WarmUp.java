@@ -63,7 +63,7 @@ public final class WarmUp {
         config.removeKey(FOR_JOB);
         config.removeKey(SLOTS);
         runSmallJob(cluster, Jobs.idOf(config), slots, Preparation.prepare(cluster, config, job, args));
-        System.gc(); // else the new classes soon cause a full collection, in the middle of the start
+        System.gc(); // else the classes of the check can cause a full collection, in the middle of the start
     }
 
     private static void runSmallJob(Cluster cluster, JobID id, int slots, TaskManagerWarmUp task) throws Exception {
