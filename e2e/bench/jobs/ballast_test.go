@@ -35,7 +35,13 @@ INSERT INTO kept SELECT id, MAX(v) FROM ballast GROUP BY id;`, broker.Connection
 	job.Spec.Sizing += "\n  taskManager: {memory: 2Gi}"
 }
 
+// waitForBallast waits in steps: on a small machine the whole state takes longer than one wait lasts.
 func (tr *trial) waitForBallast() {
+	const stepMiB = 128
+	for size := stepMiB; size < *mib; size += stepMiB {
+		tr.job.WaitFlink(tr.t, fmt.Sprintf("%d MiB of state", size), func(f framework.FlinkJob) bool { return f.StateBytes >= int64(size)<<20 })
+		tr.t.Logf("%d of %d MiB of state", size, *mib)
+	}
 	tr.job.WaitFlink(tr.t, "the whole state", func(f framework.FlinkJob) bool {
 		return f.StateBytes >= int64(*mib)<<20 && tr.broker.Lag(tr.t, "ballast", "ballast") == 0
 	})
