@@ -26,8 +26,8 @@ const (
 	maxHeaderBytes = 64 << 10
 )
 
-// finalStatuses refuse the event itself. A retry would only delay the next one.
-var finalStatuses = []int{http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity}
+// finalStatuses refuse the event itself, or say that the receiver is gone. A retry would only delay the next one.
+var finalStatuses = []int{http.StatusBadRequest, http.StatusGone, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity}
 
 // Network is how the hub reaches receivers. A nil func is that of the system.
 type Network struct {
@@ -79,14 +79,15 @@ func newSender(cfg Config, network Network, key Key, hub string) (*sender, error
 
 type attempt struct {
 	store.Delivery
-	final bool // a retry cannot help
+	final      bool          // a retry cannot help
+	retryAfter time.Duration // as the receiver asks; 0: it does not
 }
 
 func (s *sender) send(ctx context.Context, w store.Webhook, e store.Event) attempt {
 	ctx, cancel := context.WithTimeout(ctx, attemptLimit)
 	defer cancel()
 	a := attempt{Delivery: store.Delivery{At: time.Now().UTC(), EventID: e.ID, EventType: e.Type}}
-	status, err := s.post(ctx, w, e)
+	status, header, err := s.post(ctx, w, e)
 	if err != nil {
 		a.Result = err.Error()
 
@@ -94,6 +95,12 @@ func (s *sender) send(ctx context.Context, w store.Webhook, e store.Event) attem
 	}
 	a.Result = strings.TrimSpace(fmt.Sprintf("%d %s", status, http.StatusText(status)))
 	a.Delivered, a.final = status/100 == 2, slices.Contains(finalStatuses, status)
+	if status == http.StatusGone {
+		a.Result += ": the receiver wants no more events, so delete the webhook"
+	}
+	if !a.Delivered {
+		a.retryAfter = retryAfter(header.Get("Retry-After"), time.Now())
+	}
 	if status/100 == 3 {
 		a.Result += ": the hub follows no redirect"
 	}
@@ -101,27 +108,37 @@ func (s *sender) send(ctx context.Context, w store.Webhook, e store.Event) attem
 	return a
 }
 
+// retryAfter reads seconds or a date. An event waits no longer than it is kept.
+func retryAfter(text string, now time.Time) time.Duration {
+	if seconds, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32); err == nil {
+		return min(time.Duration(seconds)*time.Second, giveUpAfter)
+	}
+	at, _ := http.ParseTime(text) // the zero time is long ago
+
+	return min(max(at.Sub(now), 0), giveUpAfter)
+}
+
 // post returns errors that a tenant may read.
-func (s *sender) post(ctx context.Context, w store.Webhook, e store.Event) (status int, _ error) {
+func (s *sender) post(ctx context.Context, w store.Webhook, e store.Event) (status int, _ http.Header, _ error) {
 	url, err := s.key.unseal(w)
 	if err != nil {
-		return 0, errors.New("the hub's keys cannot decrypt its URL: delete the webhook and create it again")
+		return 0, nil, errors.New("the hub's keys cannot decrypt its URL: delete the webhook and create it again")
 	}
 	o, err := parseURL(url)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	addresses, err := s.policy.addresses(ctx, o, s.Lookup)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	body, contentType, err := encode(w, e, s.hub)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
-		return 0, errors.New("its URL is not valid")
+		return 0, nil, errors.New("its URL is not valid")
 	}
 	timestamp := strconv.FormatInt(time.Now().Unix(), 10)
 	req.Header.Set("Content-Type", contentType)
@@ -131,11 +148,11 @@ func (s *sender) post(ctx context.Context, w store.Webhook, e store.Event) (stat
 	req.Header.Set("Webhook-Signature", signature(s.key.secret(w), e.ID, timestamp, body))
 	resp, err := s.transport(ctx, addresses, o.port).RoundTrip(req)
 	if err != nil {
-		return 0, errors.New(s.whyFailed(ctx, err))
+		return 0, nil, errors.New(s.whyFailed(ctx, err))
 	}
-	_ = resp.Body.Close() // only the status counts
+	_ = resp.Body.Close() // its text does not count
 
-	return resp.StatusCode, nil
+	return resp.StatusCode, resp.Header, nil
 }
 
 // transport connects to the addresses that were checked, so a second answer of the DNS changes nothing. It follows no redirect.

@@ -16,7 +16,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -117,6 +119,30 @@ func TestAPrivateRootCountsOnlyIfItIsConfigured(t *testing.T) {
 	}
 	if a := tap.send(t, cfg, "https://example.net/SECRET"); !strings.Contains(a.Result, "not valid for its name") {
 		t.Errorf("%+v", a)
+	}
+}
+
+func TestAReceiverSaysWhenToTryAgainOrThatItIsGone(t *testing.T) {
+	var status atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "120")
+		w.WriteHeader(int(status.Load()))
+	}))
+	defer server.Close()
+	tap, cfg := &wiretap{server: server, addresses: "203.0.113.5"}, Config{Allow: []string{"http://example.com"}}
+	status.Store(http.StatusTooManyRequests)
+	if a := tap.send(t, cfg, "http://example.com/"); a.final || a.retryAfter != 2*time.Minute {
+		t.Errorf("%+v", a)
+	}
+	status.Store(http.StatusGone)
+	if a := tap.send(t, cfg, "http://example.com/"); !a.final || !strings.Contains(a.Result, "delete the webhook") {
+		t.Errorf("%+v", a)
+	}
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	for text, want := range map[string]time.Duration{"Tue, 01 Jan 2030 00:05:00 GMT": 5 * time.Minute, "999999": time.Hour, "-1": 0, "": 0} {
+		if got := retryAfter(text, now); got != want {
+			t.Errorf("Retry-After: %s means %s, want %s", text, got, want)
+		}
 	}
 }
 

@@ -148,7 +148,7 @@ func (s *Service) drain(ctx context.Context, of store.Webhook) {
 		} else {
 			failures = 0
 		}
-		if !wait(ctx, pause) {
+		if !wait(ctx, max(pause, a.retryAfter)) {
 			return
 		}
 	}
