@@ -58,6 +58,7 @@ type Source struct {
 
 	mu      sync.Mutex // guards what follows
 	svid    *x509svid.SVID
+	denied  bool // the Workload API has withdrawn svid
 	bundles *x509bundle.Set
 	overdue *time.Timer // warns when the SVID is overdue; nil: there is none
 	failure string      // why there are no updates; empty: there are, or Run has only just begun
@@ -138,8 +139,8 @@ func (s *Source) update(got *workloadapi.X509Context) {
 
 func (s *Source) use(svid *x509svid.SVID, bundles *x509bundle.Set) {
 	s.mu.Lock()
-	fresh, back := s.svid == nil || !s.svid.Certificates[0].Equal(svid.Certificates[0]), s.failure != ""
-	s.svid, s.bundles, s.failure = svid, bundles, ""
+	fresh, back := s.svid == nil || s.denied || !s.svid.Certificates[0].Equal(svid.Certificates[0]), s.failure != ""
+	s.svid, s.bundles, s.failure, s.denied = svid, bundles, "", false
 	if fresh {
 		s.stopWarning()
 		s.overdue = time.AfterFunc(time.Until(overdueAt(svid)), func() { s.log.Warn("the SVID was not renewed", telemetry.KeyError, s.Trouble()) })
@@ -173,6 +174,9 @@ func (s *Source) stopWarning() {
 func (s *Source) fail(err error) {
 	st := status.Convert(err)
 	if st.Code() == codes.PermissionDenied {
+		s.mu.Lock()
+		s.denied = true
+		s.mu.Unlock()
 		s.report(fmt.Sprintf("has no SVID for this process (%s): register it, in SPIRE with `spire-server entry create`", st.Message()))
 
 		return
@@ -206,18 +210,20 @@ func (s *Source) Current() (id string, notAfter time.Time) {
 	return s.svid.ID.String(), s.svid.Certificates[0].NotAfter
 }
 
-// Valid reports whether there is an SVID that has not expired.
+// Valid reports whether there is an SVID that has neither expired nor been withdrawn.
 func (s *Source) Valid() bool {
 	_, notAfter := s.Current()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	return time.Now().Before(notAfter)
+	return !s.denied && time.Now().Before(notAfter)
 }
 
 // Trouble is what is wrong and what to do; "" when all is well.
 func (s *Source) Trouble() string {
 	_, notAfter := s.Current()
 	s.mu.Lock()
-	failure, overdue := s.failure, s.svid != nil && !time.Now().Before(overdueAt(s.svid))
+	failure, denied, overdue := s.failure, s.denied, s.svid != nil && !time.Now().Before(overdueAt(s.svid))
 	s.mu.Unlock()
 	api, end := "the Workload API at "+s.cfg.Socket, notAfter.UTC().Format(time.RFC3339)
 	switch valid := time.Now().Before(notAfter); {
@@ -229,7 +235,7 @@ func (s *Source) Trouble() string {
 		return "waiting for the first SVID from " + api
 	case failure == "":
 		return fmt.Sprintf("the SVID expired %s, and %s has sent no new one: check the SPIFFE agent and its server", end, api)
-	case notAfter.IsZero():
+	case notAfter.IsZero() || denied:
 		return api + " " + failure
 	case valid:
 		return fmt.Sprintf("%s %s. The last SVID is valid until %s", api, failure, end)

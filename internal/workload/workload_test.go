@@ -126,6 +126,12 @@ func TestTroubleSaysWhatToDo(t *testing.T) {
 	says(fetch(t, api, hubID+"2"), false, "only for "+hubID)
 	good := fetch(t, api, "")
 	says(good, true, "")
+	api.Unregister()
+	good.Fetch(t.Context())
+	says(good, false, "has no SVID for this process")
+	api.Register(hubID)
+	good.Fetch(t.Context())
+	says(good, true, "")
 	api.RenewFor(15 * time.Minute) // of 75
 	says(fetch(t, api, ""), true, "has not renewed it")
 	api.RenewFor(-time.Minute)

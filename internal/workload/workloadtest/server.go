@@ -83,6 +83,12 @@ func (s *Server) Register(id string) {
 	s.Renew()
 }
 
+// Unregister removes all IDs.
+func (s *Server) Unregister() {
+	s.ids = nil
+	s.Renew()
+}
+
 // Renew sends new SVIDs that are valid for an hour.
 func (s *Server) Renew() { s.RenewFor(time.Hour) }
 
