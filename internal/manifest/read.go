@@ -15,7 +15,6 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -25,6 +24,7 @@ type Form[M proto.Message] struct {
 	Kind       string
 	New        func() M // an empty message
 	Ignored    []string // top-level fields that are read over, such as status
+	MaxValues  int      // in a file; 0: any number
 }
 
 // Document is one manifest and where it stands.
@@ -111,7 +111,9 @@ func (f Form[M]) Read(file string, data []byte) ([]Document[M], error) {
 	}
 	for _, part := range split(data) {
 		r.line = part.line
-		r.document(part.text)
+		if r.document(part.text); r.hasTooManyValues() {
+			break
+		}
 	}
 	if len(r.faults) > 0 {
 		return r.docs, r.faults
@@ -189,6 +191,7 @@ type reader[M proto.Message] struct {
 	form   Form[M]
 	file   string
 	line   int // lines before the document
+	values int // in the documents so far
 	docs   []Document[M]
 	faults Faults
 }
@@ -208,11 +211,8 @@ func (r *reader[M]) position(n ast.Node) position {
 
 func (r *reader[M]) document(text []byte) {
 	tokens := lexer.Tokenize(string(text))
-	if t := tooDeep(tokens); t != nil {
-		r.faults = append(r.faults, &Fault{
-			File: r.file, Line: r.line + t.Position.Line, Col: t.Position.Column,
-			Text: fmt.Sprintf("nested deeper than %d levels", maxDepth),
-		})
+	if t, why := r.tooCostly(tokens, len(text)); t != nil {
+		r.faults = append(r.faults, &Fault{File: r.file, Line: r.line + t.Position.Line, Col: t.Position.Column, Text: why})
 		return
 	}
 	file, err := parser.Parse(tokens, 0)
@@ -238,33 +238,6 @@ func (r *reader[M]) document(text []byte) {
 		}
 		r.manifest(body)
 	}
-}
-
-// maxDepth is how deep lists and mappings may be nested that need no deeper indentation. No manifest comes near, and
-// the parser takes time with the square of it.
-const maxDepth = 64
-
-// tooDeep is the token that goes deeper than maxDepth, nil if none does.
-func tooDeep(tokens token.Tokens) *token.Token {
-	flow, dashes, line := 0, 0, 0
-	for _, t := range tokens {
-		if t.Position.Line != line {
-			dashes, line = 0, t.Position.Line
-		}
-		switch t.Type {
-		case token.MappingStartType, token.SequenceStartType:
-			flow++
-		case token.MappingEndType, token.SequenceEndType:
-			flow = max(0, flow-1)
-		case token.SequenceEntryType:
-			dashes++
-		default: // it opens nothing
-		}
-		if max(flow, dashes) > maxDepth {
-			return t
-		}
-	}
-	return nil
 }
 
 // syntax turns the parser's error into a fault of one line.
