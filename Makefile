@@ -155,20 +155,22 @@ scenarios.kind-install := -tags e2e,kind -run '^Test($(INSTALL))'
 scenarios.kind-replicas := -tags e2e,kind -run '^Test($(REPLICAS))'
 scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
 scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
-PARTS := packages console postgres explore oracle release spire storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes
+PARTS := packages console postgres explore oracle release spire keycloak storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage host-state,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage keycloak host-state,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage
+.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage long-keycloak
 long-console: test-console
+long-keycloak:
+	@go test -count=1 -tags keycloak -run Keycloak ./e2e/access
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
@@ -281,7 +283,7 @@ check-java: need-maven
 	@$(MVN) -q spotless:check checkstyle:check
 
 lint:
-	@$(LINT) run --build-tags apiserver,e2e,long,postgres
+	@$(LINT) run --build-tags apiserver,e2e,keycloak,long,postgres
 	$(LINT) run --build-tags e2e,kind ./e2e/suite
 	$(GOFUMPT) -d $(filter-out .,$(MODULES))
 	$(BUF) lint

@@ -45,3 +45,6 @@ plugins:
       - waterwheel.admin.v1.RecoveryService
       - waterwheel.admin.v1.AccessService
       - waterwheel.admin.v1.WebhookService
+      - waterwheel.admin.v1.DeletedJobService
+      - waterwheel.admin.v1.RoleService
+      - waterwheel.admin.v1.TenantRemovalService

@@ -110,8 +110,12 @@ func (b Border) newPaths(want, have []namedPath) (out []Fault) {
 }
 
 func (s Spec) paths() []namedPath {
+	jars := []namedPath{{field: "spec.jar.uri", path: s.Jar.URI}}
+	for _, l := range s.Jar.Libraries {
+		jars = append(jars, namedPath{field: "spec.jar.libraries", path: l.URI})
+	}
 	return slices.Concat(
-		[]namedPath{{field: "spec.startFrom.snapshot", path: s.StartFrom.Snapshot}, {field: "spec.stateStorage.root", path: s.StateStorage.Root}},
+		jars, []namedPath{{field: "spec.startFrom.snapshot", path: s.StartFrom.Snapshot}, {field: "spec.stateStorage.root", path: s.StateStorage.Root}},
 		optionPaths(configurationField, s.FlinkConfiguration), rulePaths("spec.healing.rules", s.Healing.Rules),
 		pathsIn("spec.sql", s.SQL, true), pathsIn("spec.python", s.Python, true), pathsIn("spec.jar.args", strings.Join(s.Jar.Args, " "), true),
 	)

@@ -20,6 +20,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
+	"github.com/waterwheel-io/waterwheel/hub/console"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/notify"
@@ -147,6 +148,9 @@ func (h *Hub) wire(deps Deps) error {
 		saving.Go(func() {
 			desired.SaveFallbacks(ctx, func(err error) { h.log.Error("the last good version cannot be saved yet", telemetry.Err(err)) })
 		})
+		saving.Go(func() {
+			desired.ForgetDeleted(ctx, func(err error) { h.log.Error("old deleted jobs cannot be forgotten yet", telemetry.Err(err)) })
+		})
 		desired.Moves(ctx, func(err error) { h.log.Error("a move cannot continue yet", telemetry.Err(err)) })
 
 		return nil
@@ -216,7 +220,7 @@ func (h *Hub) wire(deps Deps) error {
 	stopping := make(chan struct{})
 	api := admin.Config{
 		Store: h.store, Jobs: desired, Traces: h.traces, Fleet: all, Decisions: desired, Recovery: desired, Tenancy: desired,
-		Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress, InviteFor: h.invite,
+		Access: callers, Callers: callers, Credentials: callers, TokenAddress: h.tokenAddress, InviteFor: h.invite,
 		Remove: func(ctx context.Context, who, name string, force bool) error {
 			return h.members.Remove(ctx, who, name, force, desired.Abandon)
 		},
@@ -236,6 +240,7 @@ func (h *Hub) wire(deps Deps) error {
 	h.people = newAdminServer(source, domain, admin.Handler(api), h.log)
 	h.people.RegisterOnShutdown(sync.OnceFunc(func() { close(stopping) }))
 	h.addConsole(callers, source)
+	callers.Protect(h.people, console.HasSession)
 
 	return h.cfg.Access.ShowPublicCertificate(h.people.TLSConfig, h.log)
 }

@@ -20,6 +20,7 @@ const (
 	idleTimeout    = 2 * time.Minute
 	maxAdminStream = 32 // per connection
 	maxHeaderBytes = 16 << 10
+	maxUnreadBytes = 128 << 10 // of a call that waits for its turn
 )
 
 func roleAdmin(p identity.Peer) error {
@@ -43,7 +44,7 @@ func newAdminServer(src identity.Source, trustDomain string, api http.Handler, l
 		WriteTimeout:      requestTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
-		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: maxAdminStream},
+		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: maxAdminStream, MaxReceiveBufferPerStream: maxUnreadBytes},
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelInfo),
 	}
 }

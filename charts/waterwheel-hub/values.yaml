@@ -46,6 +46,15 @@ access:
     # URL of the OpenID Connect provider. Empty: people cannot sign in.
     issuer: ""
     clientId: ""
+    # Secret with the client's secret under client-secret. Empty: the client is a public one.
+    existingSecret: ""
+    commandLine:
+      # A public client for waterwheel login. Default: the client above, unless that has a secret.
+      clientId: ""
+      # Only for providers that give such a client one. The hub tells it to anybody.
+      clientSecret: ""
+    # Read name and groups from the provider's UserInfo too.
+    userInfo: false
     # Entries such as {group: ops, role: admin, hub: true} or {user: ann@example.org, role: viewer, tenant: acme}.
     roles: []
     # Default: email, profile, offline_access.
@@ -55,10 +64,12 @@ access:
     # ConfigMap with the provider's root certificates under ca.crt. Empty: public roots.
     caConfigMap: ""
   rateLimit:
-    # Calls in a second for each caller without a role in the hub. 0: 500.
+    # Calls in a second for all callers of one tenant together. 0: 500.
     tenant: 0
-    # The same for callers with one. 0: 20,000.
+    # The same for each caller with a role in the hub. 0: 20,000.
     hub: 0
+    # Percentage of the time that the hub may work for the calls of one tenant. 0: 25.
+    tenantTime: 0
 
 # Where the webhooks of tenants may go: docs/operations/webhooks.md.
 webhooks:
@@ -108,6 +119,7 @@ database:
 
 # The volume with all data of a hub without a database.
 persistence:
+  # For 5,000 jobs; 4Gi for 10,000, 16Gi for 50,000: docs/operations/hub.md#size.
   size: 2Gi
   # Empty: the cluster's default.
   storageClass: ""
@@ -184,6 +196,7 @@ tracing:
   # More OTEL_* variables; for headers from a Secret: {name: OTEL_EXPORTER_OTLP_HEADERS, valueFrom: {secretKeyRef: …}}.
   env: []
 
+# The limit of 1Gi holds 10,000 jobs, 2Gi holds 50,000. The hub collects garbage so that it stays within it.
 resources:
   requests: {cpu: 100m, memory: 128Mi}
   limits: {memory: 1Gi}

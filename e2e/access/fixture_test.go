@@ -25,7 +25,7 @@ import (
 
 // vendor is a running hub. Its first admin is root.
 type vendor struct {
-	t    *testing.T
+	t    testing.TB
 	cfg  hub.Config
 	addr string
 	dir  string // for the test's files
@@ -53,40 +53,40 @@ func (b *lockedBuffer) String() string {
 	return b.text.String()
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
+func check(tb testing.TB, err error) {
+	tb.Helper()
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 }
 
-func read(t *testing.T, name string) string {
-	t.Helper()
+func read(tb testing.TB, name string) string {
+	tb.Helper()
 	text, err := os.ReadFile(name)
-	check(t, err)
+	check(tb, err)
 
 	return string(text)
 }
 
 // eventually asks until the answer is yes.
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
+func eventually(tb testing.TB, what string, done func() bool) {
+	tb.Helper()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for end := time.Now().Add(2 * time.Minute); !done(); <-tick.C {
 		if time.Now().After(end) {
-			t.Fatalf("still waiting for %s", what)
+			tb.Fatalf("still waiting for %s", what)
 		}
 	}
 }
 
-func newVendor(t *testing.T, change ...func(*hub.Config)) *vendor {
-	t.Helper()
-	v := &vendor{t: t, cfg: hub.DefaultConfig(), dir: t.TempDir()}
+func newVendor(tb testing.TB, change ...func(*hub.Config)) *vendor {
+	tb.Helper()
+	v := &vendor{t: tb, cfg: hub.DefaultConfig(), dir: tb.TempDir()}
 	v.cfg.Dir, v.cfg.TrustDomain = filepath.Join(v.dir, "hub"), "td"
 	v.cfg.Agents.Listen, v.cfg.Admin.Listen, v.cfg.Metrics.Listen = "127.0.0.1:0", "127.0.0.1:0", ""
-	_, files, err := hub.Init(t.Context(), v.cfg, "root", slog.New(slog.DiscardHandler))
-	check(t, err)
+	_, files, err := hub.Init(tb.Context(), v.cfg, "root", slog.New(slog.DiscardHandler))
+	check(tb, err)
 	for _, c := range change {
 		c(&v.cfg)
 	}
@@ -209,7 +209,7 @@ spec: {%s, flinkVersion: "2.3", jar: {uri: "local:///opt/flink/usrlib/job.jar"}}
 
 // caller calls the API as curl does, on one connection.
 type caller struct {
-	t      *testing.T
+	t      testing.TB
 	client *http.Client
 	addr   string
 	bearer string
@@ -289,8 +289,8 @@ func (c caller) stream(method, request string) string {
 }
 
 // codeOf is the code of an answer, of a stream's end, or of the first job in ApplyJobs.
-func codeOf(t *testing.T, answer string) string {
-	t.Helper()
+func codeOf(tb testing.TB, answer string) string {
+	tb.Helper()
 	type coded struct{ Code string }
 	var got struct {
 		coded
@@ -298,7 +298,7 @@ func codeOf(t *testing.T, answer string) string {
 		Answers []struct{ Refusal coded }
 	}
 	if err := json.Unmarshal([]byte(answer), &got); err != nil {
-		t.Fatalf("%q: %v", answer, err)
+		tb.Fatalf("%q: %v", answer, err)
 	}
 	if len(got.Answers) > 0 {
 		got.coded = got.Answers[0].Refusal

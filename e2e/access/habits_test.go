@@ -45,7 +45,18 @@ func TestLabelsChooseJobs(t *testing.T) {
 	v.refused(v.root, "resume job/c job/b --tenant acme", "job/b resuming\nerror: no job \"c\"")
 	v.refused(v.root, "resume -l team=web --tenant acme", "no job of tenant acme matches")
 	v.refused(v.root, "delete jobs -l team=ads --tenant acme", "this would delete 2 jobs")
-	v.prints("delete -f "+v.declare("ads", "a", "c")+" --ignore-not-found", "job/a deleting\n")
+	v.prints("delete -f "+v.declare("ads", "a", "c")+" --ignore-not-found", "job/a deleting\n"+wayBack("a"))
+}
+
+func wayBack(job string) string {
+	return "To bring it back within 30 days: `waterwheel undelete " + job + " --tenant acme`\n"
+}
+
+func TestANameOfTwoTenantsIsPrintedWithThem(t *testing.T) {
+	v := newShop(t)
+	v.must(v.root, "apply -f "+v.declare("ads", "globex-job"))
+	v.prints("get jobs -A -o name", "job/acme-job\njob/acme/globex-job\njob/globex/globex-job\n")
+	v.refused(v.root, "delete job/globex/globex-job --tenant acme", "globex/globex-job")
 }
 
 func TestPruneDeletesOnlyWhatMatchesAndIsNotDeclared(t *testing.T) {
@@ -59,8 +70,9 @@ func TestPruneDeletesOnlyWhatMatchesAndIsNotDeclared(t *testing.T) {
 	v.refused(v.root, prune("a", "b", "c", "d")+" --dry-run", "job/e would be deleted")
 	v.prints("get jobs --tenant acme -l team -o name", "job/a\njob/b\njob/c\njob/d\njob/e\n")
 	v.prints(prune("a", "b", "c")+" -f "+v.declare("web", "d"),
-		"job/d skipped: it does not match -l team=ads\njob/a unchanged\njob/b unchanged\njob/c unchanged\njob/e deleting\n")
-	v.prints(prune("a")+" --yes", "job/a unchanged\njob/b deleting\njob/c deleting\njob/d deleting\n")
+		"job/d skipped: it does not match -l team=ads\njob/a unchanged\njob/b unchanged\njob/c unchanged\njob/e deleting\n"+wayBack("e"))
+	v.prints(prune("a")+" --yes", "job/a unchanged\njob/b deleting\njob/c deleting\njob/d deleting\n"+
+		"To bring one back within 30 days: `waterwheel undelete NAME`. `waterwheel get jobs --deleted` names their savepoints.\n")
 	if out := v.must(v.root, "get job acme-job --tenant acme"); strings.Contains(out, "Deleting") {
 		t.Errorf("a job without the label: %s", out)
 	}

@@ -76,7 +76,8 @@ func (r rule) expects(t *testing.T, s subject, tenant string) string {
 		"tenant; without one, hub": inTenant,
 		"tenant; without one, any": inTenant || tenant == "",
 		"hub":                      inHub,
-		"hub, not with a token":    inHub && s.kind != "token",
+		"hub; or admin of the cluster's only tenant": inHub || s.role == "admin",
+		"hub, not with a token":                      inHub && s.kind != "token",
 	}[r.in]
 	if !known || !slices.Contains(roles, r.role) {
 		t.Fatalf("the manual has the rule %v, which this test does not know", r)
@@ -89,8 +90,8 @@ func (r rule) expects(t *testing.T, s subject, tenant string) string {
 }
 
 // request names a tenant and its job in whichever fields the method has for them. All else that it names does not exist.
-func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string) string {
-	t.Helper()
+func request(tb testing.TB, m protoreflect.MethodDescriptor, tenant, name string) string {
+	tb.Helper()
 	job := map[string]any{
 		"metadata": map[string]any{"tenant": tenant, "name": name},
 		"spec":     map[string]any{"cluster": tenant + "-1", "flinkVersion": "2.3", "jar": map[string]any{"uri": "local:///opt/flink/usrlib/job.jar"}},
@@ -100,7 +101,7 @@ func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string)
 		switch f := fields.Get(i); {
 		case f.Name() == "tenant", f.Name() == "name" && strings.HasPrefix(string(m.Name()), "SetTenant"):
 			req[f.JSONName()] = tenant
-		case f.Name() == "name" && slices.Contains([]protoreflect.Name{"JobService", "JobActionService", "StateChangeService", "HistoryService", "PreviewService", "ManifestService", "InspectService"}, m.Parent().Name()):
+		case f.Name() == "name" && slices.Contains([]protoreflect.Name{"JobService", "JobActionService", "StateChangeService", "HistoryService", "PreviewService", "ManifestService", "InspectService", "DeletedJobService"}, m.Parent().Name()):
 			req["name"] = name
 		case f.Name() == "job" && f.Message() != nil:
 			req["job"] = job
@@ -110,14 +111,14 @@ func request(t *testing.T, m protoreflect.MethodDescriptor, tenant, name string)
 			job["metadata"] = map[string]any{"tenant": cmp.Or(tenant, "acme"), "name": name}
 			job["apiVersion"], job["kind"] = "waterwheel.dev/v1", "Job"
 			text, err := json.Marshal(job)
-			check(t, err)
+			check(tb, err)
 			req["manifest"] = map[string]any{"yaml": string(text)}
 		case f.Name() == "grant":
 			req["grant"] = map[string]any{"tenant": tenant, "hub": tenant == "", "role": "admin"}
 		}
 	}
 	text, err := json.Marshal(req)
-	check(t, err)
+	check(tb, err)
 
 	return string(text)
 }

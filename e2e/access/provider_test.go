@@ -107,11 +107,11 @@ func (p *provider) trusted(c *hub.Config) {
 
 // browser keeps cookies and follows redirects.
 type browser struct {
-	t      *testing.T
+	t      testing.TB
 	client *http.Client
 }
 
-func newBrowser(t *testing.T) browser {
+func newBrowser(t testing.TB) browser {
 	t.Helper()
 	jar, err := cookiejar.New(nil)
 	check(t, err)

@@ -1,10 +1,12 @@
 package access
 
 import (
+	"fmt"
 	"io"
 	"net/http/httptrace"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -166,13 +168,17 @@ func TestThereIsAlwaysAWayIn(t *testing.T) {
 	v.says(v.contextOf(files), "whoami", "admin of the hub")
 }
 
-func TestACallerOverItsRateIsRefusedAndOthersAreNot(t *testing.T) {
+func TestATenantOverItsRateIsRefusedAndOthersAreNot(t *testing.T) {
 	v := newVendor(t, func(c *hub.Config) { c.Access.RateLimit.Tenant = 1 })
-	greedy := v.caller(v.secretOf(v.token(v.root, "greedy", "--role viewer")), "")
+	v.customer("acme")
 	modest := v.token(v.root, "modest", "--role viewer")
+	var tokens []caller
+	for i := range 10 {
+		tokens = append(tokens, v.callerOf("acme", fmt.Sprint("greedy", i), "viewer"))
+	}
 	var refused atomic.Int32
 	var all sync.WaitGroup
-	for range 200 {
+	for _, greedy := range slices.Repeat(tokens, 2) { // within the burst of each token alone
 		all.Go(func() {
 			if got, _ := greedy.post(t.Context(), whoAmI, "application/json", strings.NewReader("{}")); strings.Contains(string(got), "resource_exhausted") {
 				refused.Add(1)
@@ -181,7 +187,7 @@ func TestACallerOverItsRateIsRefusedAndOthersAreNot(t *testing.T) {
 	}
 	all.Wait()
 	if refused.Load() == 0 {
-		t.Error("none of 200 calls was refused")
+		t.Error("none of 20 calls was refused")
 	}
 	v.must(modest, "whoami")
 	if got := v.caller("", filepath.Dir(v.caFile())).call(whoAmI, "{}"); codeOf(t, got) != "ok" {

@@ -20,19 +20,21 @@ const withProvider = "access.oidc.issuer=https://id.example.org:8443/realms/a,ac
 func TestAccessValuesReachTheHub(t *testing.T) {
 	objects := chart{"hub", "minimal"}.render(t, "--set", withProvider+"access.oidc.caConfigMap=roots,access.tlsSecret=public,"+
 		"access.oidc.roles[0].group=ops,access.oidc.roles[0].role=admin,access.oidc.roles[0].hub=true,"+
-		"access.ingress.host=api.example.org,access.rateLimit.hub=1000000")
+		"access.oidc.existingSecret=client,access.oidc.commandLine.clientId=cli,access.oidc.userInfo=true,"+
+		"access.ingress.host=api.example.org,access.rateLimit.hub=1000000,access.rateLimit.tenantTime=50")
 	file := filepath.Join(t.TempDir(), "hub.yaml")
 	if err := os.WriteFile(file, []byte(one[*corev1.ConfigMap](t, objects).Data["hub.yaml"]), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	cfg, err := hub.LoadConfig(file)
 	a := cfg.Access
-	if err != nil || a.PublicAddress != "api.example.org:443" || a.RateLimit != (auth.RateLimit{Hub: 1_000_000}) ||
+	if err != nil || a.PublicAddress != "api.example.org:443" || a.RateLimit != (auth.RateLimit{Hub: 1_000_000, TenantTime: 50}) ||
+		a.OIDC.CommandLine.ClientID != "cli" || !a.OIDC.UserInfo ||
 		!slices.Equal(a.OIDC.Roles, []auth.Binding{{Group: "ops", Role: "admin", Hub: true}}) {
 		t.Fatalf("%+v, %v", a, err)
 	}
 	pod := one[*appsv1.StatefulSet](t, objects).Spec.Template.Spec
-	for path, source := range map[string]string{a.CertFile: "public", a.KeyFile: "public", a.OIDC.CAFile: "roots"} {
+	for path, source := range map[string]string{a.CertFile: "public", a.KeyFile: "public", a.OIDC.CAFile: "roots", a.OIDC.ClientSecretFile: "client"} {
 		if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 			return (v.Secret != nil && v.Secret.SecretName == source || v.ConfigMap != nil && v.ConfigMap.Name == source) &&
 				slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: filepath.Dir(path), ReadOnly: true})

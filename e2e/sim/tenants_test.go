@@ -386,7 +386,7 @@ func TestTheAuditLogNamesWhoAskedForAMove(t *testing.T) {
 		f.rest()
 
 		f.shows("audit clicks --tenant acme --limit 0", "job.apply", "job.failover", "job.gone", "!tenant.create")
-		f.shows("audit --tenant acme --limit 0", "tenant.create", "!acme2", "!orders", "!cluster.")
+		f.shows("audit --tenant acme --limit 0", "tenant.create", "cluster.drain", "!acme2", "!orders")
 		f.shows("audit --all-tenants --by test --limit 0", "acme2/orders", "cluster.drain", "tenants [acme]", "!job.gone")
 		f.shows("audit --all-tenants --since 5m", "job.delete", "!job.failover")
 		f.shows("audit --all-tenants --until 5m --limit 0", "!job.delete", "job.failover")

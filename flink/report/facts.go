@@ -29,6 +29,8 @@ type Job struct {
 	CreatedAt           time.Time
 	Suspended, Deleting bool
 	HasOtherVersion     bool // one that ran differs from the spec
+	// LeftState is the last snapshot of a deleted job of its name, which this job did not start from; empty: none.
+	LeftState string
 }
 
 // Freshness is how much the last report of a cluster is worth.
@@ -48,6 +50,8 @@ type Cluster struct {
 	Invited   bool      // its agent has not joined yet
 	Lost      bool      // it is stale, and the hub has run long enough for its agent to connect
 	LastSeen  time.Time // zero: not since the hub started
+	// HasOneOwner: it belongs to the job's tenant alone.
+	HasOneOwner bool
 	// Refusal is why the hub does not let its agent in, for an admin of the hub; empty: it does.
 	Refusal  string
 	Remedies []flink.Remedy // for Refusal
@@ -114,11 +118,11 @@ type Lag struct {
 }
 
 // Rights are the roles of the caller, as far as remedies need them.
-type Rights struct{ Operator, HubViewer, HubOperator, HubAdmin bool }
+type Rights struct{ Operator, Admin, HubViewer, HubOperator, HubAdmin bool }
 
 // AllRights are those of an admin of the hub.
 func AllRights() Rights {
-	return Rights{Operator: true, HubViewer: true, HubOperator: true, HubAdmin: true}
+	return Rights{Operator: true, Admin: true, HubViewer: true, HubOperator: true, HubAdmin: true}
 }
 
 // isChangeable reports whether the hub accepts an edit or a rollback now, and that can help.

@@ -37,15 +37,24 @@ const (
 	HubViewer
 	HubOperator
 	HubAdmin
+	clusterOperator // of the hub, or an admin of the only tenant of the job's cluster
 )
 
 // String is the role in a sentence.
 func (r Role) String() string {
-	return [...]string{"an operator of the tenant", "a viewer of the hub", "an operator of the hub", "an admin of the hub"}[r]
+	return [...]string{"an operator of the tenant", "a viewer of the hub", "an operator of the hub", "an admin of the hub", "an admin of the tenant"}[r]
 }
 
 func (c Rights) holds(r Role) bool {
-	return [...]bool{c.Operator, c.HubViewer, c.HubOperator, c.HubAdmin}[r]
+	return [...]bool{c.Operator, c.HubViewer, c.HubOperator, c.HubAdmin, c.HubOperator || c.Admin}[r]
+}
+
+// whoMay is the role that a remedy needs for this job. Operators of the hub act on clusters, and so does a cluster's only owner.
+func (f *Facts) whoMay(form Form) Role {
+	if form.Needs == HubOperator && f.Cluster.HasOneOwner {
+		return clusterOperator
+	}
+	return form.Needs
 }
 
 const repeatsOutput = "The job processes everything after that snapshot again."
@@ -56,6 +65,10 @@ var forms = map[flink.RemedyKind]Form{
 	flink.RemedyRestartUnsaved: {Title: "Restart without a savepoint", Command: "restart JOB --no-savepoint", Action: "restart", Confirm: true},
 	flink.RemedyRestartFromSnapshot: {
 		Title: "Restart from the earlier snapshot", Command: "restart JOB --from TARGET", Action: "restart", Confirm: true, Warning: repeatsOutput,
+	},
+	flink.RemedyRestartFromDeleted: {
+		Title: "Continue from the state of the deleted job", Command: "restart JOB --from TARGET", Action: "restart", Confirm: true,
+		Warning: repeatsOutput,
 	},
 	flink.RemedyRestartFromPath: {Title: "Restart from a snapshot", Command: "restart JOB --from PATH", Action: "restart", Input: "from", Confirm: true},
 	flink.RemedyRestartEmpty:    {Title: "Restart without state", Command: "restart JOB --empty", Action: "restart", Confirm: true},
@@ -106,6 +119,7 @@ func advise(f *Facts, remedies []flink.Remedy) (all []Advice, referral string) {
 	var referred []Role
 	for i, r := range remedies {
 		form := forms[r.Kind]
+		form.Needs = f.whoMay(form)
 		switch {
 		case slices.Contains(remedies[:i], r), len(all) == maxRemedies:
 		case f.Caller.holds(form.Needs):

@@ -42,6 +42,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	failoverIsRefused,
 	jobLags,
 	jobIsSuspended,
+	deletedJobLeftState,
 }
 
 // finding is what one rule adds to a report.
@@ -315,4 +316,15 @@ func jobLags(f *Facts, _ *flink.Explanation) (finding, bool) {
 
 func jobIsSuspended(f *Facts, _ *flink.Explanation) (finding, bool) {
 	return finding{remedies: flink.Remedies(flink.RemedyResume)}, f.Job.Suspended && f.isChangeable()
+}
+
+// leftStateIsNewsFor is how long the headline tells of it. The remedy stays for as long as the hub knows the deleted job.
+const leftStateIsNewsFor = 24 * time.Hour
+
+func deletedJobLeftState(f *Facts, _ *flink.Explanation) (finding, bool) {
+	found := finding{remedies: f.allowed([]flink.Remedy{{Kind: flink.RemedyRestartFromDeleted, Target: f.Job.LeftState}})}
+	if f.Now.Sub(f.Job.CreatedAt) < leftStateIsNewsFor {
+		found.says = "This is a new job: it does not have the state that a deleted job of its name has left"
+	}
+	return found, f.Job.LeftState != "" && !f.Job.Deleting
 }

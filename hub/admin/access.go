@@ -31,12 +31,23 @@ type rule struct {
 	role   access.Role          // that a caller of the admin API needs; empty: none
 	scope  func(req any) string // where it needs the role: a tenant or access.Hub; empty: anywhere, and the handler filters
 	people bool                 // tokens are refused: the call would outlast them, or lock people out
+	owners bool                 // also for an admin of the only tenant of the cluster that it names
+	waits  bool                 // it waits for an agent or a receiver, which is no work of the hub
 }
 
 func in(scope func(any) string, role access.Role) rule {
 	return rule{caller: Admin, role: role, scope: scope}
 }
 func hub(role access.Role) rule { return rule{caller: Admin, role: role} }
+
+// hubOrOwner is an operator of the hub, or the tenant that has a cluster to itself.
+func hubOrOwner() rule { return rule{caller: Admin, role: access.Operator, owners: true} }
+
+func waiting(r rule) rule {
+	r.waits = true
+
+	return r
+}
 
 // hubPerson is an admin of the hub with a certificate or a login.
 func hubPerson() rule { return rule{caller: Admin, role: access.Admin, people: true} }
@@ -71,8 +82,8 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.RecoveryService/SkipCluster":  hub(access.Admin),
 
 	"/waterwheel.admin.v1.InspectService/StreamLogs":  in(tenantField, access.Operator),
-	"/waterwheel.admin.v1.InspectService/OpenFlinkUI": in(tenantField, access.Operator),
-	"/waterwheel.admin.v1.InspectService/ReadFlink":   in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.InspectService/OpenFlinkUI": waiting(in(tenantField, access.Operator)),
+	"/waterwheel.admin.v1.InspectService/ReadFlink":   waiting(in(tenantField, access.Operator)),
 
 	"/waterwheel.admin.v1.TenantService/CreateTenant":   hub(access.Admin),
 	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),
@@ -82,16 +93,25 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.TenancyService/SetTenantQuota":    hub(access.Admin),
 	"/waterwheel.admin.v1.AuditService/ListAuditRecords":    in(tenantOrHub, access.Admin),
 
+	"/waterwheel.admin.v1.TenantRemovalService/DeleteTenant": hub(access.Admin),
+
+	"/waterwheel.admin.v1.RoleService/GrantRole":  in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.RoleService/ListRoles":  in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.RoleService/RevokeRole": in(tenantField, access.Admin),
+
+	"/waterwheel.admin.v1.DeletedJobService/ListDeletedJobs": in(tenantField, access.Viewer),
+	"/waterwheel.admin.v1.DeletedJobService/UndeleteJob":     in(tenantField, access.Operator), // and the rule of ApplyJob
+
 	"/waterwheel.admin.v1.WebhookService/CreateWebhook": in(tenantField, access.Admin),
 	"/waterwheel.admin.v1.WebhookService/ListWebhooks":  in(tenantField, access.Admin),
 	"/waterwheel.admin.v1.WebhookService/DeleteWebhook": in(tenantField, access.Admin),
-	"/waterwheel.admin.v1.WebhookService/TestWebhook":   in(tenantField, access.Admin),
+	"/waterwheel.admin.v1.WebhookService/TestWebhook":   waiting(in(tenantField, access.Admin)),
 
 	"/waterwheel.admin.v1.ClusterService/ListClusters":      in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.ClusterService/GetCluster":        in(anyTenant, access.Viewer),
-	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     hub(access.Operator),
-	"/waterwheel.admin.v1.ClusterService/DrainCluster":      hub(access.Operator),
-	"/waterwheel.admin.v1.ClusterService/FailOverCluster":   hub(access.Operator),
+	"/waterwheel.admin.v1.ClusterService/UpdateCluster":     hubOrOwner(),
+	"/waterwheel.admin.v1.ClusterService/DrainCluster":      hubOrOwner(),
+	"/waterwheel.admin.v1.ClusterService/FailOverCluster":   hubOrOwner(),
 	"/waterwheel.admin.v1.ClusterService/RebalanceClusters": hub(access.Operator),
 	"/waterwheel.admin.v1.ClusterService/InviteCluster":     hub(access.Admin),
 	"/waterwheel.admin.v1.ClusterService/RemoveCluster":     hub(access.Admin),
@@ -176,6 +196,9 @@ func mayCall(method string, p access.Principal) error {
 	switch r := rules[method]; {
 	case r.caller != Admin:
 		return fmt.Errorf("%w: %s is not an allowed method", ErrDenied, method)
+	case r.owners && p.HoldsAnywhere(access.Admin):
+	case r.owners && !p.Holds(r.role, access.Hub):
+		return denied(method, p, "operator of the hub, or admin of the cluster's only tenant")
 	case r.scope == nil && !p.Holds(r.role, access.Hub):
 		return denied(method, p, access.Grant{Role: r.role, Scope: access.Hub}.String())
 	case r.role != "" && !p.HoldsAnywhere(r.role):

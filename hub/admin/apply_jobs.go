@@ -3,10 +3,10 @@ package admin
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connectproto"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -17,15 +17,21 @@ import (
 // MaxJobs bounds the jobs of one ApplyJobs.
 const MaxJobs = 500
 
+// tenantJobsAtOnce bounds the writes of a tenant's call that the write of another tenant can wait behind.
+const tenantJobsAtOnce = 16
+
 // ApplyJobs implements JobService. The jobs are applied side by side, so that the store saves them together.
 func (s *service) ApplyJobs(ctx context.Context, req *adminv1.ApplyJobsRequest) (*adminv1.ApplyJobsResponse, error) {
 	if faults := checkTogether(req.GetJobs()); len(faults) > 0 {
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
 	answers := make([]*adminv1.ApplyJobsAnswer, len(req.GetJobs()))
-	var all sync.WaitGroup
+	var all errgroup.Group
+	if !ofHub(callerIn(ctx)) {
+		all.SetLimit(tenantJobsAtOnce)
+	}
 	for i, job := range req.GetJobs() {
-		all.Go(func() {
+		all.Go(func() error {
 			applied, err := s.applyIfPermitted(ctx, adminv1.ApplyJobRequest_builder{Job: job}.Build())
 			answer := adminv1.ApplyJobsAnswer_builder{Applied: applied}
 			if err != nil {
@@ -34,9 +40,11 @@ func (s *service) ApplyJobs(ctx context.Context, req *adminv1.ApplyJobsRequest) 
 				answer.Refusal = refusalToProto(wire)
 			}
 			answers[i] = answer.Build()
+
+			return nil
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // each answer has its own error
 
 	return adminv1.ApplyJobsResponse_builder{Answers: answers}.Build(), nil
 }

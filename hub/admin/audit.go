@@ -10,17 +10,22 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
 // ListAuditRecords implements AuditService.
-func (s *service) ListAuditRecords(_ context.Context, req *adminv1.ListAuditRecordsRequest) (*adminv1.ListAuditRecordsResponse, error) {
+func (s *service) ListAuditRecords(ctx context.Context, req *adminv1.ListAuditRecordsRequest) (*adminv1.ListAuditRecordsResponse, error) {
 	view := s.cfg.Store.View()
 	filter := store.AuditFilter{Tenant: req.GetTenant(), Job: req.GetJob(), Who: req.GetWho(), Since: moment(req.GetSince()), Until: moment(req.GetUntil())}
 	if filter.Tenant != "" {
 		if _, err := tenantOf(&view, filter.Tenant); err != nil {
 			return nil, err
 		}
+	}
+	isOfTenant := !callerIn(ctx).Holds(access.Admin, access.Hub)
+	if tenant, _ := view.Tenant(filter.Tenant); isOfTenant {
+		filter.From = tenant.Since
 	}
 	before, faults := checkAuditRequest(req, filter)
 	if len(faults) > 0 {
@@ -32,7 +37,12 @@ func (s *service) ListAuditRecords(_ context.Context, req *adminv1.ListAuditReco
 	}
 	var resp adminv1.ListAuditRecordsResponse_builder
 	for _, r := range records {
-		resp.Items = append(resp.Items, showAudit(&view, r))
+		if filter.Tenant != "" { // whoever asks, so that it can be passed on to the tenant
+			r = auditSeenByTenant(filter.Tenant, r)
+		}
+		shown := showAudit(&view, r)
+		shown.SetTenant(cmp.Or(shown.GetTenant(), filter.Tenant)) // that of a cluster's record
+		resp.Items = append(resp.Items, shown)
 	}
 	if next > 0 {
 		resp.NextPageToken = pageToken(fmt.Sprint(next))
@@ -66,6 +76,10 @@ func showAudit(view *store.View, r store.AuditRecord) *adminv1.AuditRecord {
 	tenant, job := r.Subject()
 	if c, ok := view.Cluster(strings.TrimPrefix(r.Object, "cluster/")); ok && tenant == "" {
 		r.Object = c.Name
+	}
+	if uid, isAgent := strings.CutPrefix(r.Who, "cluster/"); isAgent {
+		c, _ := view.Cluster(uid)
+		r.Who = "cluster/" + cmp.Or(c.Name, uid)
 	}
 
 	return adminv1.AuditRecord_builder{

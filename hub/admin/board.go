@@ -31,8 +31,7 @@ type boards struct {
 	mu       sync.Mutex // guards what follows
 	last     instant
 	byTenant map[string]*board
-	watches  map[string]int // that are open, by caller
-	watching int
+	watches  map[string]int // that are open, by caller and by account
 }
 
 func newBoards() *boards {

@@ -24,7 +24,7 @@ func clusterEvents(caller access.Principal, view *store.View, c store.Cluster, n
 	add("Invited", c.CreatedAt, "")
 	add("Joined", c.JoinedAt, "")
 	for _, e := range c.Events {
-		add(string(e.Kind), e.At, e.By)
+		add(string(e.Kind), e.At, actorSeenBy(caller, c, e.By, e.At))
 	}
 	if c.State == store.ClusterJoined && !now.GetConnected() && c.SilentSince.IsZero() { // a short silence is not saved
 		add(string(store.ClusterWasLost), moment(now.GetLastSeen()), "")

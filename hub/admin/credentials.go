@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -23,14 +24,21 @@ type Credentials interface {
 // GetLogin implements AccessService.
 func (s *service) GetLogin(context.Context, *adminv1.GetLoginRequest) (*adminv1.GetLoginResponse, error) {
 	issuer, client, scopes := s.cfg.Credentials.Login()
+	resp := adminv1.GetLoginResponse_builder{Issuer: issuer, ClientId: client, Scopes: scopes}
+	if s.cfg.Access != nil {
+		resp.ClientSecret, resp.UserInfo = s.cfg.Access.LoginOptions()
+	}
 
-	return adminv1.GetLoginResponse_builder{Issuer: issuer, ClientId: client, Scopes: scopes}.Build(), nil
+	return resp.Build(), nil
 }
 
 // WhoAmI implements AccessService.
 func (s *service) WhoAmI(ctx context.Context, _ *adminv1.WhoAmIRequest) (*adminv1.WhoAmIResponse, error) {
 	p := callerIn(ctx)
-	resp := adminv1.WhoAmIResponse_builder{Name: p.Name, ExpiresAt: stamp(p.ExpiresAt), Groups: p.Groups}
+	resp := adminv1.WhoAmIResponse_builder{Name: p.Name, ExpiresAt: stamp(p.ExpiresAt), Groups: p.Groups, Notes: auth.RoleNotes(p)}
+	if s.cfg.Access != nil {
+		resp.UsualTenant = new(s.cfg.Access.UsualTenant(p))
+	}
 	for _, g := range p.Grants {
 		resp.Grants = append(resp.Grants, showGrant(g))
 	}

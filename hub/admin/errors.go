@@ -92,6 +92,10 @@ func (s *service) wireError(err error) *connect.Error {
 }
 
 func invalid(r Refusal) *connect.Error {
+	if n := len(r.Faults) - maxFaults; n > 0 {
+		r.Faults = r.Faults[:maxFaults]
+		r.Text = fmt.Sprintf("%s; and %d more faults", summary(r.Faults), n)
+	}
 	e := connect.NewError(connect.CodeInvalidArgument, r.Text)
 	if len(r.Faults) == 0 {
 		return e

@@ -33,6 +33,11 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	known := &jobFacts{term: a.Term}
 	known.Now, known.Caller = time.Now(), caller
 	known.Job, known.Cluster = factsOfJob(job), s.factsOfCluster(c, known.Now)
+	known.Cluster.HasOneOwner = c.OnlyOwner() == job.Tenant
+	if job.Predecessor != "" {
+		left, _ := view.DeletedJob(job.Predecessor)
+		known.Job.LeftState = left.Snapshot
+	}
 	known.Move, known.Restore = s.factsOfMove(view, job, c, known.Now), s.factsOfRestore(view, job)
 	if row, said := s.cfg.Store.Status(job.UID); said && row.Term >= a.Term { // the last holder's word is not this one's
 		known.row = row
@@ -56,7 +61,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 
 func rightsOf(p access.Principal, tenant string) report.Rights {
 	return report.Rights{
-		Operator: p.Holds(access.Operator, tenant), HubViewer: p.Holds(access.Viewer, access.Hub),
+		Operator: p.Holds(access.Operator, tenant), Admin: p.Holds(access.Admin, tenant), HubViewer: p.Holds(access.Viewer, access.Hub),
 		HubOperator: p.Holds(access.Operator, access.Hub), HubAdmin: p.Holds(access.Admin, access.Hub),
 	}
 }

@@ -38,7 +38,7 @@ func (s *service) UpdateCluster(ctx context.Context, req *adminv1.UpdateClusterR
 	}
 	view := s.cfg.Store.View()
 
-	return adminv1.UpdateClusterResponse_builder{Cluster: s.showCluster(&view, c)}.Build(), nil
+	return adminv1.UpdateClusterResponse_builder{Cluster: s.showClusterTo(callerIn(ctx), &view, c)}.Build(), nil
 }
 
 // DrainCluster implements ClusterService.
@@ -64,7 +64,7 @@ func (s *service) DrainCluster(ctx context.Context, req *adminv1.DrainClusterReq
 	view := s.cfg.Store.View()
 	c, _ := view.ClusterByName(name)
 
-	return adminv1.DrainClusterResponse_builder{Plan: showPlan(plan), Cluster: s.showCluster(&view, c)}.Build(), nil
+	return adminv1.DrainClusterResponse_builder{Plan: showPlan(planSeenBy(callerIn(ctx), plan)), Cluster: s.showClusterTo(callerIn(ctx), &view, c)}.Build(), nil
 }
 
 // FailOverCluster implements ClusterService.
@@ -87,7 +87,7 @@ func (s *service) FailOverCluster(ctx context.Context, req *adminv1.FailOverClus
 		return nil, s.ofCluster(err, req.GetName())
 	}
 
-	return adminv1.FailOverClusterResponse_builder{Plan: showPlan(plan)}.Build(), nil
+	return adminv1.FailOverClusterResponse_builder{Plan: showPlan(planSeenBy(callerIn(ctx), plan))}.Build(), nil
 }
 
 // RebalanceClusters implements ClusterService.

@@ -9,8 +9,10 @@ import (
 
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/internal/access"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
 // Callers verifies credentials: see auth.Service.
@@ -97,8 +99,20 @@ func (s *service) serve(ctx context.Context, next connect.ServerFunc, spec conne
 	if rules[spec.Procedure].caller == Nobody {
 		return next(ctx, spec, stream)
 	}
-	guarded := &guardedStream{ServerStream: stream, service: s, spec: spec, caller: caller}
+	account, done, err := s.accounts.open(caller)
+	if err != nil {
+		return err
+	}
+	defer done()
+	ctx = context.WithValue(ctx, accountKey{}, account)
+	guarded := &guardedStream{ServerStream: stream, service: s, spec: spec, caller: caller, account: account, turn: &turn{}}
+	guarded.takeTurn = func() (*turn, error) { return account.takeTurnSoon(ctx) }
 	if spec.StreamType == connect.StreamTypeUnary {
+		if guarded.turn, err = guarded.takeTurn(); err != nil {
+			return err
+		}
+		defer guarded.turn.end()
+
 		return next(ctx, spec, guarded)
 	}
 	ctx, end := context.WithCancelCause(ctx)
@@ -111,7 +125,7 @@ func (s *service) serve(ctx context.Context, next connect.ServerFunc, spec conne
 
 		return err
 	})()
-	err := next(ctx, spec, guarded)
+	err = next(ctx, spec, guarded)
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -125,11 +139,15 @@ type guardedStream struct {
 	service *service
 	spec    connect.Spec
 	caller  access.Principal
+
+	account  *account
+	takeTurn func() (*turn, error)
+	turn     *turn // of a call with one answer
 }
 
 // Receive implements connect.ServerStream.
 func (g *guardedStream) Receive(req any) error {
-	if err := g.ServerStream.Receive(req); err != nil {
+	if err := g.receiveInTurn(req); err != nil {
 		return err
 	}
 	if err := g.service.cfg.Callers.Check(g.caller); err != nil { // a client can hold its request back
@@ -139,12 +157,46 @@ func (g *guardedStream) Receive(req any) error {
 	return g.service.permit(g.spec.Procedure, g.caller, req)
 }
 
+// receiveInTurn decodes a request in a turn, because that can take a hundred times its size. A call that waits for others, and a
+// stream, have no turn after that.
+func (g *guardedStream) receiveInTurn(req any) error {
+	if g.spec.StreamType == connect.StreamTypeUnary {
+		if rules[g.spec.Procedure].waits {
+			defer g.turn.end()
+		}
+
+		return explainSize(g.ServerStream.Receive(req))
+	}
+	if g.spec.StreamType == connect.StreamTypeServer { // reflection may wait long for its next request
+		t, err := g.takeTurn()
+		if err != nil {
+			return err
+		}
+		defer t.end()
+
+		return cmp.Or(explainSize(g.ServerStream.Receive(req)), checkStreamRequest(req))
+	}
+	if err := cmp.Or(g.ServerStream.Receive(req), checkStreamRequest(req)); err != nil {
+		return err
+	}
+	t, err := g.takeTurn()
+	if err == nil {
+		t.end()
+	}
+
+	return err
+}
+
 // Send implements connect.ServerStream. A single answer is always sent: its call may have revoked the caller itself.
 func (g *guardedStream) Send(msg any) error {
 	if g.spec.StreamType != connect.StreamTypeUnary {
 		if err := g.service.cfg.Callers.Check(g.caller); err != nil {
 			return err
 		}
+	}
+	if m, ok := msg.(proto.Message); ok && g.account != nil {
+		g.turn.stopClock()
+		g.account.charge(proto.Size(m))
 	}
 
 	return g.ServerStream.Send(msg)
@@ -153,16 +205,27 @@ func (g *guardedStream) Send(msg any) error {
 // permit checks a request against the table, and against the clusters and paths that its caller may use.
 func (s *service) permit(method string, caller access.Principal, req any) error {
 	scope, err := mayRequest(method, caller, req)
+	if err == nil {
+		err = checkItems(req)
+	}
 	if err != nil || caller.Holds(access.Admin, access.Hub) {
 		return err
 	}
 	view := s.cfg.Store.View()
+	if rules[method].owners && !caller.Holds(access.Operator, access.Hub) {
+		return confineToOwnCluster(&view, caller, req.(clusterRequest))
+	}
 	if _, ok := view.Tenant(scope); !ok && scope != "" && !ofHub(caller) {
 		return notFound("tenant", scope, nil) // the handlers would suggest another tenant's name
 	}
 
 	if err := confine(&view, caller, scope, req); err != nil || ofHub(caller) {
 		return err
+	}
+	if apply, ok := req.(*adminv1.ApplyJobRequest); ok {
+		if err := checkRoom(&view, scope, apply.GetJob()); err != nil {
+			return err
+		}
 	}
 
 	return s.confinePaths(&view, scope, req)

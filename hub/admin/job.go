@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -42,6 +43,9 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	if s.cfg.Notes != nil {
 		resp.Notes = s.cfg.Notes(job, want.Spec)
 	}
+	if left, ok := s.cfg.Store.View().DeletedJob(job.Predecessor); ok && result == "created" {
+		resp.Notes = append(resp.Notes, leftStateNotes(left, true)...)
+	}
 	if result != "unchanged" {
 		resp.Notes = append(resp.Notes, flink.Notes(want.Spec)...)
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
@@ -68,6 +72,10 @@ func (s *service) PreviewJob(ctx context.Context, req *adminv1.PreviewJobRequest
 	p, err := s.cfg.Preview(ctx, whoIs(ctx), want, expect)
 	if err != nil {
 		return nil, err
+	}
+	if p.Result == "created" {
+		left := jobs.PredecessorOf(s.cfg.Store.View().DeletedJobs(orDefault(want.Tenant), want.Name), want.Spec)
+		p.Effects = append(p.Effects, leftStateNotes(left, false)...)
 	}
 
 	return showPreview(p), nil

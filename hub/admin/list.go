@@ -3,7 +3,9 @@ package admin
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -35,14 +38,33 @@ func (s *service) ListJobs(ctx context.Context, req *adminv1.ListJobsRequest) (*
 	if req.GetPageSize() < 0 {
 		return nil, Refusal{Kind: Invalid, Text: "page_size must not be negative"}
 	}
-	one := s.once()
-	sheets, at := one.sheets(q, false)
-	picked, counts := q.pick(sheets)
-	page, last := by.page(picked, after, min(cmp.Or(int(req.GetPageSize()), defaultPage), maxPage))
+	one, account, asked := s.once(), callerIn(ctx).Account(), askedFor(callerIn(ctx), req)
+	var l *listing
+	if after != nil {
+		l = s.listings.take(account, after.Listing, asked)
+	}
+	if l == nil {
+		sheets, at := one.sheets(q, false)
+		l = &listing{asked: asked, at: at}
+		l.entries, l.counts = q.pick(sheets)
+		by.sort(l.entries)
+	}
+	page, last := by.page(l.entries, after, min(cmp.Or(int(req.GetPageSize()), defaultPage), maxPage))
+	if last != nil {
+		last.Listing = s.listings.keep(account, *l)
+	}
 
 	return adminv1.ListJobsResponse_builder{
-		Items: one.showAll(ctx, page, req.GetLight()), NextPageToken: last.token(), Counts: counts, WatchToken: s.boards.token(at),
+		Items: one.showAll(ctx, page, req.GetLight()), NextPageToken: last.token(), Counts: l.counts, WatchToken: s.boards.token(l.at),
 	}.Build(), nil
+}
+
+// askedFor is the same for all pages of one list.
+func askedFor(caller access.Principal, req *adminv1.ListJobsRequest) string {
+	filter, _ := proto.MarshalOptions{Deterministic: true}.Marshal(req.GetFilter()) // it was just decoded
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{caller.Name, caller.Roles(), req.GetTenant(), req.GetCluster(), req.GetOrderBy(), string(filter)}))
+
+	return string(sum[:])
 }
 
 // showAll gives entries in a view. The full one lacks jobs that were deleted since.
@@ -93,6 +115,7 @@ type position struct {
 	Text         string     `json:",omitzero"`
 	Numbers      [2]float64 `json:",omitzero"`
 	Tenant, Name string
+	Listing      string `json:",omitzero"` // id of the one that the page was taken from
 }
 
 // order is a value of order_by.
@@ -155,32 +178,49 @@ func (o order) compare(a, b *position) int {
 	return n
 }
 
-// page is the first entries after a position; nil: from the start. last is nil if no more follow.
-func (o order) page(entries []*entry, after *position, size int) (page []*entry, last *position) {
+func (o order) positionOf(e *entry) position {
+	at := position{Order: o.text, Tenant: e.job.GetMetadata().GetTenant(), Name: e.name()}
+	if o.key != nil {
+		o.key(e.job, &at)
+	}
+
+	return at
+}
+
+// sort takes entries that are by tenant and name.
+func (o order) sort(entries []*entry) {
+	if o.text == "" && o.key == nil {
+		return
+	}
 	type ranked struct {
 		*entry
 		at *position
 	}
-	positions, rest := make([]position, len(entries)), make([]ranked, 0, len(entries))
+	positions, all := make([]position, len(entries)), make([]ranked, len(entries))
 	for i, e := range entries {
-		at := &positions[i]
-		at.Order, at.Tenant, at.Name = o.text, e.job.GetMetadata().GetTenant(), e.name()
-		if o.key != nil {
-			o.key(e.job, at)
-		}
-		if after == nil || o.compare(at, after) > 0 {
-			rest = append(rest, ranked{e, at})
-		}
+		positions[i] = o.positionOf(e)
+		all[i] = ranked{e, &positions[i]}
 	}
-	slices.SortFunc(rest, func(a, b ranked) int { return o.compare(a.at, b.at) })
-	if len(rest) > size {
-		rest, last = rest[:size], rest[size-1].at
+	slices.SortFunc(all, func(a, b ranked) int { return o.compare(a.at, b.at) })
+	for i, r := range all {
+		entries[i] = r.entry
 	}
-	for _, p := range rest {
-		page = append(page, p.entry)
+}
+
+// page is the first of the sorted entries after a position; nil: from the start. last is nil if no more follow.
+func (o order) page(sorted []*entry, after *position, size int) (page []*entry, last *position) {
+	if after != nil {
+		i, found := slices.BinarySearchFunc(sorted, after, func(e *entry, p *position) int { return o.compare(new(o.positionOf(e)), p) })
+		if found {
+			i++
+		}
+		sorted = sorted[i:]
+	}
+	if len(sorted) <= size {
+		return sorted, nil
 	}
 
-	return page, last
+	return sorted[:size], new(o.positionOf(sorted[size-1]))
 }
 
 func (p *position) token() string {

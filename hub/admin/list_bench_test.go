@@ -16,9 +16,12 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
 const benchJobs = 10_000
@@ -27,7 +30,7 @@ const benchJobs = 10_000
 func BenchmarkList(b *testing.B) {
 	dir := b.TempDir()
 	db, closeStore := openStore(b, dir, true)
-	fillFleet(b, db)
+	fillFleet(b, db, benchJobs)
 	measured := time.Now()
 	newHandler := func() http.Handler { return fleetHandler(db, &measured) }
 	api := newHandler()
@@ -63,6 +66,44 @@ func BenchmarkList(b *testing.B) {
 	closeStore()
 }
 
+// BenchmarkAllPages reads all jobs as `get jobs` does. Ten times the jobs may take twelve times the processor time.
+func BenchmarkAllPages(b *testing.B) {
+	var apis []http.Handler
+	for _, jobs := range []int{benchJobs / 2, 5 * benchJobs} {
+		db, closeStore := openStore(b, b.TempDir(), true)
+		b.Cleanup(closeStore)
+		fillFleet(b, db, jobs)
+		apis = append(apis, fleetHandler(db, new(time.Now())))
+		readAllPages(b, apis[len(apis)-1])
+	}
+	var cpu [2]time.Duration
+	for b.Loop() {
+		for i, times := range []int{10, 1} {
+			cpu[i] -= cpuTime(b)
+			for range times {
+				readAllPages(b, apis[i])
+			}
+			cpu[i] += cpuTime(b)
+		}
+	}
+	b.ReportMetric(cpu[1].Seconds()/float64(b.N), "cpu-s-of-50000")
+	b.ReportMetric(10*cpu[1].Seconds()/cpu[0].Seconds(), "times-5000")
+}
+
+func readAllPages(b *testing.B, api http.Handler) {
+	b.Helper()
+	for req := (adminv1.ListJobsRequest_builder{PageSize: 500}).Build(); ; {
+		body, _ := proto.Marshal(req)
+		var page adminv1.ListJobsResponse
+		if err := proto.Unmarshal(postList(b, api, "application/proto", string(body)).Body.Bytes(), &page); err != nil || len(page.GetItems()) != 500 {
+			b.Fatalf("a page of %d jobs: %v", len(page.GetItems()), err)
+		}
+		if req.SetPageToken(page.GetNextPageToken()); req.GetPageToken() == "" {
+			return
+		}
+	}
+}
+
 // cpuTime tells more than the clock on a busy machine.
 func cpuTime(b *testing.B) time.Duration {
 	b.Helper()
@@ -91,9 +132,9 @@ func openStore(b *testing.B, dir string, create bool) (db *store.Store, closeIt 
 	}
 }
 
-func fillFleet(b *testing.B, db *store.Store) {
+func fillFleet(b *testing.B, db *store.Store, jobs int) {
 	b.Helper()
-	for c := range benchJobs / 100 {
+	for c := range jobs / 100 {
 		cluster := fmt.Sprintf("c%d", c)
 		var rows []store.StatusRow
 		_, err := db.Write(b.Context(), store.Audit{Who: "test", Verb: "test"}, func(txn *store.Txn) error {
@@ -166,14 +207,20 @@ func fleetHandler(db *store.Store, measured *time.Time) http.Handler {
 	})
 }
 
-func askForList(b *testing.B, api http.Handler, request string) {
+func postList(b *testing.B, api http.Handler, contentType, body string) *httptest.ResponseRecorder {
 	b.Helper()
-	r := httptest.NewRequestWithContext(b.Context(), http.MethodPost, "/waterwheel.admin.v1.JobService/ListJobs",
-		strings.NewReader(`{"light": true, "pageSize": 50, `+request+"}"))
-	r.Header.Set("Content-Type", "application/json")
+	r := httptest.NewRequestWithContext(b.Context(), http.MethodPost, "/waterwheel.admin.v1.JobService/ListJobs", strings.NewReader(body))
+	r.Header.Set("Content-Type", contentType)
 	r.TLS = &tls.ConnectionState{PeerCertificates: []*x509.Certificate{{URIs: []*url.URL{{Scheme: "spiffe", Host: "td", Path: "/admin/jo"}}}}}
 	w := httptest.NewRecorder()
 	api.ServeHTTP(w, r)
+
+	return w
+}
+
+func askForList(b *testing.B, api http.Handler, request string) {
+	b.Helper()
+	w := postList(b, api, "application/json", `{"light": true, "pageSize": 50, `+request+"}")
 	if n := strings.Count(w.Body.String(), `"summary"`); n != 50 {
 		b.Fatalf("%d jobs in %.300s", n, w.Body)
 	}

@@ -22,9 +22,11 @@ import (
 
 // Limits of a manifest as text.
 const (
-	maxManifestBytes = 256 << 10
-	maxManifestLines = 10_000 // the parser takes time with the square of the keys
-	maxFaults        = 100
+	maxManifestBytes  = 256 << 10
+	maxManifestLines  = 10_000
+	maxManifestValues = 5000    // the parser takes time with the square of the keys
+	smallManifest     = 8 << 10 // bytes
+	maxFaults         = 100
 )
 
 // The texts of a Manifest.
@@ -101,21 +103,15 @@ func (s *service) ApplyManifest(ctx context.Context, req *adminv1.ApplyManifestR
 // withManifest reads a manifest and calls do with its job. A text with faults is only previewed, so that one answer has all faults.
 func (s *service) withManifest(ctx context.Context, tenant string, m *adminv1.Manifest, do func(*flinkv1.Job) error,
 ) (*flinkv1.Metadata, []*adminv1.ManifestFault, error) {
-	select {
-	case s.parsing <- struct{}{}:
-	case <-ctx.Done():
-		return nil, nil, ctx.Err()
+	doc, unread, err := s.readInTurn(ctx, tenant, m)
+	if err != nil {
+		return nil, nil, err
 	}
-	doc, unread := func() (manifests.Document[*flinkv1.Job], manifests.Faults) {
-		defer func() { <-s.parsing }()
-
-		return readManifest(tenant, m)
-	}()
+	unread = unread[:min(len(unread), maxFaults)]
 	var faults []*adminv1.ManifestFault
 	for _, f := range unread {
 		faults = append(faults, adminv1.ManifestFault_builder{Source: inYAML, Line: clamp(f.Line), Column: clamp(f.Col), Message: f.Text}.Build())
 	}
-	var err error
 	switch {
 	case len(unread) == 0:
 		err = do(doc.Value)
@@ -142,6 +138,20 @@ func (s *service) withManifest(ctx context.Context, tenant string, m *adminv1.Ma
 	return doc.Value.GetMetadata(), faults[:min(len(faults), maxFaults)], nil
 }
 
+func (s *service) readInTurn(ctx context.Context, tenant string, m *adminv1.Manifest) (doc manifests.Document[*flinkv1.Job], _ manifests.Faults, _ error) {
+	if len(m.GetYaml()) > smallManifest {
+		select {
+		case s.parsing <- struct{}{}:
+			defer func() { <-s.parsing }()
+		case <-ctx.Done():
+			return doc, nil, ctx.Err()
+		}
+	}
+	doc, faults := readManifest(tenant, m)
+
+	return doc, faults, nil
+}
+
 // readManifest is the job of a manifest, as far as it can be read.
 func readManifest(tenant string, m *adminv1.Manifest) (doc manifests.Document[*flinkv1.Job], faults manifests.Faults) {
 	if n := len(m.GetYaml()); n > maxManifestBytes {
@@ -152,6 +162,7 @@ func readManifest(tenant string, m *adminv1.Manifest) (doc manifests.Document[*f
 	}
 	docs, err := manifests.Form[*flinkv1.Job]{
 		APIVersion: wire.APIVersion, Kind: wire.KindJob, Ignored: []string{"status"}, New: func() *flinkv1.Job { return new(flinkv1.Job) },
+		MaxValues: maxManifestValues,
 	}.Read(inYAML, []byte(m.GetYaml()))
 	faults, _ = errors.AsType[manifests.Faults](err)
 	switch {

@@ -29,7 +29,9 @@ func (s *service) GetOverview(ctx context.Context, req *adminv1.GetOverviewReque
 	sheets, at := one.sheets(q, false)
 	jobs, counts := q.pick(sheets)
 	jobs = slices.DeleteFunc(jobs, func(e *entry) bool { return !e.job.GetStatus().GetSummary().GetNeedsPerson() })
-	worst, _ := order{key: orderKeys["severity"]}.page(jobs, nil, min(cmp.Or(int(req.GetLimit()), overviewJobs), maxPage))
+	bySeverity := order{key: orderKeys["severity"]}
+	bySeverity.sort(jobs)
+	worst, _ := bySeverity.page(jobs, nil, min(cmp.Or(int(req.GetLimit()), overviewJobs), maxPage))
 	var clusters []*adminv1.Cluster
 	for _, c := range view.Clusters() {
 		if c.State != store.ClusterRemoved && sees(caller, c) && (q.tenant == "" || c.Serves(q.tenant)) {

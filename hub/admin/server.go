@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/hub/traces"
@@ -36,6 +37,8 @@ type Config struct {
 	// Callers finds out who calls; nil: admins by their certificates, and nobody else.
 	Callers     Callers
 	Credentials Credentials
+	// Access has the roles of people, and the limits of tenants; nil: there are none.
+	Access *auth.Service
 	// TokenAddress is where callers with a token reach the hub, and the roots (PEM) that they need for it.
 	TokenAddress func() (address, roots string)
 
@@ -162,7 +165,14 @@ type Session struct {
 // Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.
 func Handler(cfg Config) http.Handler {
 	s := &service{cfg: cfg.withDefaults(), noisy: &rate.Sometimes{First: 20, Interval: time.Second}, boards: newBoards(), parsing: make(chan struct{}, 1)}
+	s.accounts, s.listings = &accounts{share: 1}, &listings{byAccount: map[string][]*listing{}}
+	if cfg.Access != nil {
+		s.accounts.share = cfg.Access.TenantTime()
+	}
 	server := connect.NewServer(s.guard)
+	adminv1connect.RegisterTenantRemovalServiceHandler(server, s)
+	adminv1connect.RegisterRoleServiceHandler(server, s)
+	adminv1connect.RegisterDeletedJobServiceHandler(server, s)
 	adminv1connect.RegisterTenantServiceHandler(server, s)
 	adminv1connect.RegisterTenancyServiceHandler(server, s)
 	adminv1connect.RegisterAuditServiceHandler(server, s)
@@ -197,8 +207,10 @@ type service struct {
 	cfg   Config
 	noisy *rate.Sometimes // bounds the log of refusals that anybody can cause
 
-	boards  *boards
-	parsing chan struct{} // one manifest is read at a time: a large one takes hundreds of times its size in memory
+	boards   *boards
+	listings *listings
+	accounts *accounts
+	parsing  chan struct{} // one large manifest is read at a time: it can take a hundred times its size in memory
 }
 
 // once is the service for one request: it looks at each cluster's session once, however many jobs are shown.
@@ -214,5 +226,8 @@ func (s *service) once() *service {
 		return known
 	}
 
-	return &service{cfg: cfg, noisy: s.noisy, boards: s.boards, parsing: s.parsing}
+	one := *s
+	one.cfg = cfg
+
+	return &one
 }

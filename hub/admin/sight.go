@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -57,16 +58,26 @@ func (s *service) showClusterTo(p access.Principal, view *store.View, c store.Cl
 		CertificateExpiresAt: all.GetCertificateExpiresAt(), Message: all.GetMessage(), FlinkVersions: all.GetFlinkVersions(),
 		Labels: c.Labels, Cordoned: c.Cordoned, StateRoot: all.GetStateRoot(), Resumes: all.GetResumes(),
 		Tenants: tenantsSeen(p, c), AgentTenants: seen(p, all.GetAgentTenants()), Rows: clamp(jobs), RowsPending: -1,
-		Policy: showPolicy(s.cfg.Session(c.UID).Policy, tenantsHiddenFrom(p, view)),
+		OtherTenants: clamp(len(c.Tenants) - len(tenantsSeen(p, c))),
+		Policy:       showPolicy(s.cfg.Session(c.UID).Policy, tenantsHiddenFrom(p, view)),
 	}
 	if seesAll(p, c) {
 		b.RowsPending, b.MemoryTotal, b.MemoryUsed, b.LargestProcess = all.GetRowsPending(), all.GetMemoryTotal(), all.GetMemoryUsed(), all.GetLargestProcess()
 	}
 	if d := c.Drain; d != nil {
-		b.Drain = showDrain(&store.Drain{By: d.By, Since: d.Since, AtOnce: d.AtOnce, Paused: d.Paused})
+		b.Drain = showDrain(&store.Drain{By: actorSeenBy(p, c, d.By, d.Since), Since: d.Since, AtOnce: d.AtOnce, Paused: d.Paused})
 	}
 
 	return b.Build()
+}
+
+// actorSeenBy is who acted on a cluster; empty if that may have been another tenant, which had the cluster to itself then.
+func actorSeenBy(p access.Principal, c store.Cluster, who string, at time.Time) string {
+	if !ofHub(p) && at.Before(c.TenantsAt) {
+		return ""
+	}
+
+	return who
 }
 
 // confine keeps a caller that is no admin of the hub to the clusters that a tenant owns. Any other cluster is refused as one that

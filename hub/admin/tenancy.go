@@ -51,6 +51,24 @@ func (s *service) SetTenantQuota(ctx context.Context, req *adminv1.SetTenantQuot
 	return adminv1.SetTenantQuotaResponse_builder{Tenant: s.showTenant(&view, tenant)}.Build(), nil
 }
 
+// DeleteTenant implements TenantRemovalService.
+func (s *service) DeleteTenant(ctx context.Context, req *adminv1.DeleteTenantRequest) (*adminv1.DeleteTenantResponse, error) {
+	if req.GetName() == "" || s.cfg.Jobs == nil {
+		return nil, badField("name", "", "is required: that of a tenant")
+	}
+	view := s.cfg.Store.View()
+	name, err := tenantOf(&view, req.GetName())
+	if err == nil {
+		err = s.cfg.Jobs.DeleteTenant(ctx, whoIs(ctx), name)
+	}
+	if err != nil {
+		return nil, err
+	}
+	note := fmt.Sprintf("Its snapshots stay in the state storage. A new tenant with this name can read them, and gets the roles that access.oidc.roles gives in %s.", name)
+
+	return adminv1.DeleteTenantResponse_builder{Notes: []string{note}}.Build(), nil
+}
+
 func (s *service) invite(ctx context.Context, req *adminv1.InviteClusterRequest) (Invitation, error) {
 	if id := req.GetSpiffeId(); id != "" {
 		return s.cfg.InviteWorkload(ctx, whoIs(ctx), req.GetName(), id, req.GetReplace(), req.GetTenants())

@@ -9,36 +9,39 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 )
 
 // Limits of watches. A watch holds the names of its jobs and one message, and no queue.
 const (
-	maxWatches       = 1000
-	maxCallerWatches = 100
-	watchBytes       = 1 << 20 // a message ends with the job that makes it larger
-	watchHeartbeat   = 5 * time.Second
-	watchStall       = time.Minute // a client that takes no message for so long is cut off
+	maxCallerWatches  = 100
+	maxAccountWatches = 200
+	watchBytes        = 1 << 20 // a message ends with the job that makes it larger
+	watchHeartbeat    = 5 * time.Second
+	watchStall        = time.Minute // a client that takes no message for so long is cut off
 )
 
-// admit counts a watch until leave is called.
-func (b *boards) admit(caller string) (leave func(), err error) {
+// admit counts a watch until leave is called. No pool is shared, so no tenant can keep another from watching.
+func (b *boards) admit(p access.Principal) (leave func(), err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.watching >= maxWatches || b.watches[caller] >= maxCallerWatches {
+	caller, account := "caller "+p.Name, p.Account()
+	if b.watches[account] >= maxAccountWatches || b.watches[caller] >= maxCallerWatches {
 		return nil, connect.Errorf(connect.CodeResourceExhausted,
-			"too many watches: a caller can have %d, and the hub %d. Close one, or use ListJobs", maxCallerWatches, maxWatches)
+			"too many watches: a caller can have %d, and a tenant %d. Close one, or use ListJobs", maxCallerWatches, maxAccountWatches)
 	}
-	b.watching++
+	b.watches[account]++
 	b.watches[caller]++
 
 	return func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.watching--
-		if b.watches[caller]--; b.watches[caller] == 0 {
-			delete(b.watches, caller)
+		for _, name := range []string{account, caller} {
+			if b.watches[name]--; b.watches[name] == 0 {
+				delete(b.watches, name)
+			}
 		}
 	}, nil
 }
@@ -54,7 +57,7 @@ func (s *service) WatchJobs(ctx context.Context, req *adminv1.WatchJobsRequest, 
 	if w.seen, err = s.boards.readToken(req.GetToken()); err != nil {
 		return err
 	}
-	leave, err := s.boards.admit(whoIs(ctx))
+	leave, err := s.boards.admit(callerIn(ctx))
 	if err != nil {
 		return err
 	}
@@ -68,8 +71,14 @@ func (s *service) WatchJobs(ctx context.Context, req *adminv1.WatchJobsRequest, 
 	}
 	for sent := (time.Time{}); ; {
 		one := s.once()
+		turn, err := accountIn(ctx).takeTurn(ctx)
+		if err != nil {
+			return err
+		}
 		sheets, at := one.sheets(q, !sent.IsZero())
-		if news := w.next(sheets, at); news.any() || time.Since(sent) >= watchHeartbeat {
+		news := w.next(sheets, at)
+		turn.end()
+		if news.any() || time.Since(sent) >= watchHeartbeat {
 			if err := one.sendNews(ctx, news, req.GetLight(), s.boards.token(at), send); err != nil {
 				return err
 			}

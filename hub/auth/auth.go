@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"net"
 	"strings"
 	"time"
 
@@ -18,15 +19,18 @@ import (
 // Service verifies, creates and revokes credentials. Make one with New. It is safe for concurrent use.
 type Service struct {
 	store    *store.Store
-	provider *provider // nil: people cannot sign in
-	limiter  *limiter
-	links    *limiter           // of the console
-	renewals singleflight.Group // of its sessions
+	provider *provider          // nil: people cannot sign in
+	renewals singleflight.Group // of the console's sessions
+
+	limits                  RateLimit
+	calls, links, anonymous *limiter
+	connections             connections
 }
 
 // New makes a Service. It does not call the provider, so the hub starts while that is down.
 func New(cfg Config, s *store.Store, log *slog.Logger) (*Service, error) {
-	service := &Service{store: s, limiter: newLimiter(cfg.RateLimit), links: newLimiter(RateLimit{Tenant: linksPerSecond, Hub: linksPerSecond})}
+	service := &Service{store: s, limits: cfg.RateLimit, calls: newLimiter(), links: newLimiter(), anonymous: newLimiter()}
+	service.connections.all, service.connections.byAccount = map[net.Conn]*connection{}, map[string][]*connection{}
 	if cfg.OIDC == nil {
 		return service, nil
 	}
@@ -36,23 +40,32 @@ func New(cfg Config, s *store.Store, log *slog.Logger) (*Service, error) {
 	return service, err
 }
 
-// Authenticate finds the caller of a request, and counts the call against its rate. authorization is the header of that name;
+// Authenticate finds the caller of a request, and counts the call against its account. authorization is the header of that name;
 // cert is the client's certificate, which TLS has verified, or nil. A header counts before a certificate.
 func (s *Service) Authenticate(ctx context.Context, authorization string, cert *x509.Certificate) (access.Principal, error) {
 	p, err := s.identify(ctx, authorization, cert)
 	if err == nil {
 		err = s.Check(p)
 	}
-	if err == nil {
-		err = s.limiter.admit(ctx, p)
-	}
+	if err != nil {
+		if s.admitAnonymous(ctx) != nil {
+			hold(ctx)
+		}
 
-	return p, err
+		return p, err
+	}
+	s.connections.usedBy(ctx, p)
+
+	return p, s.calls.admit(ctx, p.Account(), s.limits.of(p))
 }
+
+// TenantTime is the part of the time that the hub may work for the calls of one tenant.
+func (s *Service) TenantTime() float64 { return s.limits.tenantTime() }
 
 func (s *Service) identify(ctx context.Context, authorization string, cert *x509.Certificate) (access.Principal, error) {
 	scheme, bearer, _ := strings.Cut(authorization, " ")
 	bearer = strings.TrimSpace(bearer)
+	idToken, accessToken, _ := strings.Cut(bearer, access.TokenSeparator)
 	switch {
 	case authorization == "" && cert != nil:
 		return access.OfCertificate(cert)
@@ -62,8 +75,11 @@ func (s *Service) identify(ctx context.Context, authorization string, cert *x509
 		return s.ofSession(ctx, bearer)
 	case !strings.EqualFold(scheme, "Bearer"):
 		return access.Principal{}, refuse(`the header Authorization must be "Bearer TOKEN"`)
-	case s.provider != nil && strings.Count(bearer, ".") == 2:
-		return s.provider.verify(ctx, bearer)
+	case s.provider != nil && strings.Count(idToken, ".") == 2:
+		p, err := s.provider.verify(ctx, idToken, accessToken, "")
+		p.Grants = s.grantsOf(p)
+
+		return p, err
 	}
 	hash, err := access.ParseToken(bearer)
 	if err != nil {
@@ -111,6 +127,9 @@ func (s *Service) Check(p access.Principal) error {
 	case access.ByLogin:
 		if out, ok := view.SignOut(p.Name); ok && !p.IssuedAt.After(out.At) {
 			return refuse("an admin signed %s out at %s; run `waterwheel login`", p.Name, stamp(out.At))
+		}
+		if s.hasLostRole(p) {
+			return refuse("a role of %s was revoked; `waterwheel whoami` shows the others", p.Name)
 		}
 	}
 

@@ -89,9 +89,9 @@ func TestTwoAdminsCannotRevokeEachOther(t *testing.T) {
 
 func TestTheRateDelaysThenRefusesInBoundedMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, began := newLimiter(RateLimit{Tenant: 10}), time.Now()
+		l, began := newLimiter(), time.Now()
 		for range 120 {
-			if err := l.admit(t.Context(), access.Principal{Name: "patient"}); err != nil {
+			if err := l.admit(t.Context(), "patient", 10); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -102,7 +102,7 @@ func TestTheRateDelaysThenRefusesInBoundedMemory(t *testing.T) {
 		var all sync.WaitGroup
 		for range 100 {
 			all.Go(func() {
-				if l.admit(t.Context(), access.Principal{Name: "greedy"}) == nil {
+				if l.admit(t.Context(), "greedy", 10) == nil {
 					admitted.Add(1)
 				}
 			})
@@ -161,7 +161,8 @@ func TestClaimsBecomeAPerson(t *testing.T) {
 		"printable":                                 {"email": "ann@x\n"},
 		"nameClaim":                                 {"sub": "1"},
 	} {
-		if p, err := o.person(claims); !strings.Contains(fmt.Sprintf("%v %s", err, p.Roles()), want) {
+		p, err := o.person(claims)
+		if p.Grants = o.grants(strings.TrimPrefix(p.Name, "user/"), p.Groups); !strings.Contains(fmt.Sprintf("%v %s", err, p.Roles()), want) {
 			t.Errorf("%v: %v, %v; want %q", claims, p, err, want)
 		}
 	}

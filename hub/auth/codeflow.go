@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
 	"github.com/waterwheel-io/waterwheel/internal/access"
+	"github.com/waterwheel-io/waterwheel/internal/login"
 )
 
 var errNoProvider = refuse("the hub has no OpenID Connect provider; `waterwheel console` gives a link")
@@ -29,12 +29,9 @@ func (s *Service) LoginPage(ctx context.Context, redirect, proof string) (string
 	if u, err := url.Parse(client.Endpoint.AuthURL); err != nil || !access.SafeURL(u) {
 		return "", s.provider.down(fmt.Errorf("its login page %q does not use https", client.Endpoint.AuthURL))
 	}
-	_, _, scopes := s.Login()
-	if client.RedirectURL, client.Scopes = redirect, scopes; !slices.Contains(scopes, oidc.ScopeOpenID) {
-		client.Scopes = append([]string{oidc.ScopeOpenID}, scopes...)
-	}
+	client.RedirectURL = redirect
 
-	return client.AuthCodeURL(hashOf("state"+proof), oauth2.S256ChallengeOption(hashOf("verifier"+proof)), oidc.Nonce(hashOf("nonce"+proof))), nil
+	return client.LoginPage(hashOf("state"+proof), hashOf("verifier"+proof), hashOf("nonce"+proof)), nil
 }
 
 // FinishLogin takes the provider's answer to a LoginPage, and returns the secret of a link for the person.
@@ -56,8 +53,9 @@ func (s *Service) FinishLogin(ctx context.Context, redirect, proof string, answe
 	if err != nil {
 		return "", s.provider.refused(err)
 	}
-	person, err := s.provider.verifyNonce(ctx, idToken(token), hashOf("nonce"+proof))
+	person, err := s.provider.verify(ctx, idToken(token), token.AccessToken, hashOf("nonce"+proof))
 	if err == nil {
+		person.Grants = s.grantsOf(person)
 		err = s.Check(person)
 	}
 	if err != nil {
@@ -77,21 +75,23 @@ func (p *provider) refresh(ctx context.Context, refreshToken string) (access.Pri
 	if err != nil {
 		return access.Principal{}, "", p.refused(err)
 	}
-	person, err := p.verify(ctx, idToken(token))
+	person, err := p.verify(ctx, idToken(token), token.AccessToken, "")
 
 	return person, token.RefreshToken, err
 }
 
 // oauth returns the hub as a client of the provider, and the context that its calls need.
-func (p *provider) oauth(ctx context.Context) (context.Context, oauth2.Config, error) {
+func (p *provider) oauth(ctx context.Context) (context.Context, login.Client, error) {
 	found, err := oidc.NewProvider(oidc.ClientContext(ctx, p.client), p.cfg.Issuer)
 	if err != nil {
-		return ctx, oauth2.Config{}, p.down(err)
+		return ctx, login.Client{}, p.down(err)
 	}
-	client := oauth2.Config{ClientID: p.cfg.ClientID, Endpoint: found.Endpoint()}
-	client.Endpoint.AuthStyle = oauth2.AuthStyleInParams
+	secret, err := p.cfg.clientSecret()
+	if err != nil {
+		return ctx, login.Client{}, p.down(err)
+	}
 
-	return oidc.ClientContext(ctx, p.direct), client, nil
+	return oidc.ClientContext(ctx, p.direct), login.NewClient(found, p.cfg.ClientID, secret, p.cfg.scopes()), nil
 }
 
 // refused tells the provider's no from its failure.

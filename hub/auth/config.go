@@ -24,11 +24,15 @@ type Config struct {
 	OIDC      *OIDC     `yaml:"oidc,omitempty"`
 }
 
-// RateLimit is how many calls one caller may make in a second. A burst may have twice as many.
+// RateLimit is how many calls may be made in a second. A burst may have twice as many.
 type RateLimit struct {
-	Tenant int `yaml:"tenant,omitempty"` // for a caller without a role in the hub; 0: 500
-	Hub    int `yaml:"hub,omitempty"`    // 0: 20,000
+	Tenant int `yaml:"tenant,omitempty"` // by all callers of one tenant together; 0: 500
+	Hub    int `yaml:"hub,omitempty"`    // by one caller with a role in the hub; 0: 20,000
+	// TenantTime is the percentage of the time that the hub may work for the calls of one tenant; 0: 25.
+	TenantTime int `yaml:"tenantTime,omitempty"`
 }
+
+func (r RateLimit) tenantTime() float64 { return float64(cmp.Or(r.TenantTime, 25)) / 100 }
 
 const maxRate = 1_000_000
 
@@ -43,12 +47,31 @@ func (r RateLimit) of(p access.Principal) int {
 // OIDC names the OpenID Connect provider at which people sign in.
 type OIDC struct {
 	Issuer      string    `yaml:"issuer"`
-	ClientID    string    `yaml:"clientId"`              // of a public client; the audience of ID tokens
+	ClientID    string    `yaml:"clientId"`              // the audience of ID tokens
 	CAFile      string    `yaml:"caFile,omitempty"`      // roots for the provider; empty: the system's
 	Scopes      []string  `yaml:"scopes,omitempty"`      // none: email, profile, offline_access
 	NameClaim   string    `yaml:"nameClaim,omitempty"`   // empty: email
 	GroupsClaim string    `yaml:"groupsClaim,omitempty"` // empty: groups
 	Roles       []Binding `yaml:"roles"`
+	// ClientSecretFile has the secret of the client, which only the hub knows; empty: the client is a public one.
+	ClientSecretFile string `yaml:"clientSecretFile,omitempty"`
+	// CommandLine is the client of `waterwheel login`; zero: the same.
+	CommandLine PublicClient `yaml:"commandLine,omitempty"`
+	// UserInfo: name and groups come from the provider's UserInfo too.
+	UserInfo bool `yaml:"userInfo,omitempty"`
+}
+
+// PublicClient is a client on a person's machine. The hub tells its secret to anybody.
+type PublicClient struct {
+	ClientID     string `yaml:"clientId,omitempty"`
+	ClientSecret string `yaml:"clientSecret,omitempty"`
+}
+
+func (o *OIDC) nameClaim() string   { return cmp.Or(o.NameClaim, "email") }
+func (o *OIDC) groupsClaim() string { return cmp.Or(o.GroupsClaim, "groups") }
+
+func (o *OIDC) isClient(id string) bool {
+	return id != "" && (id == o.ClientID || id == o.CommandLine.ClientID)
 }
 
 // Binding gives a role to a group or to one person, in a tenant or in the hub.
@@ -77,6 +100,9 @@ func (c Config) Validate() error {
 			errs = append(errs, fmt.Errorf("access.rateLimit.%s: %d: must be 1 to %d calls in a second", limit.field, limit.value, maxRate))
 		}
 	}
+	if n := c.RateLimit.TenantTime; n < 0 || n > 100 {
+		errs = append(errs, fmt.Errorf("access.rateLimit.tenantTime: %d: must be a percentage from 1 to 100", n))
+	}
 	if c.OIDC != nil {
 		errs = append(errs, c.OIDC.validate()...)
 	}
@@ -89,7 +115,10 @@ func (o *OIDC) validate() (errs []error) {
 		errs = append(errs, fmt.Errorf("access.oidc.issuer: %q: must be an https URL; http works only on loopback", o.Issuer))
 	}
 	if o.ClientID == "" {
-		errs = append(errs, errors.New("access.oidc.clientId: is required: the id of a public client at the provider"))
+		errs = append(errs, errors.New("access.oidc.clientId: is required: the id of a client at the provider"))
+	}
+	if o.CommandLine.ClientID == "" && (o.CommandLine.ClientSecret != "" || o.ClientSecretFile != "") {
+		errs = append(errs, errors.New("access.oidc.commandLine.clientId: is required with a secret: the id of a second client, for `waterwheel login`"))
 	}
 	for i, b := range o.Roles {
 		field := fmt.Sprintf("access.oidc.roles[%d]", i)

@@ -19,21 +19,18 @@ const (
 
 // limiter slows callers down to their rate. A caller that makes one call at a time is never refused.
 type limiter struct {
-	limits RateLimit
-
 	mu      sync.Mutex // guards buckets
 	buckets *simplelru.LRU[string, *rate.Limiter]
 }
 
-func newLimiter(limits RateLimit) *limiter {
+func newLimiter() *limiter {
 	buckets, _ := simplelru.NewLRU[string, *rate.Limiter](maxCallers, nil) // it fails only for a size below 1
 
-	return &limiter{limits: limits, buckets: buckets}
+	return &limiter{buckets: buckets}
 }
 
-func (l *limiter) admit(ctx context.Context, p access.Principal) error {
-	perSecond := l.limits.of(p)
-	turn := l.bucket(p.Name, perSecond).Reserve()
+func (l *limiter) admit(ctx context.Context, name string, perSecond int) error {
+	turn := l.bucket(name, perSecond).Reserve()
 	delay := turn.Delay()
 	if delay == 0 {
 		return nil
@@ -41,7 +38,7 @@ func (l *limiter) admit(ctx context.Context, p access.Principal) error {
 	if delay > maxDelay {
 		turn.Cancel()
 
-		return fmt.Errorf("%w: %s may make %d in a second; nothing was changed, try again", access.ErrTooManyCalls, p.Name, perSecond)
+		return fmt.Errorf("%w: %s may make %d in a second; nothing was changed, try again", access.ErrTooManyCalls, name, perSecond)
 	}
 	select {
 	case <-time.After(delay):

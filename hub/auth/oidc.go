@@ -7,12 +7,16 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 	"unicode"
 
 	"github.com/coreos/go-oidc/v3/oidc"
+	lru "github.com/hashicorp/golang-lru/v2"
+	"golang.org/x/sync/singleflight"
 	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/internal/access"
@@ -22,6 +26,7 @@ import (
 const (
 	providerTimeout = 5 * time.Second
 	keysLast        = time.Hour // then the hub reads them again, and forgets those that the provider has withdrawn
+	verifiedClaim   = "email_verified"
 	maxName         = 254
 	userRemedy      = "must be 1 to 254 printable characters"
 )
@@ -34,9 +39,14 @@ type provider struct {
 	log    *slog.Logger
 	warn   rate.Sometimes
 
-	mu       sync.Mutex // guards those below
-	verifier *oidc.IDTokenVerifier
-	renewAt  time.Time
+	warnOfNames sync.Once
+	infos       *lru.Cache[string, userInfo]
+	asking      singleflight.Group
+
+	mu          sync.Mutex // guards those below
+	verifier    *oidc.IDTokenVerifier
+	renewAt     time.Time
+	userInfoURL string
 }
 
 func newProvider(cfg OIDC, log *slog.Logger) (*provider, error) {
@@ -44,20 +54,37 @@ func newProvider(cfg OIDC, log *slog.Logger) (*provider, error) {
 	if err != nil {
 		return nil, fmt.Errorf("access.oidc.caFile: %w", err)
 	}
+	if _, err := cfg.clientSecret(); err != nil {
+		return nil, err
+	}
+	infos, _ := lru.New[string, userInfo](maxCallers) // it fails only for a size below 1
 
 	return &provider{
-		cfg: cfg, log: log, warn: rate.Sometimes{Interval: time.Minute},
+		infos: infos, cfg: cfg, log: log, warn: rate.Sometimes{Interval: time.Minute},
 		client: &http.Client{Transport: &throttle{next: transport}, Timeout: providerTimeout},
 		direct: &http.Client{Transport: transport, Timeout: providerTimeout},
 	}, nil
 }
 
-func (p *provider) verify(ctx context.Context, raw string) (access.Principal, error) {
-	return p.verifyNonce(ctx, raw, "")
+// clientSecret reads its file each time, so that a new secret needs no restart.
+func (o *OIDC) clientSecret() (string, error) {
+	if o.ClientSecretFile == "" {
+		return "", nil
+	}
+	text, err := os.ReadFile(o.ClientSecretFile)
+	if err != nil {
+		return "", fmt.Errorf("access.oidc.clientSecretFile: %w", err)
+	}
+	secret := strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff"))
+	if secret == "" {
+		return "", fmt.Errorf("access.oidc.clientSecretFile: %q: is empty, and must have the client's secret", o.ClientSecretFile)
+	}
+
+	return secret, nil
 }
 
-// verifyNonce also requires a nonce, unless that is empty.
-func (p *provider) verifyNonce(ctx context.Context, raw, nonce string) (access.Principal, error) {
+// verify returns the person of an ID token, without roles. accessToken and nonce may be empty.
+func (p *provider) verify(ctx context.Context, raw, accessToken, nonce string) (access.Principal, error) {
 	verifier, err := p.current(ctx)
 	if err != nil {
 		return access.Principal{}, p.down(err)
@@ -71,6 +98,8 @@ func (p *provider) verifyNonce(ctx context.Context, raw, nonce string) (access.P
 		return access.Principal{}, p.down(err)
 	case err != nil:
 		return access.Principal{}, refuse("the ID token is not valid for this hub (%.200s); run `waterwheel login`", err)
+	case !slices.ContainsFunc(token.Audience, p.cfg.isClient):
+		return access.Principal{}, refuse("the ID token is not valid for this hub (its audience is %.200q); run `waterwheel login`", token.Audience)
 	case nonce != "" && token.Nonce != nonce:
 		return access.Principal{}, refuse("the ID token belongs to another login; sign in again")
 	}
@@ -78,7 +107,18 @@ func (p *provider) verifyNonce(ctx context.Context, raw, nonce string) (access.P
 	if err := token.Claims(&claims); err != nil {
 		return access.Principal{}, refuse("the claims of the ID token cannot be read")
 	}
+	if p.cfg.UserInfo && accessToken != "" {
+		if err := p.addUserInfo(ctx, claims, token, accessToken); err != nil {
+			return access.Principal{}, err
+		}
+	}
 	person, err := p.cfg.person(claims)
+	if person.NameIsUnverified && slices.ContainsFunc(p.cfg.Roles, func(b Binding) bool { return b.User != "" }) {
+		p.warnOfNames.Do(func() {
+			p.log.Warn("access.oidc.roles names users, and the provider does not say that their addresses are verified. " +
+				"If people can change theirs, use groups, or another access.oidc.nameClaim")
+		})
+	}
 	person.IssuedAt, person.ExpiresAt = token.IssuedAt, token.Expiry
 
 	return person, err
@@ -112,27 +152,28 @@ func (p *provider) current(ctx context.Context) (*oidc.IDTokenVerifier, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.verifier, p.renewAt = found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}), time.Now().Add(keysLast)
+	p.verifier, p.renewAt = found.Verifier(&oidc.Config{SkipClientIDCheck: true}), time.Now().Add(keysLast) // verify knows both clients
+	p.userInfoURL = found.UserInfoEndpoint()
 
 	return p.verifier, nil
 }
 
 // person is the caller that the claims of a verified ID token describe.
 func (o *OIDC) person(claims map[string]any) (access.Principal, error) {
-	nameClaim := cmp.Or(o.NameClaim, "email")
+	nameClaim := o.nameClaim()
 	name, _ := claims[nameClaim].(string)
-	verified, said := claims["email_verified"]
+	verified := claims[verifiedClaim]
 	party, _ := claims["azp"].(string)
 	switch {
-	case party != "" && party != o.ClientID:
+	case party != "" && !o.isClient(party):
 		return access.Principal{}, refuse("the ID token was issued to another client than %s; run `waterwheel login`", o.ClientID)
 	case !isUserName(name):
 		return access.Principal{}, refuse("the claim %s of the ID token %s; an admin of the hub can choose another in access.oidc.nameClaim", nameClaim, userRemedy)
-	case nameClaim == "email" && said && verified != true && verified != "true":
+	case nameClaim == "email" && verified != nil && verified != true && verified != "true":
 		return access.Principal{}, refuse("the provider has not verified the address %s", name)
 	}
 	var groups []string
-	switch value := claims[cmp.Or(o.GroupsClaim, "groups")].(type) {
+	switch value := claims[o.groupsClaim()].(type) {
 	case string:
 		groups = []string{value}
 	case []any:
@@ -142,23 +183,41 @@ func (o *OIDC) person(claims map[string]any) (access.Principal, error) {
 			}
 		}
 	}
+	elsewhere, _ := claims["_claim_names"].(map[string]any) // Entra's way to say so; for some flows it has hasgroups
 
-	return access.Principal{Name: access.UserName(name), Kind: access.ByLogin, Groups: groups, Grants: o.grants(name, groups)}, nil
+	return access.Principal{
+		Name: access.UserName(name), Kind: access.ByLogin, Groups: groups, NameIsUnverified: nameClaim == "email" && verified == nil,
+		GroupsAreOmitted: len(groups) == 0 && (elsewhere[o.groupsClaim()] != nil || claims["hasgroups"] != nil),
+	}, nil
 }
 
 func isUserName(name string) bool {
 	return name != "" && len(name) <= maxName && !strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) })
 }
 
-// Login says where people sign in; the issuer is empty if they cannot.
+// Login says where the command line signs people in; the issuer is empty if it cannot.
 func (s *Service) Login() (issuer, clientID string, scopes []string) {
 	if s.provider == nil {
 		return "", "", nil
 	}
-	cfg := s.provider.cfg
-	if len(cfg.Scopes) == 0 {
-		return cfg.Issuer, cfg.ClientID, []string{"email", "profile", oidc.ScopeOfflineAccess}
+	cfg := &s.provider.cfg
+
+	return cfg.Issuer, cmp.Or(cfg.CommandLine.ClientID, cfg.ClientID), cfg.scopes()
+}
+
+// LoginOptions are the secret of the client that Login names, and whether the hub wants access tokens.
+func (s *Service) LoginOptions() (clientSecret string, userInfo bool) {
+	if s.provider == nil {
+		return "", false
 	}
 
-	return cfg.Issuer, cfg.ClientID, cfg.Scopes
+	return s.provider.cfg.CommandLine.ClientSecret, s.provider.cfg.UserInfo
+}
+
+func (o *OIDC) scopes() []string {
+	if len(o.Scopes) == 0 {
+		return []string{"email", "profile", oidc.ScopeOfflineAccess}
+	}
+
+	return o.Scopes
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -40,13 +41,13 @@ func (s *Service) NewLink(ctx context.Context, by access.Principal) (string, err
 
 func (s *Service) newLink(ctx context.Context, by access.Principal, refreshToken string) (string, error) {
 	if !by.HoldsAnywhere(access.Viewer) {
-		return "", refuse("%s has no role; an admin of the hub gives roles to groups in access.oidc.roles", by.Name)
+		return "", refuse("%s has no role; an admin of a tenant gives one with `waterwheel role grant`. %s", by.Name, strings.Join(RoleNotes(by), " "))
 	}
-	if err := s.links.admit(ctx, by); err != nil {
+	if err := s.links.admit(ctx, by.Name, linksPerSecond); err != nil {
 		return "", err
 	}
 	secret := rand.Text() + rand.Text()
-	_, err := s.store.Write(ctx, store.Audit{Who: by.Name, Verb: "console.link", Object: by.Name}, func(t *store.Txn) error {
+	_, err := s.store.Write(ctx, auditOfConsole("console.link", by), func(t *store.Txn) error {
 		putBrowser(t, store.Browser{
 			Hash: hashOf(secret), Link: true, Caller: by, CreatedAt: t.Now(), ExpiresAt: t.Now().Add(LinkLife), Refresh: seal(secret, refreshToken),
 		})
@@ -55,6 +56,10 @@ func (s *Service) newLink(ctx context.Context, by access.Principal, refreshToken
 	})
 
 	return secret, err
+}
+
+func auditOfConsole(verb string, p access.Principal) store.Audit {
+	return store.Audit{Who: p.Name, Verb: verb, Object: p.Name, Tenant: p.OnlyTenant()}
 }
 
 // BeginSession uses a link up. The caller chooses the session's secret, with at least 128 random bits.
@@ -70,7 +75,7 @@ func (s *Service) BeginSession(ctx context.Context, link, secret string) (endsAt
 	session := store.Browser{
 		Hash: hashOf(secret), Caller: b.Caller, CreatedAt: now, ExpiresAt: now.Add(SessionLife), Refresh: seal(secret, unseal(link, b.Refresh)),
 	}
-	_, err = s.store.Write(ctx, store.Audit{Who: b.Caller.Name, Verb: "console.signin", Object: b.Caller.Name}, func(t *store.Txn) error {
+	_, err = s.store.Write(ctx, auditOfConsole("console.signin", b.Caller), func(t *store.Txn) error {
 		if _, ok := t.Browser(b.Hash); !ok { // two browsers at once
 			return errNoLink
 		}
@@ -89,7 +94,7 @@ func (s *Service) EndSession(ctx context.Context, secret string) error {
 	if !ok {
 		return nil
 	}
-	_, err := s.store.Write(ctx, store.Audit{Who: b.Caller.Name, Verb: "console.signout", Object: b.Caller.Name}, func(t *store.Txn) error {
+	_, err := s.store.Write(ctx, auditOfConsole("console.signout", b.Caller), func(t *store.Txn) error {
 		t.DeleteBrowser(b.Hash)
 
 		return nil
@@ -114,7 +119,7 @@ func putBrowser(t *store.Txn, b store.Browser) {
 	t.PutBrowser(b)
 }
 
-// ofSession is the caller that began a session. A person has the roles that the configuration gives now.
+// ofSession is the caller that began a session. A person has its roles of now.
 func (s *Service) ofSession(ctx context.Context, secret string) (access.Principal, error) {
 	b, err := s.session(hashOf(secret))
 	if err != nil {
@@ -130,7 +135,7 @@ func (s *Service) ofSession(ctx context.Context, secret string) (access.Principa
 				return access.Principal{}, err
 			}
 		}
-		p.Grants = s.provider.cfg.grants(p.Name[len(access.UserName("")):], p.Groups)
+		p.Grants = s.grantsOf(p)
 	}
 	p.Session = b.Hash
 
@@ -164,8 +169,9 @@ func (s *Service) renew(ctx context.Context, secret string) (access.Principal, e
 		if next.Name != b.Caller.Name {
 			return b.Caller, errNoSession
 		}
+		next.Grants = s.grantsOf(next)
 		b.Caller, b.Refresh = next, seal(secret, refreshToken)
-		_, err = s.store.Write(ctx, store.Audit{Who: next.Name, Verb: "console.renew", Object: next.Name}, func(t *store.Txn) error {
+		_, err = s.store.Write(ctx, auditOfConsole("console.renew", next), func(t *store.Txn) error {
 			if _, ok := t.Browser(b.Hash); !ok {
 				return errNoSession
 			}

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 )
 
@@ -86,6 +87,12 @@ func TestTheOldestSessionGivesWay(t *testing.T) {
 
 func TestTheStoreRevealsNoSecretOfASession(t *testing.T) {
 	withService(t, func(t *testing.T, s *Service) {
+		if _, err := s.store.Write(t.Context(), store.Audit{Who: "test", Verb: "role.grant"}, func(txn *store.Txn) error {
+			txn.PutRoleBinding(store.RoleBinding{Tenant: "acme", Subject: "user/jo", Role: access.Viewer})
+			return nil
+		}); err != nil {
+			t.Fatal(err)
+		}
 		person := access.Principal{Name: "user/jo", Kind: access.ByLogin, Grants: []access.Grant{{Role: access.Viewer, Scope: "acme"}}, ExpiresAt: time.Now().Add(time.Hour)}
 		link, err := s.newLink(t.Context(), person, "refresh-me")
 		if err == nil {

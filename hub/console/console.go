@@ -52,7 +52,7 @@ const (
 // something, also one with a client certificate.
 func Handler(cfg Config, api http.Handler) http.Handler {
 	c, mux := console{cfg}, http.NewServeMux()
-	for _, page := range []string{"/{$}", "/jobs", "/jobs/", "/new", "/clusters", "/clusters/", "/access"} {
+	for _, page := range []string{"/{$}", "/jobs", "/jobs/", "/new", "/deleted", "/clusters", "/clusters/", "/access"} {
 		mux.Handle("GET "+page, strict(servePage))
 	}
 	mux.Handle("GET /assets/{name}", strict(serveAsset))
@@ -63,7 +63,7 @@ func Handler(cfg Config, api http.Handler) http.Handler {
 	mux.Handle("GET /callback", strict(c.callback)) // as for `waterwheel login`, so a provider knows it on loopback already
 
 	return http.NewCrossOriginProtection().Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get(keyHeader) != "" { // then a client certificate does not count
+		if HasSession(r) { // then a client certificate does not count
 			r = r.Clone(r.Context())
 			r.Header.Set("Authorization", access.SessionScheme+" "+secretOf(r))
 		}
@@ -77,6 +77,9 @@ func Handler(cfg Config, api http.Handler) http.Handler {
 		}
 	}))
 }
+
+// HasSession reports whether a request claims a session of the console.
+func HasSession(r *http.Request) bool { return r.Header.Get(keyHeader) != "" }
 
 // asksForPage reports whether a browser opens an address that is neither a method of the API nor a page of Flink's UI.
 func asksForPage(r *http.Request) bool {

@@ -44,10 +44,13 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 			job, err = s.relocate(t, did, c, who)
 		case did.exists:
 			result = Configured
+			t.Did(verbOfEdit(did.have.Spec, c.want.Spec))
 			job, err = s.configure(t, did.have, c.want, c.heard)
 		default:
 			result = Created
-			job, err = s.create(t, uid, want, did.home)
+			j := newJob(t, uid, want)
+			j.Predecessor = PredecessorOf(t.DeletedJobs(want.Tenant, want.Name), want.Spec).UID
+			job, err = s.create(t, j, did.home)
 		}
 		return err
 	})
@@ -158,18 +161,21 @@ func destined(t *store.Txn, j store.Job) flink.Spec {
 	return spec
 }
 
-func (s *Service) create(t *store.Txn, uid string, want flink.Job, c store.Cluster) (store.Job, error) {
-	j := store.Job{Job: flink.Job{
+func newJob(t *store.Txn, uid string, want flink.Job) store.Job {
+	return store.Job{Job: flink.Job{
 		UID: uid, Tenant: want.Tenant, Name: want.Name, Labels: want.Labels, Annotations: want.Annotations, Generation: 1, Spec: want.Spec,
 		CreatedAt: t.Now(), UpdatedAt: t.Now(),
 	}}
+}
+
+func (s *Service) create(t *store.Txn, j store.Job, c store.Cluster) (store.Job, error) {
 	why := "the spec names the cluster"
-	if want.Spec.Placed() {
+	if j.Spec.Placed() {
 		why = "chosen by spec.placement"
 	}
-	a := flink.Assignment{JobUID: uid, ClusterUID: c.UID, Term: 1, Since: t.Now(), Why: why}
+	a := flink.Assignment{JobUID: j.UID, ClusterUID: c.UID, Term: 1, Since: t.Now(), Why: why}
 	t.PutAssignment(a)
-	t.Note(fmt.Sprintf("created generation 1 as %s on cluster %s, term 1", uid, c.Name) + allowedText(flink.Spec{}, want.Spec, flink.Status{}))
+	t.Note(fmt.Sprintf("created generation 1 as %s on cluster %s, term 1", j.UID, c.Name) + allowedText(flink.Spec{}, j.Spec, flink.Status{}))
 	return s.write(t, j, a)
 }
 
@@ -183,6 +189,19 @@ func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard fli
 	j.Labels, j.Annotations, j.Spec, j.UpdatedAt = want.Labels, want.Annotations, want.Spec, t.Now()
 	t.Note("configured " + what)
 	return s.rewrite(t, j)
+}
+
+// verbOfEdit tells a change of nothing but the state from other edits.
+func verbOfEdit(before, after flink.Spec) string {
+	hasSameState := before.State == after.State
+	before.State = after.State
+	switch {
+	case hasSameState || !flink.SpecEqual(before, after):
+		return "job.apply"
+	case after.State == flink.StateSuspended:
+		return "job.suspend"
+	}
+	return "job.resume"
 }
 
 // allowedText says for the audit log what a new spec.stateChange allows; empty: the spec has no new one.

@@ -81,6 +81,9 @@ func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, 
 	j.Restart = recovery.CountOn(j.Restart, heard.RecordedRestart)
 	j.RestartFrom, j.Unsaved = from, unsaved
 	j.UpdatedAt = t.Now()
+	if from != "" {
+		j.Predecessor = ""
+	}
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
 	err := s.decide(t, &j, restart)
 	return j, err

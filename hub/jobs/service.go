@@ -99,15 +99,14 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 		}
 		policy := policyFor(j, policy)
 		if !j.Deleting {
-			j.DeletedAt = t.Now()
+			j.DeletedAt, j.DeletedAs = t.Now(), s.heard(tenant, name).State
 		}
 		same := j.Deleting && j.Policy == policy
 		j.Deleting, j.Policy = true, policy
 		a, _ := t.Assignment(j.UID)
 		if c, ok := t.Cluster(a.ClusterUID); !ok || c.State != store.ClusterJoined || c.Banned {
-			t.Note("deleted at once: its cluster never joined or was removed" + s.lastSnapshot(j.UID))
+			t.Note("deleted at once: its cluster never joined or was removed" + s.dropDeleted(t, j, ok && c.JoinedAt.IsZero()))
 			job = j
-			s.drop(t, j)
 			return nil
 		}
 		if same {
@@ -172,8 +171,7 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 		if !j.Deleting || a.ClusterUID != clusterUID || a.Term != term {
 			return ErrNotDeleting
 		}
-		t.Note(object(j.Tenant, j.Name) + " is gone")
-		s.drop(t, j)
+		t.Note(object(j.Tenant, j.Name) + " is gone" + s.dropDeleted(t, j, true))
 		return nil
 	})
 	if err != nil {
@@ -191,8 +189,7 @@ func (s *Service) Abandon(t *store.Txn, clusterUID string) {
 		if !ok || !j.Deleting {
 			continue
 		}
-		dropped = append(dropped, object(j.Tenant, j.Name)+s.lastSnapshot(uid))
-		s.drop(t, j)
+		dropped = append(dropped, object(j.Tenant, j.Name)+s.dropDeleted(t, j, false))
 	}
 	if len(dropped) > 0 {
 		t.Note("force; jobs that were being deleted: " + strings.Join(dropped, ", "))
@@ -202,10 +199,14 @@ func (s *Service) Abandon(t *store.Txn, clusterUID string) {
 // lastSnapshot names the newest snapshot of a job, for the audit record; empty: none is known.
 func (s *Service) lastSnapshot(uid string) string {
 	row, _ := s.store.Status(uid)
-	if row.Status.Snapshot.IsZero() {
+	return newestText(row.Status.Snapshot.Path)
+}
+
+func newestText(path string) string {
+	if path == "" {
 		return ""
 	}
-	return " (newest snapshot " + row.Status.Snapshot.Path + ")"
+	return " (newest snapshot " + path + ")"
 }
 
 func (s *Service) drop(t *store.Txn, j store.Job) {

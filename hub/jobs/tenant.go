@@ -18,7 +18,7 @@ func (s *Service) CreateTenant(ctx context.Context, who, name string) (created b
 	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
 		if _, there := t.Tenant(name); !there {
 			made = true
-			t.PutTenant(store.Tenant{Name: name})
+			t.PutTenant(store.Tenant{Name: name, Since: t.Revision()})
 		}
 		return nil
 	})
@@ -26,4 +26,49 @@ func (s *Service) CreateTenant(ctx context.Context, who, name string) (created b
 		return false, fmt.Errorf("create tenant %s: %w", name, err)
 	}
 	return made, nil
+}
+
+// DeleteTenant ends a tenant that has neither jobs nor clusters. Its tokens and roles end with it.
+func (s *Service) DeleteTenant(ctx context.Context, who, name string) error {
+	_, err := s.store.Write(ctx, store.Audit{Who: who, Verb: "tenant.delete", Object: name}, func(t *store.Txn) error {
+		if _, ok := t.Tenant(name); !ok {
+			return ErrNoTenant
+		}
+		if err := tenantInUse(t, name); err != nil {
+			return err
+		}
+		t.Note(fmt.Sprintf("with tokens: %d, roles: %d, webhooks: %d, deleted jobs: %d",
+			len(t.ServiceTokensOf(name)), len(t.RoleBindingsIn(name)), len(t.WebhooksOf(name)), len(t.DeletedJobs(name, ""))))
+		t.DeleteTenant(name)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("delete tenant %s: %w", name, err)
+	}
+	return nil
+}
+
+func tenantInUse(t *store.Txn, name string) error {
+	inUse := func(have, remedy string) error {
+		return &Conflict{Field: "tenant " + name, Want: "unused", Have: have, Remedy: remedy}
+	}
+	if name == flink.DefaultTenant {
+		return &Invalid{Faults: []flink.Fault{{Field: "name", Value: name, Remedy: "must be another tenant: calls that name none are for this one"}}}
+	}
+	if n := t.CountJobs(name); n > 0 {
+		return inUse(fmt.Sprintf("used by jobs (%d)", n), fmt.Sprintf("delete them first; `waterwheel get jobs --tenant %s` lists them", name))
+	}
+	for _, c := range t.Clusters() {
+		if err := notAwaited(c); err != nil && c.Serves(name) { // it may have jobs that the hub does not know yet
+			return err
+		}
+		switch {
+		case removed(c):
+		case c.OnlyOwner() == name:
+			return inUse("the owner of cluster "+c.Name, fmt.Sprintf("run `waterwheel cluster remove %s` first", c.Name))
+		case c.OwnedBy(name):
+			return inUse("an owner of cluster "+c.Name, fmt.Sprintf("run `waterwheel cluster tenants %s --remove %s` first", c.Name, name))
+		}
+	}
+	return nil
 }

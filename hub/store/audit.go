@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/waterwheel-io/waterwheel/internal/access"
 )
 
 // Limits of one search of the audit log.
@@ -33,6 +35,26 @@ func (a Audit) Subject() (tenant, job string) {
 	return a.Tenant, ""
 }
 
+// ClusterTenants are the tenants that own the cluster of a change, or did until then.
+func (a Audit) ClusterTenants() []string {
+	return strings.FieldsFunc(a.Owners+","+a.FormerOwners, func(r rune) bool { return r == ',' })
+}
+
+// ownersOf are the tenants of the cluster that a write is about; none: it is about something else.
+func (t *Txn) ownersOf(a Audit) []string {
+	if !strings.HasPrefix(a.Verb, "cluster.") {
+		return nil
+	}
+	isAbout := func(c Cluster) bool { return a.Object == c.Name || a.Object == c.UID || a.Object == "cluster/"+c.UID }
+	for _, e := range slices.Backward(t.edits) {
+		if e.table == tableClusters && isAbout(valueOf[Cluster](e.row)) {
+			return valueOf[Cluster](e.row).Tenants
+		}
+	}
+	c, _ := t.ClusterByName(a.Object)
+	return c.Tenants
+}
+
 // Record saves an audit record of something that changes no row, such as reading a log. Its errors are those of Write.
 func (s *Store) Record(ctx context.Context, a Audit) error {
 	_, err := s.Write(ctx, a, func(t *Txn) error {
@@ -47,32 +69,35 @@ type AuditFilter struct {
 	Tenant, Job  string
 	Who          string    // a caller, or its end after a slash
 	Since, Until time.Time // Until is left out
+	From         Revision  // earlier records are left out
 }
 
 func (f AuditFilter) matches(a Audit) bool {
 	tenant, job := a.Subject()
-	return cmp.Or(f.Tenant, tenant) == tenant && cmp.Or(f.Job, job) == job &&
+	isBookkeeping := a.Verb == "webhook.queue" // each delivery has a record too
+	isOfTenant := f.Tenant == "" || !isBookkeeping && (f.Tenant == tenant || slices.Contains(a.ClusterTenants(), f.Tenant))
+	return isOfTenant && cmp.Or(f.Job, job) == job &&
 		(f.Who == "" || a.Who == f.Who || strings.HasSuffix(a.Who, "/"+f.Who)) &&
 		!a.At.Before(f.Since) && (f.Until.IsZero() || a.At.Before(f.Until))
 }
 
 // SearchAudit finds at most limit records before a revision (0: from the newest on), newest first. It reads a bounded part of the
-// log, and fails if the chain of that part is broken. next is where to continue; 0: no older record matches.
+// log, and fails if the chain of that part is broken. After the chain it reads the archive of the tenant, or that of the
+// hub's own changes. next is where to continue; 0: no older record matches.
 func (s *Store) SearchAudit(f AuditFilter, before Revision, limit int) (found []AuditRecord, next Revision, err error) {
 	if end := s.View().Head() + 1; before <= 0 || before > end {
 		before = end
 	}
 	size := 0
 	for range auditSearched / auditChunk {
-		from := max(before-auditChunk, 1)
-		records, err := s.readAudit(from, before)
+		records, from, err := s.readAuditBefore(cmp.Or(f.Tenant, access.Hub), before)
 		if err != nil {
 			return nil, 0, err
 		}
 		recent := false // a clock can go back, so one old record does not end the search
 		for _, r := range slices.Backward(records) {
 			recent = recent || !r.At.Before(f.Since)
-			if !f.matches(r.Audit) {
+			if r.Revision < f.From || !f.matches(r.Audit) {
 				continue
 			}
 			if len(found) == limit || size > auditBytes {
@@ -80,12 +105,26 @@ func (s *Store) SearchAudit(f AuditFilter, before Revision, limit int) (found []
 			}
 			found, size = append(found, r), size+len(r.Detail)
 		}
-		if !recent || from == 1 {
+		if !recent || from <= max(f.From, 1) {
 			return found, 0, nil
 		}
 		before = from
 	}
 	return found, before, nil
+}
+
+// readAuditBefore reads some records before a revision, and says from which revision on it has read; 0: there are none.
+func (s *Store) readAuditBefore(scope string, before Revision) (records []AuditRecord, from Revision, err error) {
+	if records, err = s.readAudit(max(before-auditChunk, 1), before); err != nil {
+		return nil, 0, err
+	}
+	if len(records) > 0 {
+		return records, records[0].Revision, nil
+	}
+	if records, from, err = s.readArchive(scope, before); err != nil {
+		return nil, 0, fmt.Errorf("read the archive of the audit log: %w", err)
+	}
+	return records, from, nil
 }
 
 // readAudit reads the records from a revision up to another, which is left out. It checks the chain up to that one.

@@ -55,7 +55,7 @@ func AuthorityIn(ctx context.Context, db *postgres.DB) (a Authority, err error) 
 }
 
 // PeekAuthority reads the later roots from the store in dir without opening it, so a hub may run there. It is zero if dir has no
-// store of this schema.
+// store, or one that must be converted.
 func PeekAuthority(ctx context.Context, dir string) (a Authority, err error) {
 	path := filepath.Join(dir, rowsFile)
 	if !exists(path) {
@@ -84,7 +84,7 @@ func peekAuthority(ctx context.Context, path string) (a Authority, err error) {
 		return a, err
 	}
 	defer f.Close()
-	if schema, err := inspectSchema(ctx, f); err != nil || schema < Schema {
+	if schema, err := inspectSchema(ctx, f); err != nil || schema < oneFile {
 		return a, err
 	}
 	var decoding error

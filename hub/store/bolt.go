@@ -26,12 +26,12 @@ func (b *boltFile) load(ctx context.Context, each func(table string, key, value 
 	if err != nil {
 		return err
 	}
-	if schema < Schema {
+	if schema < oneFile {
 		defer f.Close() // an older hub that waits for this lock must not get it while its log exists
 		if err := migrate(ctx, f, schema, b.step); err != nil {
 			return err
 		}
-		if f, _, err = lockStoreFile(ctx, b.path); err != nil {
+		if f, schema, err = lockStoreFile(ctx, b.path); err != nil {
 			return err
 		}
 	}
@@ -41,8 +41,13 @@ func (b *boltFile) load(ctx context.Context, each func(table string, key, value 
 	if err := retireOldLogs(ctx, filepath.Dir(b.path), b.step); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	b.db, err = openBolt(f, bbolt.Open)
-	return err
+	if b.db, err = openBolt(f, bbolt.Open); err != nil || schema == Schema {
+		return err
+	}
+	if err := b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, Schema})}); err != nil {
+		return errors.Join(fmt.Errorf("raise the schema of %s: %w", b.path, err), b.close())
+	}
+	return nil
 }
 
 func (b *boltFile) commit(changes []change) error {

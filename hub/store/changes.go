@@ -6,7 +6,6 @@ import "time"
 const (
 	maxSpans = 4096
 	maxSpecs = 50
-	maxAudit = 1_000_000
 	stubLife = 180 * 24 * time.Hour
 )
 
@@ -17,6 +16,9 @@ func changesOf(rev Revision, r Row, value any) []change {
 		if r.Table == tableJobs {
 			changes = append(changes, deleteKeys(tableHistory, keysUnder(r.Key)), deleteKeys(tableObserved, oneKey(r.Key)))
 			changes = append(changes, deleteKeys(tableHistory, oneKey(activityKey(r.Key))))
+		}
+		if r.Table == tableDeletedJobs {
+			changes = append(changes, deleteKeys(tableHistory, oneKey(remainsKey(r.Key))))
 		}
 		return changes
 	}
@@ -46,11 +48,5 @@ func historyKey(uid string, generation int64) string {
 	return key(uid, string(be8(max(generation, 0))))
 }
 
-// headChanges ends a commit whose last write has this revision.
-func headChanges(rev Revision) []change {
-	changes := []change{putKey(tableMeta, metaHead, be8(rev))}
-	if rev > maxAudit {
-		changes = append(changes, deleteKeys(tableAudit, keyRange{to: string(be8(rev - maxAudit + 1))}))
-	}
-	return changes
-}
+// headChange ends a commit whose last write has this revision.
+func headChange(rev Revision) change { return putKey(tableMeta, metaHead, be8(rev)) }

@@ -186,7 +186,7 @@ func (b *batch) restart(db *memdb.MemDB) {
 func (s *Store) saveAndPublish(b *batch) error {
 	s.step("commit")
 	start := time.Now()
-	if err := s.save(append(b.changes, headChanges(b.head.revision)...)); err != nil {
+	if err := s.save(append(b.changes, headChange(b.head.revision))); err != nil {
 		return fmt.Errorf("commit revision %d: %w", b.head.revision, err)
 	}
 	s.metrics.save.Observe(time.Since(start).Seconds())

@@ -60,7 +60,7 @@ func checkFile(ctx context.Context, path string, l *loader) error {
 	if err != nil {
 		return err
 	}
-	if schema < Schema {
+	if schema < oneFile {
 		return fmt.Errorf("it is one of the two files of a store of schema %d; put both into the store's directory instead", schema)
 	}
 	return inspectFile(ctx, f, l.value)

@@ -64,23 +64,6 @@ func TestAChangedAuditRecordBreaksTheChain(t *testing.T) {
 	}
 }
 
-func TestTheLastMillionAuditRecordsAreKept(t *testing.T) {
-	s := start(t, Options{Dir: t.TempDir(), Init: true})
-	defer s.stop(t)
-	for range 4 {
-		s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "default"}) })
-	}
-	if tail, err := s.AuditTail(1); err != nil || len(tail) != 1 || tail[0].Revision != 4 {
-		t.Errorf("the last record: %+v, %v", tail, err)
-	}
-	if err := s.backend.commit(headChanges(maxAudit + 2)); err != nil {
-		t.Fatal(err)
-	}
-	if tail, err := s.AuditTail(10); err != nil || len(tail) != 2 || tail[0].Revision != 3 {
-		t.Errorf("records: %+v, %v; want 3 and 4", tail, err)
-	}
-}
-
 func TestTheLastFiftySpecsAreKept(t *testing.T) {
 	s := start(t, Options{Dir: t.TempDir(), Init: true, faults: unsynced})
 	defer s.stop(t)

@@ -49,7 +49,7 @@ func (s *Store) load(ctx context.Context) (err error) {
 }
 
 func loadedEdit(rev Revision, r Row) edit {
-	return edit{table: r.Table, row: &row{indexed: r.indexed, key: r.Key, revision: rev, header: bytes.Clone(r.Header), body: bytes.Clone(r.Body)}}
+	return edit{table: r.Table, row: &row{indexed: r.indexed, key: r.Key, revision: rev, size: len(r.Header), header: bytes.Clone(r.Header), body: bytes.Clone(r.Body)}}
 }
 
 // insertLoaded inserts rows, and a feed for each cluster that they name.
@@ -102,7 +102,7 @@ func (l *loader) value(table string, k, v []byte) (err error) {
 		if fromBE8[Revision](k) == l.head.revision {
 			err = l.lastAudit(v)
 		}
-	case tableHistory, tableStubs: // the file's sum covers them, and their frames are checked when they are read
+	case tableHistory, tableStubs, tableAuditArchive: // the file's sum covers them, and their frames are checked when they are read
 	default:
 		err = l.row(table, k, v)
 	}

@@ -16,6 +16,7 @@ func allowAll(txn *Txn) {
 	txn.PutAdmin(Admin{Name: "bob"})
 	txn.PutServiceToken(ServiceToken{Hash: "old", Name: "old"})
 	txn.PutBrowser(Browser{Hash: "session"})
+	txn.PutRoleBinding(RoleBinding{Tenant: "acme", Subject: "user/ann", Role: "admin"})
 	txn.PutWebhook(Webhook{Tenant: "acme", Name: "chat", ID: "1"})
 	txn.PutCluster(Cluster{UID: "c1", Name: "north", State: ClusterJoined})
 	txn.PutCluster(Cluster{UID: "c2", Name: "south", State: ClusterJoined})
@@ -27,6 +28,7 @@ func forbidAll(txn *Txn) {
 	txn.PutSignOut(SignOut{Name: "eve", At: txn.Now()})
 	txn.DeleteServiceToken("old")
 	txn.DeleteBrowser("session")
+	txn.DeleteRoleBinding("acme", "user/ann")
 	txn.DeleteWebhook("acme", "chat")
 	txn.PutCluster(Cluster{UID: "c1", Name: "north", State: ClusterRemoved, Banned: true})
 	txn.PutCluster(Cluster{UID: "c2", Name: "south", State: ClusterJoined, Cordoned: true, Tenants: []string{"acme"}, TenantsAt: txn.Now()})
@@ -34,8 +36,8 @@ func forbidAll(txn *Txn) {
 }
 
 const (
-	allAllowed   = "quota 0, bob true, eve true, old token true, sessions 1, webhooks 1, north c1, south cordoned false for []"
-	allForbidden = "quota 3, bob false, eve false, old token false, sessions 0, webhooks 0, north c3, south cordoned true for [acme]"
+	allAllowed   = "quota 0, bob true, eve true, old token true, sessions 1, roles 1, webhooks 1, north c1, south cordoned false for []"
+	allForbidden = "quota 3, bob false, eve false, old token false, sessions 0, roles 0, webhooks 0, north c3, south cordoned true for [acme]"
 )
 
 func restrictionsIn(v View) string {
@@ -45,8 +47,9 @@ func restrictionsIn(v View) string {
 	_, token := v.ServiceToken("old")
 	north, _ := v.ClusterByName("north")
 	south, _ := v.ClusterByName("south")
-	return fmt.Sprintf("quota %d, bob %t, eve %t, old token %t, sessions %d, webhooks %d, north %s, south cordoned %t for %v",
-		acme.Quota.Jobs, bob.Revoked.Allows("1"), !signedOut, token, len(v.Browsers()), len(v.Webhooks()), north.UID, south.Cordoned, south.Tenants)
+	return fmt.Sprintf("quota %d, bob %t, eve %t, old token %t, sessions %d, roles %d, webhooks %d, north %s, south cordoned %t for %v",
+		acme.Quota.Jobs, bob.Revoked.Allows("1"), !signedOut, token, len(v.Browsers()), len(v.RoleBindingsIn("acme")), len(v.Webhooks()),
+		north.UID, south.Cordoned, south.Tenants)
 }
 
 // branchOf is a copy of the store in dir after some more writes; an empty dir: a new store.

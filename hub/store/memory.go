@@ -15,6 +15,7 @@ type row struct {
 	indexed
 	key      string
 	revision Revision
+	size     int // of its JSON
 	body     []byte
 
 	decode sync.Once

@@ -75,7 +75,7 @@ func (m *migration) run(ctx context.Context, old *os.File, schema int) error {
 			m.pending = append(m.pending, deleteKeys(tableObserved, oneKey(uid)))
 		}
 	}
-	m.pending = append(m.pending, headChanges(m.head)...)
+	m.pending = append(m.pending, headChange(m.head))
 	return m.commit()
 }
 

@@ -47,7 +47,7 @@ func dirWith(t *testing.T, files map[string][]byte) string {
 
 // A copy of the directory taken before a step is what a kill there leaves.
 func TestAKillAtAnyStepOfAMigrationLosesNothing(t *testing.T) {
-	for schema := 1; schema < Schema; schema++ {
+	for schema := 1; schema < oneFile; schema++ {
 		t.Run(fmt.Sprint(schema), func(t *testing.T) {
 			dir := t.TempDir()
 			unpackStore(t, schema, dir)
@@ -92,7 +92,7 @@ func TestAMigrationReadsTheJournalIfThereAreBothLogs(t *testing.T) {
 
 // Every older hub opens log.db, and refuses a file of a newer schema with that reason.
 func TestAMigratedStoreTellsOlderHubsItsSchema(t *testing.T) {
-	for schema := 1; schema < Schema; schema++ {
+	for schema := 1; schema < oneFile; schema++ {
 		dir := t.TempDir()
 		unpackStore(t, schema, dir)
 		_ = mustOpen(t, Options{Dir: dir}).Close()

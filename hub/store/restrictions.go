@@ -11,6 +11,7 @@ import (
 func (t *Txn) keepRestrictions(f fork) {
 	t.keepDeletions(f)
 	t.keepRevocations(f)
+	t.keepRoles(f)
 	t.keepQuotas(f)
 	t.keepClusters(f)
 	if f.changedIn(f.previous, tableAuthority, authorityKey) && !f.changedIn(f.own, tableAuthority, authorityKey) {
@@ -55,11 +56,24 @@ func (t *Txn) keepRevocations(f fork) {
 	}
 }
 
+// keepRoles takes away and lowers the roles that the previous store has taken away or lowered.
+func (t *Txn) keepRoles(f fork) {
+	for _, own := range values[RoleBinding](rowsUnder(t.txn, tableRoles, indexID, "")) {
+		switch previous, kept := f.previous.RoleBinding(own.Tenant, own.Subject); {
+		case f.changedIn(f.own, tableRoles, key(own.Tenant, own.Subject)):
+		case !kept:
+			t.DeleteRoleBinding(own.Tenant, own.Subject)
+		case !previous.Role.Includes(own.Role):
+			t.PutRoleBinding(previous)
+		}
+	}
+}
+
 func (t *Txn) keepQuotas(f fork) {
 	for _, previous := range f.previous.Tenants() {
 		own, known := t.Tenant(previous.Name)
 		if !known {
-			own = Tenant{Name: previous.Name, HealingRules: previous.HealingRules}
+			own = Tenant{Name: previous.Name, HealingRules: previous.HealingRules, Since: t.revision}
 		}
 		ownIsNewer := f.changedIn(f.own, tableTenants, own.Name) && own.Quota != flink.Quota{}
 		if own.Quota != previous.Quota && f.changedIn(f.previous, tableTenants, own.Name) && !ownIsNewer {

@@ -41,6 +41,7 @@ type Tenant struct {
 	HealingRules []flink.HealingRule `json:",omitempty"` // for all of its jobs
 	Untold       Revision            `json:",omitzero"`  // that changed the rules, until the orders of all its jobs have them
 	Quota        flink.Quota         `json:",omitzero"`
+	Since        Revision            `json:",omitzero"` // that created it; earlier audit records are of a deleted tenant of its name
 }
 
 // Admin is the newest SVID that was given to an admin over the network.
@@ -173,6 +174,10 @@ type Job struct {
 	Replaceable string `json:",omitempty"`
 
 	Rollback *Rollback `json:",omitempty"` // the last one by a person
+
+	DeletedAs flink.JobState `json:",omitempty"` // its reported state when it was deleted
+	// Predecessor is the uid of a deleted job of its name that left state, until a restart names where to start.
+	Predecessor string `json:",omitempty"`
 }
 
 // Namesake is an order that a cluster offered after a restore, for an unknown job whose name was taken.
@@ -203,6 +208,11 @@ type Audit struct {
 	Object string
 	Detail string
 	Tenant string `json:",omitempty"` // that the change concerns, where Verb and Object do not tell: see Subject
+
+	// Owners are the tenants of the cluster that the change concerns, and FormerOwners those that it took the cluster from. Both
+	// are joined by commas, and set by the store.
+	Owners       string `json:",omitempty"`
+	FormerOwners string `json:",omitempty"`
 }
 
 // AuditRecord is an Audit as kept: Prev is the hash of the record before it, so that none can be changed or taken out unseen.

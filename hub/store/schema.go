@@ -18,7 +18,11 @@ import (
 //	3  the history of specs has no bucket for each job, which took a page of the file
 //	4  the log is a journal, not a bbolt file
 //	5  one file and no log; rows carry their indexed fields
-const Schema = 5
+//	6  more tables: deleted jobs, roles, and the archive of the audit log
+const Schema = 6
+
+// oneFile is the first schema that needs no conversion: a later one only raises its number.
+const oneFile = 5
 
 // Tables that are in memory and in the backend, with their keys.
 const (
@@ -35,6 +39,9 @@ const (
 	tableServiceTokens = "servicetokens" // hash
 	tableSignOuts      = "signouts"      // name
 	tableBrowsers      = "browsers"      // hash
+	tableRoles         = "roles"         // tenant, subject
+
+	tableDeletedJobs = "deletedjobs" // uid
 
 	tableWebhooks = "webhooks" // tenant, name
 	tableNotices  = "notices"  // tenant, uid of a job or cluster
@@ -45,9 +52,11 @@ const (
 	tableMeta     = "meta"     // metaSchema, metaHead, metaSum
 	tableEpochs   = "epochs"   // number; the last maxSpans
 	tableAudit    = "audit"    // revision; a hash chain of the last maxAudit writes
-	tableHistory  = "history"  // job uid, generation; the last maxSpecs of each job. Also activityKey
+	tableHistory  = "history"  // job uid, generation; the last maxSpecs of each job. Also activityKey, remainsKey
 	tableStubs    = "stubs"    // cluster uid, job uid; dropped orders, kept for stubLife
 	tableObserved = "observed" // job uid; statuses
+
+	tableAuditArchive = "auditarchive" // see auditarchive.go
 )
 
 // Tables that are in memory only. Open derives them.
@@ -72,6 +81,8 @@ const (
 	indexPlaced    = "placed"
 	indexPinned    = "pinned"
 	indexSnapshot  = "snapshot"
+	indexTenant    = "tenant"
+	indexSubject   = "subject"
 )
 
 // savedTables are the tables that are in memory and in the backend, with their indexes beside indexID.
@@ -96,12 +107,14 @@ var savedTables = map[string]map[string]indexer{
 	tableBrowsers:      nil,
 	tableWebhooks:      nil,
 	tableNotices:       nil,
+	tableRoles:         {indexSubject: byOwner},
+	tableDeletedJobs:   {indexTenant: byJobName},
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.
 // Saved rows keep the fields they were written with: to index another property of existing rows, raise Schema.
 type indexed struct {
-	owner string // the tenant of a job; the cluster of a token, an assignment, an order or a status
+	owner string // the tenant of a job; the cluster of a token, an assignment, an order or a status; the subject of a role
 	name  string
 	flags flags
 }
@@ -133,6 +146,10 @@ func indexedOf(value any) indexed {
 		return indexed{name: v.Name, flags: flagRemoved.when(v.State == ClusterRemoved)}
 	case ServiceToken:
 		return indexed{owner: v.Grant.Scope, name: v.Name}
+	case RoleBinding:
+		return indexed{owner: v.Subject}
+	case DeletedJob:
+		return indexed{owner: v.Tenant, name: v.Name}
 	case Token:
 		return indexed{owner: v.ClusterUID}
 	case flink.Assignment:

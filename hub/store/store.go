@@ -32,6 +32,8 @@ type faults struct {
 	step func(string)                 // called before each step that a kill could come before
 	free func(string) (uint64, error) // instead of the disk's own
 	wrap func(backend) backend        // around the backend
+
+	auditLimits auditLimits // instead of the usual ones
 }
 
 // Store is the hub's store. Make one with Open; its writes wait for Run.
@@ -43,6 +45,8 @@ type Store struct {
 	free    func(string) (uint64, error)
 	step    func(string)
 	metrics *metrics
+
+	auditLimits auditLimits
 
 	db       *memdb.MemDB
 	backend  backend
@@ -76,7 +80,8 @@ func newStore(o Options) (*Store, error) {
 	s := &Store{
 		dir: o.Dir, logger: o.Logger, mac: o.MAC, minFree: cmp.Or(o.MinFreeBytes, defaultMinFree),
 		free: freeBytes, step: func(string) {},
-		observed: newObserved(), turn: make(chan struct{}, 1),
+		auditLimits: cmp.Or(o.faults.auditLimits, auditLimits{chain: maxAudit, archived: maxArchived, batch: auditChunk}),
+		observed:    newObserved(), turn: make(chan struct{}, 1),
 		requests: make(chan request, maxQueue), epochs: make(chan epochRequest), done: make(chan struct{}),
 	}
 	if s.logger == nil {
@@ -123,14 +128,15 @@ func read(ctx context.Context, o Options) (*Store, error) {
 
 const defaultMinFree = 64 << 20
 
-// Run commits, writes statuses behind, and deletes old stubs, until ctx ends; then it flushes what is left. It returns an
-// error when the disk failed: what is durable is unknown then, and the process must end without serving any further.
+// Run commits, writes statuses behind, deletes old stubs and archives old audit records, until ctx ends; then it flushes what is
+// left. It returns an error when the disk failed: what is durable is unknown then, and the process must end without serving any further.
 // Run once.
 func (s *Store) Run(ctx context.Context) error {
 	err := run.Tasks(ctx,
 		run.Task{Name: "committer", Run: s.commits},
 		run.Task{Name: "statuses", Run: s.writes},
 		run.Task{Name: "stubs", Run: s.expireStubsDaily},
+		run.Task{Name: "audit", Run: s.archiveAuditRegularly},
 		run.Task{Name: "disk", Run: s.logDiskChanges},
 		run.Task{Name: "lease", Run: s.watchLease},
 	)

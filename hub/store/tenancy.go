@@ -50,6 +50,47 @@ func (r reads) SeveralTenants() bool {
 	return n > 1
 }
 
+// OnlyOwner is the tenant that has the cluster to itself; empty: it is shared, or open.
+func (c Cluster) OnlyOwner() string {
+	if len(c.Tenants) != 1 {
+		return ""
+	}
+	return c.Tenants[0]
+}
+
+// SizeOfJobs counts the jobs of a tenant and the bytes of their rows. It decodes none of them.
+func (r reads) SizeOfJobs(tenant string) (jobs, bytes int64) {
+	for row := range rowsUnder(r.txn, tableJobs, indexName, prefix(tenant)) {
+		jobs, bytes = jobs+1, bytes+int64(row.size)
+	}
+	return jobs, bytes
+}
+
+// SizeOfJob is the bytes of a job's row; 0: there is no such job.
+func (r reads) SizeOfJob(tenant, name string) int {
+	for row := range rowsUnder(r.txn, tableJobs, indexName, prefix(tenant, name)) {
+		return row.size
+	}
+	return 0
+}
+
+// DeleteTenant drops a tenant with its tokens, roles, webhooks and deleted jobs. It must have no jobs.
+func (t *Txn) DeleteTenant(name string) {
+	for _, token := range t.ServiceTokensOf(name) {
+		t.DeleteServiceToken(token.Hash)
+	}
+	for _, binding := range t.RoleBindingsIn(name) {
+		t.DeleteRoleBinding(name, binding.Subject)
+	}
+	for _, webhook := range t.WebhooksOf(name) {
+		t.DeleteWebhook(name, webhook.Name)
+	}
+	for _, deleted := range t.DeletedJobs(name, "") {
+		t.ForgetDeletedJob(deleted.UID)
+	}
+	t.delete(tableTenants, name)
+}
+
 // EachJob gives the jobs of a tenant by name, without the memory that a list of them takes.
 func (r reads) EachJob(tenant string) iter.Seq[Job] {
 	return func(yield func(Job) bool) {
@@ -99,6 +140,7 @@ func (t *Txn) ChangeTenants(c Cluster, tenants []string) (Cluster, error) {
 	if faults := t.checkTenants(c, tenants); len(faults) > 0 {
 		return c, &flink.Invalid{Faults: faults}
 	}
+	t.former = slices.DeleteFunc(slices.Clone(c.Tenants), func(name string) bool { return slices.Contains(tenants, name) })
 	c.Tenants = tenants
 	if jobs := t.foreignJobs(c); len(jobs) > 0 {
 		return c, fmt.Errorf("%w: %s. Move or delete them first", ErrForeignJobs, some(jobs))

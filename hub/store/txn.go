@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/go-memdb"
@@ -30,8 +31,10 @@ type Txn struct {
 	named    []edit   // rows that took a name
 	rowBytes int
 	size     map[string]int
-	detail   string // for the audit record
-	object   string // the same
+	detail   string   // for the audit record
+	object   string   // the same
+	verb     string   // the same
+	former   []string // the tenants that a cluster had before this write changed them
 	err      error
 
 	auditOnly bool // it takes a revision without any row
@@ -67,6 +70,9 @@ func (t *Txn) Note(detail string) { t.detail = detail }
 
 // About says in the audit record what this write concerns, for an Object that is not known before.
 func (t *Txn) About(object string) { t.object = object }
+
+// Did says in the audit record what this write did, for a Verb that is not known before.
+func (t *Txn) Did(verb string) { t.verb = verb }
 
 // PutAdmin adds or replaces an admin.
 func (t *Txn) PutAdmin(v Admin) { t.put(tableAdmins, v.Name, v, nil) }
@@ -149,8 +155,8 @@ func (t *Txn) put(table, key string, value any, body []byte) {
 		t.fail(fmt.Errorf("a row of %s needs a key", table)) // bbolt would fail the whole commit
 		return
 	}
-	t.write(Row{Table: table, Key: key, Body: body}, value)
-	e := edit{table: table, row: &row{indexed: indexedOf(value), key: key, revision: t.revision, body: body, value: value}}
+	header := t.write(Row{Table: table, Key: key, Body: body}, value)
+	e := edit{table: table, row: &row{indexed: indexedOf(value), key: key, revision: t.revision, size: len(header), body: body, value: value}}
 	if name := nameOf(table, e.row); name != "" && name != nameOf(table, rowByKey(t.txn, table, key)) {
 		t.named = append(t.named, e)
 	}
@@ -186,7 +192,8 @@ func (t *Txn) finish(a Audit, prev []byte) (auditHash []byte, err error) {
 	if a.At.IsZero() {
 		a.At = t.now
 	}
-	a.Object, a.Detail = cmp.Or(t.object, a.Object), cmp.Or(t.detail, a.Detail)
+	a.Verb, a.Object, a.Detail = cmp.Or(t.verb, a.Verb), cmp.Or(t.object, a.Object), cmp.Or(t.detail, a.Detail)
+	a.Owners, a.FormerOwners = strings.Join(t.ownersOf(a), ","), strings.Join(t.former, ",")
 	header := t.write(Row{Table: tableAudit}, AuditRecord{Audit: a, Revision: t.revision, Prev: prev})
 	return link(header), t.err
 }

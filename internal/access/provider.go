@@ -37,6 +37,9 @@ func ProviderTransport(caFile string) (http.RoundTripper, error) {
 	return safeOnly{t}, nil
 }
 
+// TokenSeparator stands between ID token and access token, where a bearer has both. No ID token has it.
+const TokenSeparator = "~"
+
 type safeOnly struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.

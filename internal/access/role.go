@@ -72,6 +72,27 @@ type Principal struct {
 	IssuedAt  time.Time // ByLogin only
 	ExpiresAt time.Time
 	Session   string `json:",omitempty"` // hash of the console's session that it calls with
+
+	NameIsUnverified bool `json:",omitempty"` // it is an address of which the provider does not say that it is the person's
+	GroupsAreOmitted bool `json:",omitempty"` // the provider says that they are too many for a token
+}
+
+// OnlyTenant is the tenant in which the caller has all of its roles; empty: it has none, or also others.
+func (p Principal) OnlyTenant() string {
+	if len(p.Grants) == 0 || slices.ContainsFunc(p.Grants, func(g Grant) bool { return g.Scope == Hub || g.Scope != p.Grants[0].Scope }) {
+		return ""
+	}
+
+	return p.Grants[0].Scope
+}
+
+// Account is whose limits the caller's calls count against: its tenant's, or else its own.
+func (p Principal) Account() string {
+	if tenant := p.OnlyTenant(); tenant != "" {
+		return ScopeText(tenant)
+	}
+
+	return p.Name
 }
 
 // Holds reports whether the caller has a role in a scope. A role in the hub counts in every tenant.
@@ -122,6 +143,9 @@ func TokenName(scope, name string) string {
 
 // UserName is the name of a person in audit records.
 func UserName(name string) string { return "user/" + name }
+
+// GroupName is the name of a provider's group in audit records.
+func GroupName(name string) string { return "group/" + name }
 
 // Kinds of refusal that hub/auth wraps, and that hub/admin turns into codes.
 var (

@@ -31,9 +31,9 @@ func (a *app) auditCmd() *cobra.Command {
 	var f auditFlags
 	cmd := &cobra.Command{
 		Use: "audit [JOB]", Short: "Show who changed what, and when", Args: args(0, 1),
-		Long: `Show who changed what in a tenant, newest first. With --all-tenants, show the whole hub: all tenants, clusters and access.
+		Long: `Show who changed what in a tenant and its clusters, newest first. With --all-tenants, show the whole hub: all tenants, clusters and access.
 
-The hub keeps its last 1,000,000 changes, also those of deleted jobs. Reads and refused requests are not in the log.`,
+The hub keeps its last 1,000,000 changes, and 100,000 earlier ones of each tenant. Reads and refused requests are not in the log.`,
 		Example: "  waterwheel audit clicks\n  waterwheel audit --tenant acme --by ann --since 7d\n  waterwheel audit --all-tenants --since 2030-01-01 --limit 0 -o json > audit.jsonl",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			req, err := f.request(a, args)

@@ -83,7 +83,7 @@ func (c Context) credentials(cfg *Config, now time.Time) (credentials, error) {
 }
 
 func (c Context) idToken(ctx context.Context, cfg *Config) (string, error) {
-	token, err := login.File(cfg.file(c.SessionFile)).IDToken(ctx)
+	token, err := login.File(cfg.file(c.SessionFile)).Bearer(ctx)
 	switch {
 	case errors.Is(err, login.ErrSignedOut):
 		return "", exitf(ExitError, "context %q is %v: run `waterwheel login`", c.Name, err)

@@ -125,18 +125,26 @@ func (h *hub) deleteAll(cmd *cobra.Command, jobs []doomed, how deletion) error {
 			return h.inTenant(j.tenant, h.explain(cmd.Context(), err))
 		}
 		say(cmd, "job/%s deleting", j.name)
-		if how.wait {
-			deleting = append(deleting, j)
-		}
+		deleting = append(deleting, j)
 		return nil
 	})
 	tryEach(cmd.Context(), h, &failed, deleting, func(j doomed) error {
-		err := h.of(j.tenant).await(cmd.Context(), j.name, deleted(), how.timeout)
-		if err == nil {
-			say(cmd, "job/%s deleted", j.name)
+		if !how.wait {
+			return nil
 		}
-		return err
+		err := h.of(j.tenant).await(cmd.Context(), j.name, deleted(), how.timeout)
+		if err != nil {
+			return err
+		}
+		if last := h.of(j.tenant).lastDeleted(cmd.Context(), j.name); last != nil && last.GetItems()[0].GetSnapshot() != "" {
+			cmd.PrintErrf("The last snapshot of job/%s is %s\n", j.name, oneLine(last.GetItems()[0].GetSnapshot()))
+		}
+		say(cmd, "job/%s deleted", j.name)
+		return nil
 	})
+	if len(deleting) > 0 {
+		h.of(deleting[0].tenant).offerUndelete(cmd, deleting)
+	}
 	return failed.err()
 }
 

@@ -263,7 +263,7 @@ func (p *sheet) cluster(c *adminv1.Cluster, jobs []*flinkv1.Job) {
 	if d := c.GetDrain(); d != nil {
 		p.field("Drain", "begun by %s %s, %d at once, to %s", d.GetBy(), p.at(d.GetSince()), d.GetAtOnce(), orElse(strings.Join(d.GetTo(), ", "), "where spec.placement allows"))
 	}
-	p.field("Tenants", "%s", strings.Join(c.GetTenants(), ", "))
+	p.field("Tenants", "%s%s", strings.Join(c.GetTenants(), ", "), sharedText(c))
 	p.field("Agent serves", "%s", strings.Join(c.GetAgentTenants(), ", "))
 	p.field("Warning", "%s", c.GetWarning())
 	p.field("Labels", "%s", pairs(c.GetLabels()))

@@ -73,7 +73,7 @@ type getter struct {
 
 func (a *app) getCmd() *cobra.Command {
 	g := getter{app: a, jobs: new(mirror)}
-	var watch bool
+	var watch, deleted bool
 	cmd := &cobra.Command{
 		Use: "get jobs|clusters|tenants|moves [NAME]", Short: "List jobs, clusters, tenants or moves, or show one of them", Args: args(1, 2),
 		Example: "  waterwheel get jobs -o wide\n  waterwheel get job clicks -o yaml\n  waterwheel get jobs -A -l team=ads\n  waterwheel get clusters -w",
@@ -88,8 +88,15 @@ func (a *app) getCmd() *cobra.Command {
 			if err := g.checkSelection(cmd); err != nil {
 				return err
 			}
+			narrows := watch || g.among.labels != "" || g.among.allTenants || g.among.cluster != ""
+			if deleted && (g.kind != "jobs" || narrows) {
+				return usagef("use --deleted with jobs, and without -w, -l, -A and --cluster")
+			}
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 				g.hub, g.out, g.errs = h, cmd.OutOrStdout(), cmd.ErrOrStderr()
+				if deleted {
+					return g.showDeleted(cmd.Context())
+				}
 				if watch {
 					return g.watch(cmd.Context())
 				}
@@ -99,6 +106,7 @@ func (a *app) getCmd() *cobra.Command {
 	}
 	cmd.Flags().StringVarP((*string)(&g.form), "output", "o", "", "wide, json, yaml or name")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "keep running and print changes")
+	cmd.Flags().BoolVar(&deleted, "deleted", false, "jobs that were deleted within the last 30 days")
 	cmd.Flags().StringVar(&g.among.cluster, "cluster", "", "only jobs of this cluster")
 	cmd.Flags().BoolVarP(&g.among.allTenants, "all-tenants", "A", false, "jobs or moves of all tenants that you may see")
 	g.among.labelFlag(cmd, "only jobs or clusters")
@@ -158,11 +166,20 @@ func (g *getter) once(ctx context.Context) error {
 	return nil
 }
 
-// names writes KIND/NAME for each row, as other commands take it.
+// names writes KIND/NAME for each row, as other commands take it. A name that several tenants have is KIND/TENANT/NAME, which
+// no command takes for the job of another tenant.
 func (g *getter) names(rows [][]cell) error {
 	var b bytes.Buffer
+	times := map[string]int{}
 	for _, row := range rows {
-		fmt.Fprintf(&b, "%s/%s\n", strings.TrimSuffix(g.kind, "s"), row[g.keyCells()-1].text)
+		times[row[g.keyCells()-1].text]++
+	}
+	for _, row := range rows {
+		name := row[g.keyCells()-1].text
+		if g.among.allTenants && times[name] > 1 {
+			name = row[0].text + "/" + name
+		}
+		fmt.Fprintf(&b, "%s/%s\n", strings.TrimSuffix(g.kind, "s"), name)
 	}
 	_, err := g.out.Write(b.Bytes())
 	return err

@@ -34,6 +34,9 @@ type hub struct {
 	changes  adminv1connect.StateChangeServiceClient
 	previews adminv1connect.PreviewServiceClient
 	history  adminv1connect.HistoryServiceClient
+	deleted  adminv1connect.DeletedJobServiceClient
+	roles    adminv1connect.RoleServiceClient
+	removals adminv1connect.TenantRemovalServiceClient
 	watches  adminv1connect.FleetServiceClient // its calls may take any time; nil: commands poll
 	clusters adminv1connect.ClusterServiceClient
 	tenants  adminv1connect.TenantServiceClient
@@ -112,6 +115,9 @@ func newHub(client *connect.Client) *hub {
 		changes:  adminv1connect.NewStateChangeServiceClient(client),
 		previews: adminv1connect.NewPreviewServiceClient(client),
 		history:  adminv1connect.NewHistoryServiceClient(client),
+		deleted:  adminv1connect.NewDeletedJobServiceClient(client),
+		roles:    adminv1connect.NewRoleServiceClient(client),
+		removals: adminv1connect.NewTenantRemovalServiceClient(client),
 		clusters: adminv1connect.NewClusterServiceClient(client),
 		tenants:  adminv1connect.NewTenantServiceClient(client),
 		tenancy:  adminv1connect.NewTenancyServiceClient(client),

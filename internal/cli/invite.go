@@ -115,16 +115,24 @@ In Kubernetes, install the agent with:
 tenants[] of the chart's values sets the namespaces of jobs and their quotas: docs/operations/install.md.
 To review the agent's permissions first: waterwheel-agent rbac, and docs/security.md.
 
-On a host, put the first three into the agent's configuration file, and the token into the file that hub.tokenFile names:
+On a host, put these into the agent's configuration file, but the token into the file that hub.tokenFile names:
 
   hub.address       %s
   hub.trustDomain   %s
   hub.caPin         %s
-  token             %s
+%s  token             %s
 `,
 		oneLine(v.GetCluster().GetName()), v.GetExpiresAt().AsTime().Format(time.RFC3339), until(v.now, v.GetExpiresAt()), v.helm(), v.inside(),
-		oneLine(v.GetHubAddress()), oneLine(v.GetTrustDomain()), oneLine(v.GetCaPin()), oneLine(v.GetToken()))
+		oneLine(v.GetHubAddress()), oneLine(v.GetTrustDomain()), oneLine(v.GetCaPin()), v.hostTenants("  tenants           "), oneLine(v.GetToken()))
 	return err
+}
+
+// hostTenants is the line without which an agent on a host would serve all tenants; empty: the cluster is open.
+func (v invitation) hostTenants(key string) string {
+	if len(v.GetCluster().GetTenants()) == 0 {
+		return ""
+	}
+	return key + "[" + oneLine(strings.Join(v.GetCluster().GetTenants(), ", ")) + "]\n"
 }
 
 // writeBound is write for a cluster that is bound to a SPIFFE ID.
@@ -140,8 +148,9 @@ On a host, put these into the agent's configuration file:
   hub.spiffeID    %s
   spiffe.id       %[2]s
   spiffe.socket   unix:///PATH/OF/THE/WORKLOAD/API
-`,
-		oneLine(v.GetCluster().GetName()), v.spiffeID, v.helm(), v.inside(), oneLine(v.GetHubAddress()), oneLine(v.GetHubSpiffeId()))
+%[7]s`,
+		oneLine(v.GetCluster().GetName()), v.spiffeID, v.helm(), v.inside(), oneLine(v.GetHubAddress()), oneLine(v.GetHubSpiffeId()),
+		v.hostTenants("  tenants         "))
 	return err
 }
 

@@ -111,6 +111,7 @@ func (o loginOptions) login(cmd *cobra.Command, cfg *Config, c Context) error {
 	file := login.File(cfg.file(c.SessionFile))
 	last, _ := file.Load() // there may be none
 	provider := login.Provider{Issuer: where.GetIssuer(), ClientID: where.GetClientId(), Scopes: where.GetScopes()}
+	provider.ClientSecret, provider.UserInfo = where.GetClientSecret(), where.GetUserInfo()
 	if provider.CAFile, err = absolute(cmp.Or(o.providerCA, last.CAFile)); err != nil {
 		return err
 	}
@@ -118,12 +119,12 @@ func (o loginOptions) login(cmd *cobra.Command, cfg *Config, c Context) error {
 	if err != nil {
 		return err
 	}
-	h = connectTo(c, credentials{config, func(context.Context) (string, error) { return session.IDToken, nil }})
+	h = connectTo(c, credentials{config, func(context.Context) (string, error) { return session.Bearer(), nil }})
 	me, err := h.access.WhoAmI(cmd.Context(), new(adminv1.WhoAmIRequest))
 	if err != nil {
 		return h.explain(cmd.Context(), err)
 	}
-	c.Tenant = cmp.Or(c.Tenant, firstTenant(me.GetGrants()))
+	c.Tenant = cmp.Or(c.Tenant, usualTenant(me))
 	cfg.Set(c)
 	cfg.CurrentContext = c.Name
 	if err := errors.Join(file.Save(session), cfg.Save()); err != nil {
@@ -131,6 +132,9 @@ func (o loginOptions) login(cmd *cobra.Command, cfg *Config, c Context) error {
 	}
 	say(cmd, "Signed in. Context %q is now current.", c.Name)
 	showCaller(cmd, c.Hub, orDefault(c.Tenant), me)
+	if grants := me.GetGrants(); c.Tenant == "" && len(grants) > 0 && !slices.ContainsFunc(grants, (*adminv1.Grant).GetHub) {
+		cmd.PrintErrln("You have roles in several tenants. Choose one with --tenant, here or in each command.")
+	}
 	if os.Getenv(tokenVariable)+os.Getenv(tokenFileVariable) != "" {
 		cmd.PrintErrf("Commands use the token in %s or %s instead, until you unset it.\n", tokenVariable, tokenFileVariable)
 	}
@@ -158,8 +162,12 @@ func (o loginOptions) signIn(cmd *cobra.Command, p login.Provider) (s login.Sess
 	return s, err
 }
 
-// firstTenant is the tenant that a new context gets; empty for a caller with a role in the hub.
-func firstTenant(grants []*adminv1.Grant) string {
+// usualTenant is the tenant that a new context gets; empty for a caller with a role in the hub, or one that must choose.
+func usualTenant(me *adminv1.WhoAmIResponse) string {
+	if me.HasUsualTenant() {
+		return me.GetUsualTenant()
+	}
+	grants := me.GetGrants()
 	if len(grants) == 0 || slices.ContainsFunc(grants, (*adminv1.Grant).GetHub) {
 		return ""
 	}
@@ -242,7 +250,7 @@ func showCaller(cmd *cobra.Command, server, tenant string, me *adminv1.WhoAmIRes
 	}
 	for _, field := range [][2]string{
 		{"Name:", caller(me.GetName())},
-		{"Roles:", cmp.Or(strings.Join(roles, ", "), "none; an admin of the hub gives roles to groups in access.oidc.roles")},
+		{"Roles:", cmp.Or(strings.Join(roles, ", "), "none; an admin of a tenant gives one with `waterwheel role grant`")},
 		{"Groups:", strings.Join(me.GetGroups(), ", ")},
 		{"Expires:", me.GetExpiresAt().AsTime().Format(time.RFC3339)},
 		{"Hub:", server},
@@ -252,4 +260,5 @@ func showCaller(cmd *cobra.Command, server, tenant string, me *adminv1.WhoAmIRes
 			say(cmd, "%-9s %s", field[0], oneLine(field[1]))
 		}
 	}
+	sayNotes(cmd, me.GetNotes())
 }

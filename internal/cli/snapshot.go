@@ -48,6 +48,13 @@ USE says what happens to a snapshot:
 					return err
 				}
 				have, err := h.snapshots(cmd.Context(), name)
+				if notFound(err) {
+					if last := h.lastDeleted(cmd.Context(), name); last != nil {
+						have, err = last.GetInventory(), nil
+						cmd.PrintErrln(a.scoped(fmt.Sprintf("job/%s was deleted %s ago. To bring it back: `waterwheel undelete %[1]s`",
+							name, age(a.now(), last.GetItems()[0].GetDeletedAt()))))
+					}
+				}
 				if err != nil {
 					return err
 				}

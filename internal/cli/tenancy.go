@@ -54,7 +54,18 @@ func (h *hub) tooOld(err error, what string) error {
 }
 
 func tenantsText(c *adminv1.Cluster) string {
-	return cmp.Or(strings.Join(c.GetTenants(), ","), "(all)")
+	return cmp.Or(strings.Join(c.GetTenants(), ","), "(all)") + sharedText(c)
+}
+
+func sharedText(c *adminv1.Cluster) string {
+	switch n := c.GetOtherTenants(); n {
+	case 0:
+		return ""
+	case 1:
+		return " (shared with 1 other tenant)"
+	default:
+		return fmt.Sprintf(" (shared with %d other tenants)", n)
+	}
 }
 
 // warnOfClusters names the clusters that are open, and the tenants that their own cluster's agent refuses.

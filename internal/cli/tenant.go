@@ -17,7 +17,8 @@ import (
 )
 
 func (a *app) tenantCmd() *cobra.Command {
-	return group("tenant", "Create tenants, and set their quotas and healing rules", a.tenantCreateCmd(), a.tenantQuotaCmd(), a.tenantRulesCmd())
+	return group("tenant", "Create and delete tenants, and set their quotas and healing rules", a.tenantCreateCmd(), a.tenantDeleteCmd(),
+		a.tenantQuotaCmd(), a.tenantRulesCmd())
 }
 
 func (a *app) tenantRulesCmd() *cobra.Command {
@@ -117,6 +118,27 @@ In Kubernetes a tenant's jobs run only in clusters that list the tenant in tenan
 			}
 			say(cmd, "tenant/%s %s", name, result)
 			h.warnOfOpenClusters(cmd)
+			return nil
+		}),
+	}
+}
+
+func (a *app) tenantDeleteCmd() *cobra.Command {
+	return &cobra.Command{
+		Use: "delete NAME", Short: "Delete a tenant that has no jobs and no clusters", Args: args(1, 1),
+		Long: `Delete a tenant that has no jobs and no clusters. Its tokens, roles and webhooks end, and its deleted jobs cannot be brought back.
+Admins of the hub can still read its audit records, with --all-tenants.`,
+		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
+			name, err := named("tenant", args[0])
+			if err != nil {
+				return err
+			}
+			resp, err := h.removals.DeleteTenant(cmd.Context(), adminv1.DeleteTenantRequest_builder{Name: name}.Build())
+			if err != nil {
+				return h.tooOld(err, "deleting tenants")
+			}
+			say(cmd, "tenant/%s deleted", name)
+			sayNotes(cmd, resp.GetNotes())
 			return nil
 		}),
 	}

@@ -37,7 +37,7 @@ func (a *app) tokenCreateCmd() *cobra.Command {
 
 viewer    reads jobs, and the clusters of the tenant
 operator  also applies, restarts, moves and deletes jobs
-admin     also manages the tenant's tokens, webhooks and rules, and reads its audit log`,
+admin     also manages the tenant's tokens, roles, webhooks, rules and own clusters, and reads its audit log`,
 		Example: "  waterwheel token create ci --tenant acme --role operator --out acme.yaml\n" +
 			"  waterwheel token create dashboard --all-tenants --role viewer --expires 30d -o token",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
@@ -26,6 +25,9 @@ type Provider struct {
 	ClientID string   `json:"clientId"`
 	Scopes   []string `json:"scopes,omitempty"` // beside openid
 	CAFile   string   `json:"caFile,omitempty"` // roots for the provider; empty: the system's
+
+	ClientSecret string `json:"clientSecret,omitempty"` // that the hub tells anybody
+	UserInfo     bool   `json:"userInfo,omitempty"`     // the hub wants the access token too
 }
 
 // client is a Provider whose endpoints are known.
@@ -33,7 +35,7 @@ type client struct {
 	Provider
 	http  *http.Client
 	found *oidc.Provider
-	oauth oauth2.Config
+	oauth Client
 }
 
 // discover returns the client, and the context that its calls need.
@@ -47,11 +49,7 @@ func (p Provider) discover(ctx context.Context) (context.Context, *client, error
 	if c.found, err = oidc.NewProvider(ctx, p.Issuer); err != nil {
 		return nil, nil, fmt.Errorf("cannot use the provider at %s: %w", p.Issuer, err)
 	}
-	c.oauth = oauth2.Config{ClientID: p.ClientID, Endpoint: c.found.Endpoint(), Scopes: p.Scopes}
-	c.oauth.Endpoint.AuthStyle = oauth2.AuthStyleInParams
-	if !slices.Contains(p.Scopes, oidc.ScopeOpenID) {
-		c.oauth.Scopes = append([]string{oidc.ScopeOpenID}, p.Scopes...)
-	}
+	c.oauth = NewClient(c.found, p.ClientID, p.ClientSecret, p.Scopes)
 
 	return ctx, c, nil
 }
@@ -69,8 +67,15 @@ func (c *client) session(ctx context.Context, token *oauth2.Token, nonce string)
 	if nonce != "" && id.Nonce != nonce {
 		return Session{}, errors.New("the provider's ID token belongs to another login")
 	}
+	s := Session{Provider: c.Provider, IDToken: raw, ExpiresAt: id.Expiry, RefreshToken: token.RefreshToken}
+	if c.UserInfo {
+		s.AccessToken = token.AccessToken
+		if !token.Expiry.IsZero() && token.Expiry.Before(s.ExpiresAt) {
+			s.ExpiresAt = token.Expiry
+		}
+	}
 
-	return Session{Provider: c.Provider, IDToken: raw, ExpiresAt: id.Expiry, RefreshToken: token.RefreshToken}, nil
+	return s, nil
 }
 
 var errNoIDToken = errors.New("the provider sent no ID token")
@@ -94,7 +99,7 @@ func (p Provider) ByBrowser(ctx context.Context, port uint16, open func(address 
 	server := &http.Server{Handler: callback(state, answers), ReadHeaderTimeout: callTimeout}
 	go server.Serve(listener) //nolint:errcheck // it ends with Close
 	defer server.Close()
-	open(c.oauth.AuthCodeURL(state, oauth2.S256ChallengeOption(verifier), oidc.Nonce(nonce)))
+	open(c.oauth.LoginPage(state, verifier, nonce))
 	select {
 	case <-ctx.Done():
 		return Session{}, ctx.Err()
@@ -139,12 +144,13 @@ func (p Provider) ByDevice(ctx context.Context, show func(address, code string))
 	if c.oauth.Endpoint.DeviceAuthURL == "" {
 		return Session{}, fmt.Errorf("the provider at %s offers no device code: sign in with a browser", p.Issuer)
 	}
-	device, err := c.oauth.DeviceAuth(ctx)
+	verifier := oauth2.GenerateVerifier()
+	device, err := c.oauth.DeviceAuth(ctx, oauth2.S256ChallengeOption(verifier))
 	if err != nil {
 		return Session{}, fmt.Errorf("the provider gave no device code: %w", err)
 	}
 	show(device.VerificationURI, device.UserCode)
-	token, err := c.oauth.DeviceAccessToken(ctx, device)
+	token, err := c.oauth.DeviceAccessToken(ctx, device, oauth2.VerifierOption(verifier))
 	if err != nil {
 		return Session{}, fmt.Errorf("the provider refused the login: %w", err)
 	}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/oauth2"
+
+	"github.com/waterwheel-io/waterwheel/internal/access"
 )
 
 // ErrSignedOut is wrapped by the errors that only a new login ends.
@@ -30,6 +32,16 @@ type Session struct {
 	IDToken      string    `json:"idToken"`
 	ExpiresAt    time.Time `json:"expiresAt"`
 	RefreshToken string    `json:"refreshToken,omitempty"`
+	AccessToken  string    `json:"accessToken,omitempty"` // only with UserInfo
+}
+
+// Bearer is what the hub gets in the header Authorization.
+func (s Session) Bearer() string {
+	if s.AccessToken == "" {
+		return s.IDToken
+	}
+
+	return s.IDToken + access.TokenSeparator + s.AccessToken
 }
 
 // File is the path of a saved Session. Several processes can use it at once.
@@ -75,11 +87,11 @@ func (f File) Load() (s Session, err error) {
 	return s, nil
 }
 
-// IDToken returns a valid ID token, and gets a new one from the provider if the saved one is about to expire.
-func (f File) IDToken(ctx context.Context) (string, error) {
+// Bearer returns a valid one, and gets new tokens from the provider if the saved ones are about to expire.
+func (f File) Bearer(ctx context.Context) (string, error) {
 	s, err := f.Load()
 	if err != nil || time.Until(s.ExpiresAt) > refreshBefore {
-		return s.IDToken, err
+		return s.Bearer(), err
 	}
 	// A provider may end the session if it sees one refresh token twice.
 	unlock, err := f.lock(ctx)
@@ -88,14 +100,14 @@ func (f File) IDToken(ctx context.Context) (string, error) {
 	}
 	defer unlock()
 	if s, err = f.Load(); err != nil || time.Until(s.ExpiresAt) > refreshBefore {
-		return s.IDToken, err
+		return s.Bearer(), err
 	}
 	next, err := s.refresh(context.WithoutCancel(ctx)) // the old refresh token may be void once it is sent
 	switch {
 	case err == nil:
-		return next.IDToken, f.Save(next)
+		return next.Bearer(), f.Save(next)
 	case time.Now().Before(s.ExpiresAt):
-		return s.IDToken, nil
+		return s.Bearer(), nil
 	}
 
 	return "", err
@@ -162,6 +174,9 @@ func (s Session) Revoke(ctx context.Context) error {
 		return err
 	}
 	form := url.Values{"token": {s.RefreshToken}, "token_type_hint": {"refresh_token"}, "client_id": {s.ClientID}}
+	if s.ClientSecret != "" {
+		form.Set("client_secret", s.ClientSecret)
+	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, offers.Endpoint, strings.NewReader(form.Encode()))
 	if err != nil {
 		return err

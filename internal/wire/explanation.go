@@ -66,7 +66,7 @@ func ReportToProto(r *report.Report, f *report.Facts) *flinkv1.Summary {
 			Confirm: a.Confirm, Warning: a.Warning, Note: a.Note,
 			Empty: a.Kind == flink.RemedyRestartEmpty, NoSavepoint: a.Kind == flink.RemedyRestartUnsaved, Replace: a.Kind == flink.RemedyReplaceAgent,
 		}
-		if a.Kind == flink.RemedyRestartFromSnapshot {
+		if a.Kind == flink.RemedyRestartFromSnapshot || a.Kind == flink.RemedyRestartFromDeleted {
 			remedy.From = a.Target
 		}
 		if a.Kind == flink.RemedyAllowChange {

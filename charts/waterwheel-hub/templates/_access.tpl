@@ -4,11 +4,15 @@
 {{- $out := dict }}
 {{- with $a.publicAddress | default (and ($a.ingress).host (printf "%s:443" ($a.ingress).host)) }}{{ $_ := set $out "publicAddress" . }}{{ end }}
 {{- if $a.tlsSecret }}{{ $out = merge $out (dict "certFile" "/etc/waterwheel-public/tls.crt" "keyFile" "/etc/waterwheel-public/tls.key") }}{{ end }}
-{{- if or ($a.rateLimit).tenant ($a.rateLimit).hub }}
+{{- if or ($a.rateLimit).tenant ($a.rateLimit).hub ($a.rateLimit).tenantTime }}
 {{- $_ := set $out "rateLimit" (dict "tenant" (int $a.rateLimit.tenant) "hub" (int $a.rateLimit.hub)) }}
+{{- with $a.rateLimit.tenantTime }}{{ $_ := set $out.rateLimit "tenantTime" (int .) }}{{ end }}
 {{- end }}
 {{- if ($a.oidc).issuer }}
-{{- $oidc := omit $a.oidc "caConfigMap" }}
+{{- $oidc := omit $a.oidc "caConfigMap" "existingSecret" "commandLine" "userInfo" }}
+{{- if $a.oidc.existingSecret }}{{ $_ := set $oidc "clientSecretFile" "/etc/waterwheel-client/client-secret" }}{{ end }}
+{{- if ($a.oidc.commandLine).clientId }}{{ $_ := set $oidc "commandLine" $a.oidc.commandLine }}{{ end }}
+{{- if $a.oidc.userInfo }}{{ $_ := set $oidc "userInfo" true }}{{ end }}
 {{- if $a.oidc.caConfigMap }}{{ $_ := set $oidc "caFile" "/etc/waterwheel-provider/ca.crt" }}{{ end }}
 {{- $_ := set $out "oidc" $oidc }}
 {{- end }}
@@ -24,6 +28,9 @@
 {{- if ((.Values.access).oidc).caConfigMap }}
 - {name: provider, mountPath: /etc/waterwheel-provider, readOnly: true}
 {{- end }}
+{{- if ((.Values.access).oidc).existingSecret }}
+- {name: client, mountPath: /etc/waterwheel-client, readOnly: true}
+{{- end }}
 {{- end }}
 
 {{- define "hub.accessVolumes" -}}
@@ -34,6 +41,10 @@
 {{- with ((.Values.access).oidc).caConfigMap }}
 - name: provider
   configMap: {name: {{ quote . }}, defaultMode: 0444}
+{{- end }}
+{{- with ((.Values.access).oidc).existingSecret }}
+- name: client
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
 {{- end }}
 {{- end }}
 
@@ -52,7 +63,10 @@ access.oidc.issuer: {{ quote .issuer }}: must be an https URL
 access.oidc.issuer: is required for the other values of access.oidc
 {{- end }}
 {{- if and .issuer (not .clientId) }}
-access.oidc.clientId: is required: the id of a public client at the provider
+access.oidc.clientId: is required: the id of a client at the provider
+{{- end }}
+{{- if and (or .existingSecret (.commandLine).clientSecret) (not (.commandLine).clientId) }}
+access.oidc.commandLine.clientId: is required with a secret: the id of a second client, for waterwheel login
 {{- end }}
 {{- range $i, $r := .roles }}
 {{- if eq (empty $r.group) (empty $r.user) }}

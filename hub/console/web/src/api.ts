@@ -4,11 +4,13 @@ import { AccessService, type WhoAmIResponse } from "./gen/waterwheel/admin/v1/ac
 import { JobActionService } from "./gen/waterwheel/admin/v1/action_pb";
 import { ClusterService, JobService, RecoveryService, TenantService } from "./gen/waterwheel/admin/v1/admin_pb";
 import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
+import { DeletedJobService } from "./gen/waterwheel/admin/v1/deleted_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
 import { HistoryService } from "./gen/waterwheel/admin/v1/history_pb";
 import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
 import { PreviewService } from "./gen/waterwheel/admin/v1/preview_pb";
+import { RoleService } from "./gen/waterwheel/admin/v1/role_pb";
 import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
 import { Store } from "./store";
 
@@ -50,6 +52,7 @@ export const api = {
   actions: createClient(JobActionService, transport),
   audit: createClient(AuditService, transport),
   clusters: createClient(ClusterService, transport),
+  deleted: createClient(DeletedJobService, transport),
   fleet: createClient(FleetService, transport),
   history: createClient(HistoryService, transport),
   inspect: createClient(InspectService, transport),
@@ -57,6 +60,7 @@ export const api = {
   manifests: createClient(ManifestService, transport),
   previews: createClient(PreviewService, transport),
   recovery: createClient(RecoveryService, transport),
+  roles: createClient(RoleService, transport),
   stateChanges: createClient(StateChangeService, transport),
   tenants: createClient(TenantService, transport),
 };

@@ -8,6 +8,7 @@ import { Access, grantText } from "./pages/access";
 import { Change } from "./pages/change";
 import { ClusterPage } from "./pages/cluster";
 import { Clusters } from "./pages/clusters";
+import { DeletedJobs } from "./pages/deleted";
 import { JobPage } from "./pages/job";
 import { Jobs } from "./pages/jobs";
 import { Overview } from "./pages/overview";
@@ -36,6 +37,7 @@ function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   if (page === "") return <Overview />;
   if (page === "clusters") return rest[0] ? <ClusterPage name={rest[0]} /> : <Clusters />;
   if (page === "access") return <Access me={me} />;
+  if (page === "deleted") return <DeletedJobs />;
   if (page === "new") return <Change />;
   if (page === "jobs" && !tenant) return <Jobs />;
   if (page === "jobs" && tenant && name)

@@ -194,6 +194,27 @@ scenario("an edit that fails is on the Overview and on its page, with its cause"
   await world.cli("wait job/scores --for deleted");
 });
 
+scenario("a deleted job comes back with its state", async (page) => {
+  await world.apply("returns", { cluster: "eu-1", settle: "10s" });
+  await world.cli("wait job/returns --for condition=Ready");
+  await world.cli("delete job returns --wait");
+  await page.goto("/jobs/default/returns");
+  await see(page, "Its last snapshot is");
+  await accessible(page, "job-deleted");
+  await click(page, "link", "See all jobs");
+  await click(page, "link", "Deleted jobs");
+  const row = page.getByRole("row", { name: /returns/ });
+  await row.waitFor();
+  await accessible(page, "deleted");
+  await row.getByRole("button", { name: "Undelete" }).click();
+  await page.locator("dialog", { hasText: "/savepoints/" }).getByRole("button", { name: "Undelete" }).click();
+  await page.locator(".verdict.good").waitFor();
+  await world.cli("delete job returns --policy cancel --wait");
+  await page.goto("/access?tab=people");
+  await see(page, "No roles were given");
+  await accessible(page, "people");
+});
+
 scenario("a move is followed live", async (page) => {
   await page.keyboard.press("/");
   await page.keyboard.type("click");

@@ -7,6 +7,7 @@ import { Ago, Badge, Button, Card, Copyable, Empty, Head, Input, Select, Show, T
 import { Ask, dialog } from "../parts/dialog";
 import { Effects } from "../parts/preview";
 import { go, useAddress, withQuery } from "../route";
+import { People } from "./people";
 
 export const grantText = (g?: Grant) => `${g?.role} of ${g?.hub ? "the hub" : g?.tenant}`;
 
@@ -18,6 +19,7 @@ export function Access({ me }: { me: WhoAmIResponse }) {
     ["", "Tenants and roles"],
     ...(may("admin")
       ? [
+          ["people", "People"],
           ["tokens", "Tokens"],
           ["audit", "Audit log"],
         ]
@@ -37,6 +39,8 @@ export function Access({ me }: { me: WhoAmIResponse }) {
         {({ items }) =>
           tab === "tokens" ? (
             <Tokens tenants={managed} />
+          ) : tab === "people" ? (
+            <People tenants={managed} />
           ) : tab === "audit" ? (
             <Audit tenants={managed} />
           ) : (
@@ -78,7 +82,7 @@ export function Access({ me }: { me: WhoAmIResponse }) {
 const roles = [
   ["viewer", "Reads jobs, their history and snapshots", "Sees all clusters"],
   ["operator", "Applies, restarts, moves and deletes jobs; reads logs", "Cordons, drains and fails over clusters"],
-  ["admin", "Manages tokens; reads the audit log", "Manages tenants, clusters, admins and backups"],
+  ["admin", "Manages tokens, roles and its own clusters; reads the audit log", "Manages tenants, clusters, admins and backups"],
 ];
 
 function Roles({ me }: { me: WhoAmIResponse }) {
@@ -95,8 +99,9 @@ function Roles({ me }: { me: WhoAmIResponse }) {
         ))}
       </Table>
       <p class="pad muted">
-        Each role includes those above it. People get roles by their groups, in <code>access.oidc.roles</code> of the hub's configuration.
-        {me.groups.length > 0 && ` Your groups: ${me.groups.join(", ")}.`}
+        Each role includes those above it. People get roles from an admin of their tenant, or in <code>access.oidc.roles</code> of the hub's
+        configuration.
+        {me.groups.length > 0 && ` Your groups: ${me.groups.join(", ")}.`} {me.notes.join(" ")}
       </p>
     </Card>
   );

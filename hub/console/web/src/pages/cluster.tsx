@@ -6,7 +6,7 @@ import type { Cluster, ClusterEvent } from "../gen/waterwheel/admin/v1/admin_pb"
 import type { AllowList, OwnerPolicy } from "../gen/waterwheel/flink/v1/policy_pb";
 import { useLoad } from "../live";
 import { Ago, Badge, Bar, Card, Empty, Facts, Head, Labels, Notice, Problem, Sentence, Show, type Tone } from "../parts/basics";
-import { ClusterButtons, ClusterState } from "../parts/cluster";
+import { ClusterButtons, ClusterState, mayEvacuate } from "../parts/cluster";
 import { isMoving } from "../parts/status";
 import { MoveRoute } from "../parts/summary";
 import { jobPath, useAddress } from "../route";
@@ -73,7 +73,7 @@ function Warnings({ cluster: c }: { cluster: Cluster }) {
           {lostWithJobs && (
             <div>
               Its jobs may still run: they do not need the hub. If the cluster is down,{" "}
-              {may("operator", "*") ? "fail it over" : "an operator of the hub can fail it over"}.
+              {mayEvacuate(c) ? "fail it over" : "an operator of the hub can fail it over"}.
             </div>
           )}
         </Notice>
@@ -94,7 +94,10 @@ function ClusterFacts({ cluster: c }: { cluster: Cluster }) {
         ["Agent", c.agentVersion],
         ["Last message", <Ago key="seen" at={c.lastSeen} />],
         ["Flink", c.flinkVersions.join(", ")],
-        ["Tenants", c.tenants.join(", ") || "all"],
+        [
+          "Tenants",
+          (c.tenants.join(", ") || "all") + (c.otherTenants > 0 ? `, shared with ${plural(c.otherTenants, "other tenant")}` : ""),
+        ],
         ["Certificate expires", <Ago key="expires" at={c.certificateExpiresAt} />],
       ]}
     />

@@ -11,6 +11,7 @@ import { State } from "../parts/status";
 import { JobSummary } from "../parts/summary";
 import { idOf, type JobId, jobPath } from "../route";
 import { Activity } from "./activity";
+import { Gone } from "./deleted";
 import { Failures } from "./failures";
 import { Logs } from "./logs";
 
@@ -49,11 +50,7 @@ export function JobPage({ id, tab }: { id: JobId; tab: string }) {
         {job && <Buttons job={job} />}
       </Head>
       {gone ? (
-        <Card>
-          <Empty title={loaded.data ? "This job is deleted" : messageOf(loaded.error)}>
-            <a href="/jobs">See all jobs</a>
-          </Empty>
-        </Card>
+        <Gone id={id} why={loaded.data ? "This job is deleted" : messageOf(loaded.error)} />
       ) : (
         <Show of={loaded}>
           {(job) =>

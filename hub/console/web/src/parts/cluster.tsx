@@ -24,7 +24,14 @@ export function ClusterState({ cluster: c }: { cluster: Cluster }) {
   );
 }
 
-export function ClusterButtons({ cluster: { name, state, cordoned, drain, connected }, kind }: { cluster: Cluster; kind?: string }) {
+/** Whether the caller may cordon, drain and fail over a cluster. */
+export function mayEvacuate({ tenants: [owner, ...others], otherTenants }: Cluster): boolean {
+  const hasOneOwner = owner !== undefined && others.length + otherTenants === 0;
+  return may("operator", "*") || (hasOneOwner && may("admin", owner));
+}
+
+export function ClusterButtons({ cluster, kind }: { cluster: Cluster; kind?: string }) {
+  const { name, state, cordoned, drain, connected } = cluster;
   if (state === "invited" && may("admin", "*")) {
     return (
       <Button kind={kind} onClick={() => dialog.set(<Invite known={name} />)}>
@@ -32,7 +39,7 @@ export function ClusterButtons({ cluster: { name, state, cordoned, drain, connec
       </Button>
     );
   }
-  if (state !== "joined" || !may("operator", "*")) return null;
+  if (state !== "joined" || !mayEvacuate(cluster)) return null;
   const cordon = () =>
     act(api.clusters.updateCluster({ name, cordoned: !cordoned }), `${name} gets ${cordoned ? "new jobs again" : "no new jobs"}.`);
   const hold = () =>

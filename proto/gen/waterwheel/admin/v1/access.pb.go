@@ -154,12 +154,14 @@ func (b0 GetLoginRequest_builder) Build() *GetLoginRequest {
 }
 
 type GetLoginResponse struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Issuer   string                 `protobuf:"bytes,1,opt,name=issuer"`
-	xxx_hidden_ClientId string                 `protobuf:"bytes,2,opt,name=client_id,json=clientId"`
-	xxx_hidden_Scopes   []string               `protobuf:"bytes,3,rep,name=scopes"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Issuer       string                 `protobuf:"bytes,1,opt,name=issuer"`
+	xxx_hidden_ClientId     string                 `protobuf:"bytes,2,opt,name=client_id,json=clientId"`
+	xxx_hidden_Scopes       []string               `protobuf:"bytes,3,rep,name=scopes"`
+	xxx_hidden_ClientSecret string                 `protobuf:"bytes,4,opt,name=client_secret,json=clientSecret"`
+	xxx_hidden_UserInfo     bool                   `protobuf:"varint,5,opt,name=user_info,json=userInfo"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *GetLoginResponse) Reset() {
@@ -208,6 +210,20 @@ func (x *GetLoginResponse) GetScopes() []string {
 	return nil
 }
 
+func (x *GetLoginResponse) GetClientSecret() string {
+	if x != nil {
+		return x.xxx_hidden_ClientSecret
+	}
+	return ""
+}
+
+func (x *GetLoginResponse) GetUserInfo() bool {
+	if x != nil {
+		return x.xxx_hidden_UserInfo
+	}
+	return false
+}
+
 func (x *GetLoginResponse) SetIssuer(v string) {
 	x.xxx_hidden_Issuer = v
 }
@@ -220,6 +236,14 @@ func (x *GetLoginResponse) SetScopes(v []string) {
 	x.xxx_hidden_Scopes = v
 }
 
+func (x *GetLoginResponse) SetClientSecret(v string) {
+	x.xxx_hidden_ClientSecret = v
+}
+
+func (x *GetLoginResponse) SetUserInfo(v bool) {
+	x.xxx_hidden_UserInfo = v
+}
+
 type GetLoginResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -227,6 +251,10 @@ type GetLoginResponse_builder struct {
 	Issuer   string
 	ClientId string
 	Scopes   []string
+	// For providers that want one of a program on a person's machine. It is no secret.
+	ClientSecret string
+	// The hub reads claims from the provider's UserInfo too. Send "Bearer ID-TOKEN~ACCESS-TOKEN".
+	UserInfo bool
 }
 
 func (b0 GetLoginResponse_builder) Build() *GetLoginResponse {
@@ -236,6 +264,8 @@ func (b0 GetLoginResponse_builder) Build() *GetLoginResponse {
 	x.xxx_hidden_Issuer = b.Issuer
 	x.xxx_hidden_ClientId = b.ClientId
 	x.xxx_hidden_Scopes = b.Scopes
+	x.xxx_hidden_ClientSecret = b.ClientSecret
+	x.xxx_hidden_UserInfo = b.UserInfo
 	return m0
 }
 
@@ -283,13 +313,17 @@ func (b0 WhoAmIRequest_builder) Build() *WhoAmIRequest {
 }
 
 type WhoAmIResponse struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name      string                 `protobuf:"bytes,1,opt,name=name"`
-	xxx_hidden_Grants    *[]*Grant              `protobuf:"bytes,2,rep,name=grants"`
-	xxx_hidden_ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt"`
-	xxx_hidden_Groups    []string               `protobuf:"bytes,4,rep,name=groups"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name        string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Grants      *[]*Grant              `protobuf:"bytes,2,rep,name=grants"`
+	xxx_hidden_ExpiresAt   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=expires_at,json=expiresAt"`
+	xxx_hidden_Groups      []string               `protobuf:"bytes,4,rep,name=groups"`
+	xxx_hidden_Notes       []string               `protobuf:"bytes,5,rep,name=notes"`
+	xxx_hidden_UsualTenant *string                `protobuf:"bytes,6,opt,name=usual_tenant,json=usualTenant"`
+	XXX_raceDetectHookData protoimpl.RaceDetectHookData
+	XXX_presence           [1]uint32
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *WhoAmIResponse) Reset() {
@@ -347,6 +381,23 @@ func (x *WhoAmIResponse) GetGroups() []string {
 	return nil
 }
 
+func (x *WhoAmIResponse) GetNotes() []string {
+	if x != nil {
+		return x.xxx_hidden_Notes
+	}
+	return nil
+}
+
+func (x *WhoAmIResponse) GetUsualTenant() string {
+	if x != nil {
+		if x.xxx_hidden_UsualTenant != nil {
+			return *x.xxx_hidden_UsualTenant
+		}
+		return ""
+	}
+	return ""
+}
+
 func (x *WhoAmIResponse) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -363,6 +414,15 @@ func (x *WhoAmIResponse) SetGroups(v []string) {
 	x.xxx_hidden_Groups = v
 }
 
+func (x *WhoAmIResponse) SetNotes(v []string) {
+	x.xxx_hidden_Notes = v
+}
+
+func (x *WhoAmIResponse) SetUsualTenant(v string) {
+	x.xxx_hidden_UsualTenant = &v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 5, 6)
+}
+
 func (x *WhoAmIResponse) HasExpiresAt() bool {
 	if x == nil {
 		return false
@@ -370,8 +430,20 @@ func (x *WhoAmIResponse) HasExpiresAt() bool {
 	return x.xxx_hidden_ExpiresAt != nil
 }
 
+func (x *WhoAmIResponse) HasUsualTenant() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 5)
+}
+
 func (x *WhoAmIResponse) ClearExpiresAt() {
 	x.xxx_hidden_ExpiresAt = nil
+}
+
+func (x *WhoAmIResponse) ClearUsualTenant() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 5)
+	x.xxx_hidden_UsualTenant = nil
 }
 
 type WhoAmIResponse_builder struct {
@@ -384,6 +456,10 @@ type WhoAmIResponse_builder struct {
 	ExpiresAt *timestamppb.Timestamp
 	// Of a person, as the provider names them.
 	Groups []string
+	// What the caller should know about its roles, in sentences.
+	Notes []string
+	// The tenant for a caller that names none. Empty: it has a role in the hub, or must choose.
+	UsualTenant *string
 }
 
 func (b0 WhoAmIResponse_builder) Build() *WhoAmIResponse {
@@ -394,6 +470,11 @@ func (b0 WhoAmIResponse_builder) Build() *WhoAmIResponse {
 	x.xxx_hidden_Grants = &b.Grants
 	x.xxx_hidden_ExpiresAt = b.ExpiresAt
 	x.xxx_hidden_Groups = b.Groups
+	x.xxx_hidden_Notes = b.Notes
+	if b.UsualTenant != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 5, 6)
+		x.xxx_hidden_UsualTenant = b.UsualTenant
+	}
 	return m0
 }
 
@@ -1541,18 +1622,22 @@ const file_waterwheel_admin_v1_access_proto_rawDesc = "" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x10\n" +
 	"\x03hub\x18\x03 \x01(\bR\x03hub\"\x11\n" +
-	"\x0fGetLoginRequest\"_\n" +
+	"\x0fGetLoginRequest\"\xa1\x01\n" +
 	"\x10GetLoginResponse\x12\x16\n" +
 	"\x06issuer\x18\x01 \x01(\tR\x06issuer\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
-	"\x06scopes\x18\x03 \x03(\tR\x06scopes\"\x0f\n" +
-	"\rWhoAmIRequest\"\xab\x01\n" +
+	"\x06scopes\x18\x03 \x03(\tR\x06scopes\x12#\n" +
+	"\rclient_secret\x18\x04 \x01(\tR\fclientSecret\x12\x1b\n" +
+	"\tuser_info\x18\x05 \x01(\bR\buserInfo\"\x0f\n" +
+	"\rWhoAmIRequest\"\xeb\x01\n" +
 	"\x0eWhoAmIResponse\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x122\n" +
 	"\x06grants\x18\x02 \x03(\v2\x1a.waterwheel.admin.v1.GrantR\x06grants\x129\n" +
 	"\n" +
 	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x16\n" +
-	"\x06groups\x18\x04 \x03(\tR\x06groups\"\xe2\x01\n" +
+	"\x06groups\x18\x04 \x03(\tR\x06groups\x12\x14\n" +
+	"\x05notes\x18\x05 \x03(\tR\x05notes\x12(\n" +
+	"\fusual_tenant\x18\x06 \x01(\tB\x05\xaa\x01\x02\b\x01R\vusualTenant\"\xe2\x01\n" +
 	"\x05Token\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\x05grant\x18\x02 \x01(\v2\x1a.waterwheel.admin.v1.GrantR\x05grant\x129\n" +

@@ -1739,6 +1739,7 @@ type Cluster struct {
 	xxx_hidden_AgentTenants         []string               `protobuf:"bytes,23,rep,name=agent_tenants,json=agentTenants"`
 	xxx_hidden_Warning              string                 `protobuf:"bytes,24,opt,name=warning"`
 	xxx_hidden_Policy               *v1.OwnerPolicy        `protobuf:"bytes,31,opt,name=policy"`
+	xxx_hidden_OtherTenants         int32                  `protobuf:"varint,32,opt,name=other_tenants,json=otherTenants"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -1950,6 +1951,13 @@ func (x *Cluster) GetPolicy() *v1.OwnerPolicy {
 	return nil
 }
 
+func (x *Cluster) GetOtherTenants() int32 {
+	if x != nil {
+		return x.xxx_hidden_OtherTenants
+	}
+	return 0
+}
+
 func (x *Cluster) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -2052,6 +2060,10 @@ func (x *Cluster) SetWarning(v string) {
 
 func (x *Cluster) SetPolicy(v *v1.OwnerPolicy) {
 	x.xxx_hidden_Policy = v
+}
+
+func (x *Cluster) SetOtherTenants(v int32) {
+	x.xxx_hidden_OtherTenants = v
 }
 
 func (x *Cluster) HasCreatedAt() bool {
@@ -2163,6 +2175,8 @@ type Cluster_builder struct {
 	Warning string
 	// What its owner allows. Absent: not known, since its agent has not reported it since the hub started.
 	Policy *v1.OwnerPolicy
+	// How many more tenants own it, which the caller cannot see.
+	OtherTenants int32
 }
 
 func (b0 Cluster_builder) Build() *Cluster {
@@ -2195,6 +2209,7 @@ func (b0 Cluster_builder) Build() *Cluster {
 	x.xxx_hidden_AgentTenants = b.AgentTenants
 	x.xxx_hidden_Warning = b.Warning
 	x.xxx_hidden_Policy = b.Policy
+	x.xxx_hidden_OtherTenants = b.OtherTenants
 	return m0
 }
 
@@ -8390,7 +8405,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
 	"\x12SkipClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
-	"\x13SkipClusterResponse\"\xa0\b\n" +
+	"\x13SkipClusterResponse\"\xc5\b\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -8421,7 +8436,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\atenants\x18\x16 \x03(\tR\atenants\x12#\n" +
 	"\ragent_tenants\x18\x17 \x03(\tR\fagentTenants\x12\x18\n" +
 	"\awarning\x18\x18 \x01(\tR\awarning\x128\n" +
-	"\x06policy\x18\x1f \x01(\v2 .waterwheel.flink.v1.OwnerPolicyR\x06policy\x1a9\n" +
+	"\x06policy\x18\x1f \x01(\v2 .waterwheel.flink.v1.OwnerPolicyR\x06policy\x12#\n" +
+	"\rother_tenants\x18  \x01(\x05R\fotherTenants\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8a\x01\n" +

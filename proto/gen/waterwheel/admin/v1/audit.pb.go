@@ -161,7 +161,7 @@ func (x *ListAuditRecordsRequest) ClearUntil() {
 type ListAuditRecordsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Only changes of this tenant and its jobs. Empty: all changes of the hub.
+	// Only changes of this tenant, its jobs and its clusters. Empty: all changes of the hub.
 	Tenant string
 	// Only changes of jobs with this name, also deleted ones.
 	Job string

@@ -1,0 +1,164 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+)
+
+// dropDeleted drops a job that a person has deleted, and keeps what an undelete needs. hasEnded: its agent has said so, or it never
+// had one. It returns the words for the audit record that name the job's last snapshot.
+func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named string) {
+	holder := holderOf(t, j)
+	row, _ := s.store.Status(j.UID)
+	last := row.LastWords().Snapshot
+	deleted := store.DeletedJob{
+		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Cluster: holder.Name, At: t.Now(), Snapshot: last.Path,
+		Doubt: doubtOf(j, hasEnded, row.Status.Run > 0 || row.Before != nil, last),
+	}
+	if row.Status.Run == 0 && !flink.IsNothing(j.RestartFrom) { // it has not run since an undelete or a move
+		deleted.Snapshot = cmp.Or(j.RestartFrom, last.Path)
+	}
+	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: j.Spec}
+	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() { // the state is that of the version which ran
+		kept.Spec = f.Running.Spec.At(j.Spec)
+	}
+	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last)})
+	s.drop(t, j)
+	return newestText(deleted.Snapshot)
+}
+
+func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doubt {
+	wasSaved := j.Policy == flink.DeleteSavepoint && last.Kind == flink.KindSavepoint || j.DeletedAs == flink.Suspended && !last.IsZero()
+	switch {
+	case !hasEnded || j.Policy == flink.DeleteOrphan:
+		return store.DoubtMayRun
+	case j.DeletedAs == flink.Finished:
+		return store.DoubtFinished
+	case hasRun && j.Spec.Stateful() && !wasSaved:
+		return store.DoubtUnsaved
+	}
+	return ""
+}
+
+// withLast is the list of a job's snapshots with that of its stop, which no run was left to read.
+func withLast(read flink.Inventory, last flink.Snapshot) flink.Inventory {
+	have := flink.Inventory{At: read.At, More: read.More, Stored: slices.Clone(read.Stored)}
+	for i := range have.Stored {
+		have.Stored[i].InUse = false
+	}
+	if _, name, ok := flink.PartOf(last.Path); ok {
+		have.Stored = slices.DeleteFunc(have.Stored, func(s flink.Stored) bool { return s.Name == name })
+		have.Stored = slices.Insert(have.Stored, 0, flink.Stored{Name: name, Path: last.Path, Kind: last.Kind, At: last.CompletedAt})
+		have.At = cmp.Or(have.At, last.CompletedAt)
+	}
+	return have
+}
+
+// PredecessorOf is the newest deleted job of a name that has left state, unless the job would not want it; zero: there is none.
+func PredecessorOf(deleted []store.DeletedJob, spec flink.Spec) store.DeletedJob {
+	i := slices.IndexFunc(deleted, func(d store.DeletedJob) bool { return d.Snapshot != "" })
+	if i < 0 || !spec.Stateful() || spec.StartFrom.Snapshot != "" {
+		return store.DeletedJob{}
+	}
+	return deleted[i]
+}
+
+// Undelete creates a job in the place of a deleted one, and has it start from that one's last snapshot. It is suspended unless it is
+// proven to continue where the other stopped. Refusals are those of Apply.
+func (s *Service) Undelete(ctx context.Context, who string, deleted store.DeletedJob, want flink.Job) (store.Job, error) {
+	uid, err := s.newUID()
+	if err != nil {
+		return store.Job{}, err
+	}
+	if deleted.Doubt != "" {
+		want.Spec.State = flink.StateSuspended
+	}
+	c := change{want: want, faults: flink.ValidateTaken(want.Tenant, want.Name, want.Labels, want.Spec)}
+	var job store.Job // written in the committer's turn: read only after a nil error
+	_, err = s.store.Write(ctx, store.Audit{Who: who, Verb: "job.undelete", Object: object(want.Tenant, want.Name)}, func(t *store.Txn) error {
+		if _, known := t.DeletedJob(deleted.UID); !known {
+			return ErrNotFound
+		}
+		if have, taken := t.JobByName(want.Tenant, want.Name); taken {
+			return nameTaken(have, deleted)
+		}
+		o, err := s.check(t, &c)
+		if err != nil {
+			return err
+		}
+		j := newJob(t, uid, want)
+		if deleted.Snapshot != "" && want.Spec.Stateful() {
+			j.Restart, j.RestartFrom = 1, deleted.Snapshot
+		}
+		t.ForgetDeletedJob(deleted.UID)
+		job, err = s.create(t, j, o.home)
+		t.Note(fmt.Sprintf("%s as %s on cluster %s%s", deleted.UID, uid, o.home.Name, restartText(j.RestartFrom, false)))
+		return err
+	})
+	if err != nil {
+		return store.Job{}, fmt.Errorf("undelete job %s: %w", object(want.Tenant, want.Name), err)
+	}
+	return job, nil
+}
+
+func nameTaken(have store.Job, deleted store.DeletedJob) *Conflict {
+	c := &Conflict{Field: "metadata.name", Want: "free", Have: "taken by another job", Remedy: "delete that job first"}
+	switch {
+	case have.Deleting:
+		c.Remedy = "wait until that job is gone"
+	case deleted.Snapshot != "":
+		c.Remedy = fmt.Sprintf("to give that job the state of the deleted one, run `waterwheel restart %s --from %s`", have.Name, flink.ShellWord(deleted.Snapshot))
+	}
+	return c
+}
+
+// forgetAtOnce bounds one write.
+const forgetAtOnce = 1000
+
+// ForgetDeleted drops the deleted jobs that are too old or too many, until ctx ends. failed is told of a write that failed.
+func (s *Service) ForgetDeleted(ctx context.Context, failed func(error)) {
+	tick := time.NewTicker(time.Minute)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		view := s.store.View()
+		for _, tenant := range view.Tenants() {
+			for some := range slices.Chunk(outdated(view.DeletedJobs(tenant.Name, ""), time.Now()), forgetAtOnce) {
+				if err := s.forget(ctx, tenant.Name, some); err != nil && ctx.Err() == nil {
+					failed(err)
+				}
+			}
+		}
+	}
+}
+
+// outdated takes the deleted jobs of a tenant, newest first.
+func outdated(all []store.DeletedJob, now time.Time) (uids []string) {
+	for i, d := range all {
+		if i >= store.MaxDeletedJobs || now.Sub(d.At) > store.DeletedJobLife {
+			uids = append(uids, d.UID)
+		}
+	}
+	return uids
+}
+
+func (s *Service) forget(ctx context.Context, tenant string, uids []string) error {
+	audit := store.Audit{Who: "hub", Verb: "tenant.forget-deleted", Object: tenant, Detail: fmt.Sprintf("deleted jobs: %d", len(uids))}
+	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
+		for _, uid := range uids {
+			t.ForgetDeletedJob(uid)
+		}
+		return nil
+	})
+	return err
+}
