@@ -90,7 +90,7 @@ var (
 )
 
 // submitForms fills in Keycloak's pages from an address on, until one has no form.
-func (b browser) submitForms(address, userCode string) (end *url.URL, page string) {
+func (b browser) submitForms(address string) (end *url.URL, page string) {
 	b.t.Helper()
 	end, page = b.open(address, nil)
 	for range 4 {
@@ -98,7 +98,7 @@ func (b browser) submitForms(address, userCode string) (end *url.URL, page strin
 		if action == nil {
 			break
 		}
-		form := url.Values{"username": {"ann"}, "password": {password}, "device_user_code": {userCode}, "accept": {"Yes"}}
+		form := url.Values{"username": {"ann"}, "password": {password}, "accept": {"Yes"}}
 		if code := hiddenCode.FindStringSubmatch(page); code != nil {
 			form.Set("code", code[1])
 		}
@@ -128,7 +128,13 @@ func TestKeycloak(t *testing.T) {
 		config := filepath.Join(t.TempDir(), "config.yaml")
 		said, err := v.interact(config, fmt.Sprintf("login %s --ca %s %s", v.addr, v.caFile(), flag), prompt, func(match string) {
 			words := strings.Fields(match)
-			newBrowser(t).submitForms(words[0], words[len(words)-1])
+			if flag == "--device" {
+				words[0] += "?user_code=" + words[len(words)-1]
+			}
+			end, page := newBrowser(t).submitForms(words[0])
+			if end.Path != "/callback" && !strings.Contains(page, "Device Login Successful") {
+				t.Fatalf("login %s: %q ends at %s:\n%s", flag, match, end, page)
+			}
 		})
 		if err != nil || !strings.Contains(said, "operator of tenant acme") {
 			t.Fatalf("login %s: %v\n%s", flag, err, said)
@@ -148,7 +154,7 @@ func TestKeycloak(t *testing.T) {
 
 		return nil
 	}
-	if _, page := b.submitForms("https://"+v.addr+"/console/login", ""); !strings.HasPrefix(back, "link=") {
+	if _, page := b.submitForms("https://"+v.addr+"/console/login"); !strings.HasPrefix(back, "link=") {
 		t.Errorf("the console's login ends with %q: %.500s", back, page)
 	}
 }
