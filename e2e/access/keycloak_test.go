@@ -154,7 +154,7 @@ func TestKeycloak(t *testing.T) {
 
 		return nil
 	}
-	if _, page := b.submitForms("https://"+v.addr+"/console/login"); !strings.HasPrefix(back, "link=") {
+	if _, page := b.submitForms("https://" + v.addr + "/console/login"); !strings.HasPrefix(back, "link=") {
 		t.Errorf("the console's login ends with %q: %.500s", back, page)
 	}
 }

@@ -32,7 +32,7 @@ func (c caller) openWatch(ctx context.Context, tenant string) (string, error) {
 	}
 	req.Header.Set("Content-Type", "application/connect+json")
 	req.Header.Set("Authorization", "Bearer "+c.bearer)
-	resp, err := c.client.Do(req)
+	resp, err := c.client.Do(req) //nolint:bodyclose // the watch stays open until the test ends
 	if err != nil {
 		return "", err
 	}
@@ -135,7 +135,8 @@ func TestTheJobsOfATenantTakeOnlyAPartOfTheHubsMemory(t *testing.T) {
 			"jar": {"uri": "local:///j.jar"}, "files": [{"path": "a", "content": %q}]}}}`, name, strings.Repeat("<", kib<<10)))
 	}
 	n := 0
-	for ; n < 1000 && codeOf(t, apply(fmt.Sprint("j", n), 60)) == "ok"; n++ {
+	for n < 1000 && codeOf(t, apply(fmt.Sprint("j", n), 60)) == "ok" {
+		n++
 	}
 	if got := apply("more", 60); n < 100 || !strings.Contains(got, "of the hub's memory, which is the limit") {
 		t.Fatalf("after %d jobs: %.300s", n, got)

@@ -27,7 +27,7 @@ func pathsBelow(above path, m protoreflect.MessageDescriptor, seen map[protorefl
 			continue
 		}
 		seen[f.FullName()] = true
-		here := append(above[:len(above):len(above)], f)
+		here := append(slices.Clip(above), f)
 		if f.IsList() || f.IsMap() || f.Kind() == protoreflect.StringKind {
 			all = append(all, here)
 		}

@@ -57,7 +57,8 @@ func (ls *listings) keep(account string, l listing) string {
 	defer ls.mu.Unlock()
 	l.id = rand.Text()[:12]
 	l.expiry = time.AfterFunc(listingLasts, func() { ls.take(account, l.id, l.asked) })
-	all := append(ls.byAccount[account], &l)
+	all := ls.byAccount[account]
+	all = append(all, &l)
 	if len(all) > maxListings {
 		all[0].expiry.Stop()
 		all = slices.Delete(all, 0, 1)

@@ -9,7 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// Schema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
+// CurrentSchema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
 // one stays in testdata. Forward only: a newer one is refused, and Open migrates an older one. Replicas of one schema lead
 // in turn, and a leader drops the fields it does not know: so a release that adds a field to a row raises it.
 //
@@ -19,7 +19,12 @@ import (
 //	4  the log is a journal, not a bbolt file
 //	5  one file and no log; rows carry their indexed fields
 //	6  more tables: deleted jobs, roles, and the archive of the audit log
-const Schema = 6
+const CurrentSchema = 6
+
+// Schema is the version that release 3fdd00e9 writes.
+//
+// Deprecated: use CurrentSchema.
+const Schema = 5
 
 // oneFile is the first schema that needs no conversion: a later one only raises its number.
 const oneFile = 5
@@ -112,7 +117,7 @@ var savedTables = map[string]map[string]indexer{
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.
-// Saved rows keep the fields they were written with: to index another property of existing rows, raise Schema.
+// Saved rows keep the fields they were written with: to index another property of existing rows, raise CurrentSchema.
 type indexed struct {
 	owner string // the tenant of a job; the cluster of a token, an assignment, an order or a status; the subject of a role
 	name  string
