@@ -70,19 +70,28 @@ func (s *Store) archiveAuditRegularly(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		for more := true; more && ctx.Err() == nil && s.roomLeft() == nil; {
-			changes, err := s.nextArchiving()
-			if err != nil {
-				s.logger.Error("old audit records cannot be archived, so the audit log grows", "error", err)
-			}
-			if more = len(changes) > 0; !more {
-				break
-			}
-			if err := s.saveInTurn(changes); err != nil {
-				return fmt.Errorf("archive audit records: %w", err)
-			}
+		if err := s.archiveAudit(ctx); err != nil {
+			return err
 		}
 	}
+}
+
+// archiveAudit shortens the chain to its limit.
+func (s *Store) archiveAudit(ctx context.Context) error {
+	for ctx.Err() == nil && s.roomLeft() == nil {
+		changes, err := s.nextArchiving()
+		if err != nil {
+			s.logger.Error("old audit records cannot be archived, so the audit log grows", "error", err)
+		}
+		if len(changes) == 0 {
+			break
+		}
+		if err := s.saveInTurn(changes); err != nil {
+			return fmt.Errorf("archive audit records: %w", err)
+		}
+	}
+
+	return nil
 }
 
 func (s *Store) saveInTurn(changes []change) error {

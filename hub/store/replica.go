@@ -54,7 +54,7 @@ func (r *Replica) Follow(ctx context.Context) (postgres.State, error) {
 		return state, err
 	case state.Keys != r.keys:
 		return state, fmt.Errorf("%s: %w", r.backend.db, ErrOtherHub)
-	case state.Schema > Schema:
+	case state.Schema > CurrentSchema:
 		return state, fmt.Errorf("%w: the database has schema %d, and this version reads up to %d", ErrNewerSchema, state.Schema, CurrentSchema)
 	case r.rows != nil && state.Position != r.backend.position():
 		if err := r.catchUp(ctx); err != nil {
