@@ -101,7 +101,7 @@ function DeletedTable({ tenant }: { tenant: string }) {
                   <td>
                     <Ago at={job.deletedAt} />
                   </td>
-                  <td>{job.snapshot ? <code>{job.snapshot}</code> : unknown}</td>
+                  <td>{job.snapshot ? <code class="path">{job.snapshot}</code> : unknown}</td>
                   <td class="end">
                     <UndeleteButton job={job} kind="small" />
                   </td>

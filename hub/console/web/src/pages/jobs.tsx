@@ -57,9 +57,7 @@ export function Jobs() {
   return (
     <>
       <Head title="Jobs" beside={list.data && <span class="muted">{plural(list.data.counts?.total ?? 0, "job")}</span>}>
-        <a class="button" href={get("tenant") ? `/deleted?tenant=${encodeURIComponent(get("tenant"))}` : "/deleted"}>
-          Deleted jobs
-        </a>
+        <a href={get("tenant") ? `/deleted?tenant=${encodeURIComponent(get("tenant"))}` : "/deleted"}>Deleted jobs</a>
         {may("operator") && (
           <a class="button primary" href="/new">
             New job
