@@ -163,13 +163,14 @@ func (o *OIDC) person(claims map[string]any) (access.Principal, error) {
 	nameClaim := o.nameClaim()
 	name, _ := claims[nameClaim].(string)
 	verified := claims[verifiedClaim]
+	isMarkedUnverified := verified != nil && verified != true && verified != "true"
 	party, _ := claims["azp"].(string)
 	switch {
 	case party != "" && !o.isClient(party):
 		return access.Principal{}, refuse("the ID token was issued to another client than %s; run `waterwheel login`", o.ClientID)
 	case !isUserName(name):
 		return access.Principal{}, refuse("the claim %s of the ID token %s; an admin of the hub can choose another in access.oidc.nameClaim", nameClaim, userRemedy)
-	case nameClaim == "email" && verified != nil && verified != true && verified != "true":
+	case nameClaim == "email" && isMarkedUnverified:
 		return access.Principal{}, refuse("the provider has not verified the address %s", name)
 	}
 	var groups []string

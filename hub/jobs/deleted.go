@@ -34,7 +34,9 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 }
 
 func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doubt {
-	wasSaved := j.Policy == flink.DeleteSavepoint && last.Kind == flink.KindSavepoint || j.DeletedAs == flink.Suspended && !last.IsZero()
+	endedWithSavepoint := j.Policy == flink.DeleteSavepoint && last.Kind == flink.KindSavepoint
+	wasSuspendedWithState := j.DeletedAs == flink.Suspended && !last.IsZero()
+	wasSaved := endedWithSavepoint || wasSuspendedWithState
 	switch {
 	case !hasEnded || j.Policy == flink.DeleteOrphan:
 		return store.DoubtMayRun
