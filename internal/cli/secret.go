@@ -26,7 +26,8 @@ func (a *app) secretSetCmd() *cobra.Command {
 	var wait rollout
 	cmd := &cobra.Command{
 		Use: "set NAME", Short: "Seal a value for the tenant's clusters, and give it to the jobs that use it",
-		Long: `Seal a value for the keys of the tenant's clusters, and save it at the hub. Nobody can read it back.
+		Long: `Seal a value for the keys of the tenant's clusters, and save it at the hub. The hub stores only ciphertext.
+Whoever can apply a job in the tenant can still get the value, because a job can print it.
 
 The value comes from standard input or from --from-file; a terminal asks for it. A job names the secret in spec.env or spec.files:
 

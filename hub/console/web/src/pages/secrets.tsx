@@ -61,7 +61,10 @@ function SetSecret({ tenant, secret }: { tenant: string; secret?: Secret }) {
         {({ items }) => (
           <>
             {usable.length > 0 ? (
-              <p class="sub">This page seals the value for {usable.map((key) => key.cluster).join(", ")}. Nobody can read it back.</p>
+              <p class="sub">
+                This page seals the value for {usable.map((key) => key.cluster).join(", ")}. The hub stores only ciphertext. Whoever can
+                apply a job in this tenant can still get the value.
+              </p>
             ) : (
               <Notice tone="bad">{tenant} has no cluster that can open secrets.</Notice>
             )}
@@ -136,7 +139,7 @@ function SecretTable({ tenant }: { tenant: string }) {
           {items.length === 0 ? (
             <Empty title={`${tenant} has no secrets`}>
               <p>
-                Only its clusters can read one. A job uses it with <code>env: [{"{name: PASSWORD, sealed: NAME}"}]</code>.
+                The hub stores a secret only as ciphertext. A job uses it with <code>env: [{"{name: PASSWORD, sealed: NAME}"}]</code>.
               </p>
             </Empty>
           ) : (
