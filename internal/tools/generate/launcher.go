@@ -1,16 +1,26 @@
 package main
 
 import (
+	"archive/zip"
+	"bytes"
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/javajar"
+)
+
+// Keys in the manifests of the jars.
+const (
+	sourcesKey  = "Sources: "
+	compilerKey = "Compiler: "
 )
 
 // launcherJars compiles the agent's Java parts against the newest and the oldest Flink, to see that both have what they use.
@@ -49,6 +59,33 @@ func build(ctx context.Context, jdk flinkdist.JDK, version, java, out string) er
 	}
 	return javajar.Build(ctx, javajar.Options{
 		Javac: jdk.Javac, ClassPath: filepath.Join(dist.Lib, "*"),
-		Manifest: []string{"Sources: " + sum, "Compiler: " + strconv.Itoa(jdk.Version)},
+		Manifest: []string{sourcesKey + sum, compilerKey + strconv.Itoa(jdk.Version)},
 	}, sources, out)
+}
+
+// jarIsCurrent compares a committed jar with a fresh one. Two versions of javac write different bytes for the same sources,
+// so between them only the sum of the sources counts.
+func jarIsCurrent(committed, fresh []byte) bool {
+	if compiler := manifestValue(committed, compilerKey); compiler == "" || compiler == manifestValue(fresh, compilerKey) {
+		return bytes.Equal(committed, fresh)
+	}
+	return manifestValue(committed, sourcesKey) == manifestValue(fresh, sourcesKey)
+}
+
+// manifestValue is empty if the jar cannot be read, or lacks the key.
+func manifestValue(jar []byte, key string) string {
+	files, err := zip.NewReader(bytes.NewReader(jar), int64(len(jar)))
+	if err != nil {
+		return ""
+	}
+	manifest, err := fs.ReadFile(files, "META-INF/MANIFEST.MF")
+	if err != nil {
+		return ""
+	}
+	for line := range strings.Lines(string(manifest)) {
+		if value, ok := strings.CutPrefix(line, key); ok {
+			return strings.TrimSpace(value)
+		}
+	}
+	return ""
 }

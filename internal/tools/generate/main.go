@@ -4,7 +4,8 @@
 //	go run ./internal/tools/generate options [-check]     the lists of options in flink/option
 //	go run ./internal/tools/generate connectors [-check]  the checksums in flink/connector; needs Maven
 //
-// With -check it writes nothing, and fails if a file is out of date.
+// With -check it writes nothing, and fails if a file is out of date. A jar from another version of the compiler is out of date
+// only if its sources differ.
 package main
 
 import (
@@ -38,9 +39,10 @@ func run(ctx context.Context, args []string) error {
 	what, check := strings.CutSuffix(strings.Join(args, " "), " -check")
 	var generate generator
 	var remedy string
+	current := bytes.Equal
 	switch what {
 	case "launcher":
-		generate, remedy = launcherJars, "run `make generate` and commit it"
+		generate, current, remedy = launcherJars, jarIsCurrent, "run `make generate` and commit it"
 	case "options":
 		generate, remedy = optionLists, "run `make options`, and decide about new options in flink/option"
 	case "connectors":
@@ -59,7 +61,7 @@ func run(ctx context.Context, args []string) error {
 	var errs []error
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if check {
-			errs = append(errs, compare(path, files[path], remedy))
+			errs = append(errs, compare(path, files[path], current, remedy))
 		} else {
 			errs = append(errs, os.WriteFile(path, files[path], 0o644))
 		}
@@ -67,9 +69,9 @@ func run(ctx context.Context, args []string) error {
 	return errors.Join(errs...)
 }
 
-func compare(path string, want []byte, remedy string) error {
+func compare(path string, want []byte, current func(have, want []byte) bool, remedy string) error {
 	have, err := os.ReadFile(path)
-	if err == nil && !bytes.Equal(have, want) {
+	if err == nil && !current(have, want) {
 		return fmt.Errorf("%s is out of date: %s", path, remedy)
 	}
 	return err
