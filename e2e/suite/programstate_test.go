@@ -155,6 +155,11 @@ spec:
 	waitMatchInLog(t, env, job, `\[box, 1, 1000]`)
 	job.WaitCheckpoint(t)
 
+	report, _ := env.Client.Run(framework.Context(t), manifest("cents,pieces", ""), "diff", "--check", "-f", "-", timeout) // a difference is exit code 1
+	if !strings.Contains(report, "Source: scans: not known: the program has changed") || strings.Contains(report, ": keeps its state") {
+		t.Errorf("the check must prove nothing of a changed program:\n%s", report)
+	}
+
 	const refusal = "GroupAggregate, whose query differs"
 	env.RunFails(t, refusal, manifest("cents,pieces", ""), "apply", "-f", "-", "--wait", timeout)
 	checked := refusedChangeID(t, env, job)

@@ -200,18 +200,16 @@ final class GraphReader {
         if (connector != null) {
             operator.layout = Connectors.layout(connector);
             operator.stateful |= !operator.layout.isEmpty();
-            operator.opaque = operator.role == Role.SOURCE && operator.origin.isEmpty();
             return;
         }
-        List<Object> parts = Fields.all(code);
-        boolean ownCode = parts.stream().anyMatch(GraphReader::isUsersFunction);
-        operator.opaque = ownCode || operator.role == Role.SOURCE;
         if (operator.table) {
             String types = typeNames(Fields.get(function, "accTypes"));
             operator.layout = types.isEmpty() ? "" : Digest.of(types);
         } else {
             readDeclared(code, operator);
             operator.layout = serializers(operator);
+            List<Object> parts = Fields.all(code);
+            boolean ownCode = parts.stream().anyMatch(GraphReader::isUsersFunction);
             operator.words = ownCode ? Words.of(code, parts) : Set.of();
         }
     }
@@ -313,7 +311,6 @@ final class GraphReader {
             operator.changesRows |= operator.table && input.changesRows;
             inputs.add(outputs.get(input));
             numbered.add(edge.getTypeNumber() + outputs.get(input));
-            operator.opaque |= input.opaque || !input.table;
         }
         Collections.sort(numbered);
         if (operator.table) {

@@ -75,9 +75,6 @@ final class ProgramGraph {
         /** Of the types or serializers of its state, as far as the graph shows them; empty: not known. */
         public String layout = "";
 
-        /** The graph does not show all that its lineage means: it has a user's function, or a source of unknown origin. */
-        public boolean opaque;
-
         /** The words in its own code; empty: it has none. See {@link Words}. */
         public Set<Integer> words = new TreeSet<>();
 
@@ -107,6 +104,11 @@ final class ProgramGraph {
         /** Whether its state holds rows or totals of a query, and so depends on what the query means. */
         boolean holdsRows() {
             return table && role == Role.OTHER;
+        }
+
+        /** A connector can name the sink of a table itself, which then looks like one of the DataStream API. */
+        boolean mayBeOfTable() {
+            return table || role == Role.SINK && upstream.stream().anyMatch(input -> input.table);
         }
     }
 }

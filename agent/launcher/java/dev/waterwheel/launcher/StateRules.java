@@ -144,13 +144,17 @@ final class StateRules {
             return Verdict.notKnown(
                     "its code no longer names the state " + IdleState.list(abandoned) + ", and may never read it");
         }
-        if (!operator.named && !operator.table) {
+        if (old.table || operator.mayBeOfTable()) {
+            // The planner's descriptions can show that a query differs, but never that it is the same.
+            return Verdict.notKnown(
+                    before.flink.equals(now.flink)
+                            ? "the program has changed, and its graph does not show all of its tables and queries"
+                            : "Flink " + now.flink + " may plan its query or lay out its state in another way");
+        }
+        if (!operator.named) {
             return Verdict.notKnown("it has no uid, so only its position in a changed program finds its state");
         }
-        if (operator.role != Role.OTHER) {
-            return connectorProof();
-        }
-        return operator.table ? queryProof() : declaredProof();
+        return operator.role == Role.OTHER ? declaredProof() : connectorProof();
     }
 
     private Verdict connectorProof() {
@@ -164,7 +168,7 @@ final class StateRules {
             return Verdict.notKnown("its connector stores its state in another version");
         }
         if (operator.role == Role.SINK) {
-            return old.work.equals(operator.work) ? Verdict.KEEPS : Verdict.notKnown("its table differs");
+            return Verdict.KEEPS;
         }
         if (operator.origin.isEmpty()) {
             return Verdict.notKnown("the graph does not show what it reads");
@@ -172,17 +176,6 @@ final class StateRules {
         return old.origin.equals(operator.origin)
                 ? Verdict.KEEPS
                 : Verdict.notKnown("it reads other input, and Flink gives it the positions in the old one");
-    }
-
-    private Verdict queryProof() {
-        if (operator.opaque) {
-            return Verdict.notKnown(
-                    "its query is the same, but the graph does not show what its functions and sources do");
-        }
-        return before.flink.equals(now.flink)
-                ? Verdict.KEEPS
-                : Verdict.notKnown("its query is the same and its state can be read, but Flink " + now.flink
-                        + " may lay it out anew");
     }
 
     private Verdict declaredProof() {

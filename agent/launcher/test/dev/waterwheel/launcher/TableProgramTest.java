@@ -5,15 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.serialization.SimpleStringEncoder;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.connector.file.sink.FileSink;
+import org.apache.flink.core.fs.Path;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.ObjectNode;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamStatementSet;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.types.Row;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TableProgramTest {
     private static final String SUMS =
             "INSERT INTO sums SELECT thing, SUM(pieces), SUM(cents) FROM scans WHERE cents > 5 GROUP BY thing";
+    private static final String NOT_KNOWN =
+            ": not known: the program has changed, and its graph does not show all of its tables and queries";
     private static final String SWAPPED = SUMS.replace("SUM(pieces), SUM(cents)", "SUM(cents), SUM(pieces)");
 
     /** Takes statements, and settings as key=value. The settings "path" and "format" are those of the source. */
@@ -59,8 +69,7 @@ class TableProgramTest {
         assertEquals(List.of("GroupAggregate, whose query differs"), answer.findValuesAsText("name"));
         assertEquals("[\"GroupAggregate\"]", answer.at("/change/empty").toString());
         assertTrue(answer.at("/change/keep").asBoolean());
-        assertEquals(
-                "Source: scans: keeps its state", answer.at("/statements/0").asText());
+        assertEquals("Source: scans" + NOT_KNOWN, answer.at("/statements/0").asText());
     }
 
     @ParameterizedTest
@@ -93,20 +102,79 @@ class TableProgramTest {
     }
 
     @Test
-    void editsElsewhereKeepTheState() {
+    void theSameProgramKeepsItsState() {
+        assertEquals(
+                List.of("Source: scans: keeps its state", "GroupAggregate: keeps its state"),
+                Runs.compare(program(SUMS), program(SUMS)).lines());
+    }
+
+    @Test
+    void editsElsewhereRestoreTheStateButProveNothing() {
         ProgramGraph before = program(SUMS);
         for (ProgramGraph now : List.of(
-                program(SUMS),
+                program(SUMS, "format=json"),
                 program(SUMS, "table.exec.state.ttl=0 s"),
                 program(SUMS, "table.exec.resource.default-parallelism=3"),
                 program(SUMS.replace("SUM(cents)", "SUM(cents) * 2").replace("SUM(pieces)", "SUM(pieces) AS total")),
                 program("INSERT INTO sums SELECT * FROM scans", SUMS))) {
-            JsonNode answer = compare(before, now);
+            Comparison comparison = Runs.compare(before, now);
 
-            assertEquals("[]", answer.get("lost").toString());
-            assertTrue(
-                    answer.get("statements").toString().contains("GroupAggregate: keeps its state"), answer.toString());
+            List<String> lines = comparison.lines();
+            assertEquals(
+                    2, lines.stream().filter(line -> line.endsWith(NOT_KNOWN)).count(), lines.toString());
+            assertEquals(2, comparison.restored().size());
         }
+    }
+
+    @Test
+    void anotherFlinkProvesNothing() {
+        ProgramGraph now = program(SUMS);
+        now.flink = "9.9";
+        String verdict = ": not known: Flink 9.9 may plan its query or lay out its state in another way";
+
+        assertEquals(
+                List.of("Source: scans" + verdict, "GroupAggregate" + verdict),
+                Runs.compare(program(SUMS), now).lines());
+    }
+
+    /** Writes a query into a table of files, and into a sink of the DataStream API. */
+    private static ProgramGraph withSinks(String digest) {
+        StreamExecutionEnvironment env = new StreamExecutionEnvironment(new Configuration());
+        StreamTableEnvironment tables = StreamTableEnvironment.create(env);
+        tables.createTemporaryView("numbers", env.fromSequence(1, 9).uid("numbers"));
+        tables.executeSql(
+                "CREATE TABLE copy (n BIGINT) WITH ('connector' = 'filesystem', 'format' = 'csv', 'path' = '/copy')");
+        tables.createStatementSet()
+                .addInsertSql("INSERT INTO copy SELECT f0 FROM numbers")
+                .attachAsDataStream();
+        tables.toDataStream(tables.sqlQuery("SELECT f0 + 1 FROM numbers"))
+                .sinkTo(FileSink.forRowFormat(new Path("/rows"), new SimpleStringEncoder<Row>())
+                        .build())
+                .uid("rows");
+        return GraphReader.read(env.getStreamGraph(), digest);
+    }
+
+    @Test
+    void noSinkBehindAQueryIsProven() {
+        List<String> lines =
+                Runs.compare(withSinks("first"), withSinks("second")).lines();
+
+        assertEquals("Source: Sequence Source (uid numbers): keeps its state", lines.get(0));
+        assertTrue(lines.contains("StreamingFileWriter" + NOT_KNOWN), lines.toString());
+        assertTrue(lines.contains("Sink: Writer (uid rows)" + NOT_KNOWN), lines.toString());
+        assertTrue(lines.stream().skip(1).allMatch(line -> line.endsWith(NOT_KNOWN)), lines.toString());
+    }
+
+    @Test
+    void aSavedGraphMayHaveFieldsThatAreGone(@TempDir File snapshot) throws IOException {
+        ProgramGraph now = program(SUMS);
+        JsonNode saved = Answer.JSON.valueToTree(now);
+        saved.get("operators").forEach(operator -> ((ObjectNode) operator).put("opaque", false));
+        Answer.JSON.writeValue(new File(snapshot, GraphStore.EXPORTED), saved);
+
+        ProgramGraph read = GraphStore.read(snapshot.toString());
+
+        assertEquals(Answer.JSON.writeValueAsString(now), Answer.JSON.writeValueAsString(read));
     }
 
     @Test
