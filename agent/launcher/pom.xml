@@ -54,10 +54,8 @@
             **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/State.java, **/launcher/Stored.java,
             **/launcher/Submitter.java, **/launcher/TermFiles.java, **/launcher/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
             **/launcher/Witness.java,
-            **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java, **/sql/Lineage.java,
-            **/sql/Matching.java, **/sql/Murmur3.java, **/sql/Operators.java, **/sql/Order.java, **/sql/Plan.java, **/sql/PlanStore.java,
-            **/sql/PlannedJob.java, **/sql/RebuiltPlan.java, **/sql/Reflect.java, **/sql/Report.java, **/sql/Session.java, **/sql/Snapshot.java,
-            **/sql/Sql.java, **/sql/StandIn.java, **/sql/Start.java, **/sql/Statement.java, **/sql/StatementException.java, **/sql/Tables.java,
+            **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java,
+            **/sql/Matching.java, **/sql/Murmur3.java, **/sql/Order.java, **/sql/StandIn.java, **/sql/StatementException.java,
             **/sql/Uids.java, **/sql/Variables.java
         </unchecked>
     </properties>

@@ -1,8 +1,8 @@
 package dev.waterwheel.sql;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,14 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.runtime.checkpoint.OperatorState;
-import org.apache.flink.runtime.jobgraph.OperatorID;
-import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
-import org.apache.flink.util.StringUtils;
 
 /** Plans a script before and after an edit, and runs nothing. {A|B} is A before the edit and B after it. */
 final class Edit {
     static final Consent NO_CONSENT = new Consent("", "", false);
+
+    static final Likeness EDITED = new Likeness(true, false);
+    static final Likeness UNCHANGED = new Likeness(false, true);
 
     private static final Pattern CHANGE = Pattern.compile("\\{([^|}]*)\\|([^|}]*)}");
     private static final String COLUMNS = "firm STRING, id BIGINT, status STRING, cents BIGINT";
@@ -27,7 +26,8 @@ final class Edit {
     /** A script gets those that it names and does not declare. */
     private static final Map<String, String> TABLES = Map.of(
             "orders",
-            "(" + COLUMNS + TIMES + ") WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1')",
+            "(" + COLUMNS + TIMES
+                    + ") WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'format' = 'json')",
             "refunds",
             "(" + COLUMNS + TIMES + ") WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '2')",
             "changes",
@@ -57,7 +57,7 @@ final class Edit {
 
     Edit(Plan before, String script) {
         this.before = before;
-        snapshot = snapshotOf(before);
+        snapshot = Snapshot.expectedOf(before);
         session = session(script);
         after = new Operators(session, before).plan;
     }
@@ -102,35 +102,9 @@ final class Edit {
 
     private static Plan throughJson(Plan plan) {
         try {
-            return PlanStore.JSON.readValue(PlanStore.JSON.writeValueAsBytes(plan), Plan.class);
+            return Plan.read(new ByteArrayInputStream(PlanStore.JSON.writeValueAsBytes(plan)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Sources and operators with keys have state. */
-    private static Snapshot snapshotOf(Plan plan) {
-        Snapshot snapshot = new Snapshot();
-        for (Plan.Operator operator : plan.operators) {
-            OperatorState state = emptyState(new OperatorID(StringUtils.hexStringToByte(operator.id)));
-            if (operator.label.matches("source .*|(?!Local).*(Aggregate|Join|Rank|Deduplicate|Normalize|Match)")) {
-                state.setCoordinatorState(new ByteStreamStateHandle(operator.id, new byte[1]));
-            }
-            snapshot.operators.put(operator.id, state);
-        }
-        return snapshot;
-    }
-
-    /** Flink 2 takes a name and a uid first. */
-    private static OperatorState emptyState(OperatorID id) {
-        Constructor<?> constructor = OperatorState.class.getConstructors()[0];
-        try {
-            return (OperatorState)
-                    (constructor.getParameterCount() == 3
-                            ? constructor.newInstance(id, 1, 128)
-                            : constructor.newInstance(null, null, id, 1, 128));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
         }
     }
 
@@ -139,13 +113,26 @@ final class Edit {
     }
 
     Verdict verdict(Consent consent) {
-        return new Verdict(matching(), true, Map.of(), consent);
+        return new Verdict(matching(), EDITED, Map.of(), consent);
     }
 
     /** Empty: the edit keeps all state. */
     String refusal() {
         Verdict verdict = verdict(NO_CONSENT);
         return verdict.refuses() ? new Report(session, verdict).refusal().getMessage() : "";
+    }
+
+    /** What a check prints for the statements. */
+    String lines(Consent consent) {
+        Verdict verdict = verdict(consent);
+        verdict.record();
+        return String.join(
+                "\n",
+                PlanStore.JSON.convertValue(
+                        new Report(session, verdict)
+                                .answer(snapshot, List.of(), -1)
+                                .get("statements"),
+                        String[].class));
     }
 
     /** The sources and operators with keys that continue from state, sorted. */

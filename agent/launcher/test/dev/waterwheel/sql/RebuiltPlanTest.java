@@ -22,7 +22,7 @@ class RebuiltPlanTest {
 
     private static Plan released() throws IOException {
         try (InputStream in = RebuiltPlanTest.class.getResourceAsStream("plan-3fdd00e9.json")) {
-            return PlanStore.JSON.readValue(in, Plan.class);
+            return Plan.read(in);
         }
     }
 
@@ -31,13 +31,14 @@ class RebuiltPlanTest {
         Start start = new Start();
         start.writer = Scripts.steps(WRITER);
         start.writerSettings = writerSettings;
-        RebuiltPlan.addSteps(plan, new Configuration(), start);
+        RebuiltPlan.renew(plan, new Configuration(), start);
         return plan;
     }
 
     @Test
     void unchangedStatementsKeepTheirState() throws IOException {
-        Verdict verdict = new Verdict(new Edit(released(), SCRIPT).matching(), false, Map.of(), Edit.NO_CONSENT);
+        Verdict verdict =
+                new Verdict(new Edit(released(), SCRIPT).matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT);
 
         assertTrue(verdict.isProven());
         assertEquals(List.of("GroupAggregate", "source sales"), Edit.kept(verdict));
@@ -48,7 +49,7 @@ class RebuiltPlanTest {
         assertEquals("", new Edit(withSteps(null), SCRIPT.replace("> 1", "> 2")).refusal());
         assertTrue(new Edit(withSteps(null), SCRIPT.replace("> 5", "> 6"))
                 .refusal()
-                .contains("filter on changing rows"));
+                .contains("these rows can change"));
         assertTrue(new Edit(withSteps(Map.of("table.exec.legacy-cast-behaviour", "enabled")), SCRIPT)
                 .refusal()
                 .contains("legacy-cast-behaviour"));

@@ -29,29 +29,51 @@ class RulesTest {
                     .skip(1)
                     .map(text -> text.split("\n", 2))
                     .map(parts -> DynamicTest.dynamicTest(parts[0], () -> {
-                        String refusal = new Edit(parts[1]).refusal();
-                        String[] heading = parts[0].split(": ");
-                        if (heading[0].equals("-- kept")) {
-                            assertEquals("", refusal, parts[0]);
-                        } else {
-                            assertTrue(refusal.contains(heading[2]), parts[0] + ", but the check says: " + refusal);
-                        }
+                        String[] heading = parts[0].substring("-- ".length()).split(": ", 3);
+                        String lines = new Edit(parts[1]).lines(Edit.NO_CONSENT);
+                        assertEquals(heading[0], meaningOf(lines), lines);
+                        assertTrue(heading.length < 3 || lines.contains(heading[2]), lines);
                     }));
         }
     }
 
-    @Test
-    void aFilteredColumnCanBecomeAConstantOnlyIfAllRowsHavePassedThatFilter() {
-        String join =
-                "INSERT INTO printed SELECT %s, r.cents FROM orders o JOIN refunds r ON o.id = r.id WHERE o.status = '%s'";
-        assertEquals("", new Edit(String.format(join, "{'none'|o.status}", "new")).refusal());
+    private static String meaningOf(String lines) {
+        if (lines.contains("cannot keep its state") || lines.contains("state would be lost")) {
+            return "refused";
+        }
+        return lines.contains("from now on") ? "from now on" : "as if";
+    }
 
-        Edit otherFilter = new Edit(String.format(join, "'none'", "{new|held}"));
-        assertEquals("", otherFilter.refusal());
-        Edit restart = new Edit(
-                otherFilter.saved(otherFilter.verdict(Edit.NO_CONSENT)), String.format(join, "'none'", "held"));
-        Edit shown = new Edit(restart.saved(restart.verdict(Edit.NO_CONSENT)), String.format(join, "o.status", "held"));
-        assertTrue(shown.refusal().contains("earlier condition on status"), shown.refusal());
+    @Test
+    void aResultMayNotTestAColumnWhoseFilterAnEarlierEditHasChanged() {
+        String join =
+                "INSERT INTO printed SELECT r.firm, %s FROM orders o JOIN refunds r ON o.id = r.id WHERE o.cents > %s";
+        String capped = "CASE WHEN o.cents > 15 THEN o.cents ELSE o.cents + 1 END";
+        assertEquals("", new Edit(String.format(join, "{o.cents|o.cents * 2}", "20")).refusal());
+
+        Edit narrower = new Edit(String.format(join, "o.cents", "{10|20}"));
+        assertEquals("", narrower.refusal());
+        Edit restart =
+                new Edit(narrower.saved(narrower.verdict(Edit.NO_CONSENT)), String.format(join, "o.cents", "20"));
+        Plan restarted = restart.saved(restart.verdict(Edit.NO_CONSENT));
+
+        assertEquals("", new Edit(restarted, String.format(join, "o.cents * 2", "20")).refusal());
+        String refusal = new Edit(restarted, String.format(join, capped, "20")).refusal();
+        assertTrue(refusal.contains("an earlier edit has changed the filter on cents"), refusal);
+    }
+
+    @Test
+    void aFieldThatNoRuleKnowsIsComparedToo() {
+        for (String kind : List.of("LogicalAggregate", "LogicalProject", "AggregateCall", "Table")) {
+            Edit edit = new Edit(SUMS);
+            assertEquals("", edit.refusal());
+            edit.before.tree.nodes.stream()
+                    .filter(node -> node.kind.equals(kind))
+                    .forEach(node -> node.fields.put("ofAnotherFlink", "true"));
+
+            assertTrue(edit.verdict(Edit.NO_CONSENT).refuses(), kind);
+            assertFalse(new Verdict(edit.matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT).refuses(), kind);
+        }
     }
 
     @Test
@@ -86,16 +108,16 @@ class RulesTest {
         for (KafkaIdentity other : List.of(kafka("cluster", "another topic"), kafka("another cluster", "topic"))) {
             edit.after.steps.get(0).kafka = other;
             assertTrue(edit.refusal().contains("belongs to another Kafka"), edit.refusal());
-            assertTrue(new Verdict(edit.matching(), false, Map.of(), Edit.NO_CONSENT).refuses());
+            assertTrue(new Verdict(edit.matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT).refuses());
         }
     }
 
     @Test
     void anAddressThatChangesWithoutAnEditIsNotKnownAndStopsNothing() {
-        Verdict verdict = new Verdict(new Edit(OTHER_BROKERS).matching(), false, Map.of(), Edit.NO_CONSENT);
+        Verdict verdict = new Verdict(new Edit(OTHER_BROKERS).matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT);
 
         assertFalse(verdict.refuses());
-        assertTrue(verdict.rules.notKnown.get(0).toString().contains("whether source orders reads the same data"));
+        assertEquals("source orders", verdict.premises.unproven.get(0).label);
     }
 
     private static KafkaIdentity kafka(String cluster, String topicId) {

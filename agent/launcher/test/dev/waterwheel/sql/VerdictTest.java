@@ -96,11 +96,18 @@ class VerdictTest {
                 .orElseThrow();
         String id = edit.verdict(Edit.NO_CONSENT).id;
 
-        assertTrue(new Verdict(edit.matching(), false, Map.of(sums, "unreadable"), new Consent(id, Consent.KEEP, true))
+        assertTrue(new Verdict(
+                        edit.matching(),
+                        Edit.UNCHANGED,
+                        Map.of(sums, "unreadable"),
+                        new Consent(id, Consent.KEEP, true))
                 .refuses());
         assertEquals(
                 List.of("source orders"),
                 Edit.kept(new Verdict(
-                        edit.matching(), false, Map.of(sums, "unreadable"), new Consent(id, Consent.EMPTY, false))));
+                        edit.matching(),
+                        Edit.UNCHANGED,
+                        Map.of(sums, "unreadable"),
+                        new Consent(id, Consent.EMPTY, false))));
     }
 }

@@ -1,8 +1,13 @@
 package dev.waterwheel.sql;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.LoggerFactory;
 
 /** Runs what may hang, such as the look-up of a host name, so that the caller can stop waiting for it. */
 final class Background {
@@ -16,6 +21,25 @@ final class Background {
         thread.setContextClassLoader(classes);
         thread.start();
         return task;
+    }
+
+    /** Null: the work has failed, or has not ended within the limit. It has the class loader of the caller's thread. */
+    static <T> T within(Duration limit, Callable<T> work) {
+        Future<T> answer = start(Thread.currentThread().getContextClassLoader(), work);
+        try {
+            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // Only the class: a message can repeat a part of the login.
+            LoggerFactory.getLogger(Background.class)
+                    .info(
+                            "A question got no answer: {}",
+                            rootCause(e).getClass().getName());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            answer.cancel(true);
+        }
+        return null;
     }
 
     static Throwable rootCause(Throwable failure) {

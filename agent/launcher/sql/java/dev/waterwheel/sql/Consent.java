@@ -8,6 +8,7 @@ final class Consent {
     static final String EMPTY = "empty";
 
     static final String KEEP = "keep";
+    static final String REPLAY = "replay";
     static final String ALLOW_LOSS = "allowNonRestoredState";
 
     /** Of the one change that {@link #way} is for; empty: none. */
@@ -18,6 +19,12 @@ final class Consent {
     /** For each change: state that no operator can take is dropped. */
     final boolean allowLoss;
 
+    /** Of a replay: the time from which it reads, in milliseconds; -1: from the first row. */
+    long since = -1;
+
+    /** Of a replay: the owner asks for it although nothing is refused. Its id then names the request. */
+    boolean requested;
+
     Consent(String change, String way, boolean allowLoss) {
         this.change = change;
         this.way = way;
@@ -25,9 +32,13 @@ final class Consent {
     }
 
     static Consent of(Configuration config, Start start) {
-        return new Consent(
+        Consent consent = new Consent(
                 config.getString("waterwheel.state-change.id", ""),
                 config.getString("waterwheel.state-change.state", ""),
                 start.allowLoss);
+        consent.since = Long.parseLong(config.getString("waterwheel.state-change.since", "-1"));
+        consent.requested = consent.way.equals(REPLAY)
+                && config.getString("waterwheel.state-change.requested", "").equals("true");
+        return consent;
     }
 }

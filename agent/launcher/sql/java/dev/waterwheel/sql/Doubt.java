@@ -1,9 +1,12 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Difference;
 import java.util.Set;
 
 /** Why it is not proven that a part of the new plan gives right results with the state that it would get. */
 final class Doubt {
+    static final int LAST = Integer.MAX_VALUE;
+
     /** The number of the step; -1: none. */
     final int step;
 
@@ -15,8 +18,12 @@ final class Doubt {
 
     final String label;
 
-    /** Follows the label and a comma. */
+    /** For people: the operator, or the difference in the SQL. */
+    final String subject;
+    /** Follows the subject and a comma; empty: the subject says all. */
     final String reason;
+    /** Of the doubts about one table, people are told those with the lowest rank. The others follow from these. */
+    final int rank;
 
     final Kind kind;
 
@@ -24,9 +31,8 @@ final class Doubt {
         /** Flink could restore the state. */
         MEANING,
 
-        /** It comes from what happens to another step. */
-        NEIGHBOUR,
-
+        /** It comes from what happens to another step, or from a difference of the trees. */
+        FOLLOWING,
         /** Flink cannot restore the state. */
         UNREADABLE
     }
@@ -36,8 +42,23 @@ final class Doubt {
         operator = null;
         tables = step.tables;
         label = step.label;
+        subject = label;
         this.reason = reason;
+        rank = kind == Kind.FOLLOWING ? LAST : 0;
         this.kind = kind;
+    }
+
+    Doubt(int number, Plan.Step step, Difference unclaimed) {
+        this.step = number;
+        operator = null;
+        tables = Set.of(unclaimed.insert().table);
+        label = step.label;
+        subject = unclaimed.text;
+        reason = unclaimed.reason.isEmpty()
+                ? unclaimed.concernsAPosition() ? "so the source's position may point into other data" : ""
+                : "but " + unclaimed.reason;
+        rank = unclaimed.rank();
+        kind = Kind.MEANING;
     }
 
     Doubt(Plan.Operator operator, String reason, Kind kind) {
@@ -45,7 +66,9 @@ final class Doubt {
         this.operator = operator;
         tables = operator.feeds.keySet();
         label = operator.label;
+        subject = label;
         this.reason = reason;
+        rank = kind == Kind.FOLLOWING ? LAST : 0;
         this.kind = kind;
     }
 }

@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,6 +86,28 @@ final class KafkaAdmin implements AutoCloseable {
     /** The answer for each topic; {@link #topicId} reads it. */
     Map<String, Future<?>> describe(Collection<String> topics) {
         return Reflect.call(Reflect.call(admin, "describeTopics", new ArrayList<>(topics)), "topicNameValues");
+    }
+
+    List<Object> partitionsOf(Map<String, String> tableOptions)
+            throws ExecutionException, InterruptedException, ReflectiveOperationException {
+        Constructor<?> partition = type("common.TopicPartition").getConstructor(String.class, int.class);
+        List<Object> all = new ArrayList<>();
+        for (Map.Entry<String, Future<?>> topic :
+                describe(topicsOf(tableOptions)).entrySet()) {
+            for (Object one : Reflect.<List<?>>call(topic.getValue().get(), "partitions")) {
+                all.add(partition.newInstance(topic.getKey(), Reflect.call(one, "partition")));
+            }
+        }
+        return all;
+    }
+
+    /** Kafka's answer for each partition. Takes a method of its class OffsetSpec, with the arguments. */
+    Map<Object, Object> offsets(List<Object> partitions, String which, Object... arguments)
+            throws ExecutionException, InterruptedException, ClassNotFoundException {
+        Object spec = Reflect.call(type("clients.admin.OffsetSpec"), which, arguments);
+        Map<Object, Object> asked =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
+        return await(Reflect.call(admin, "listOffsets", asked), "all");
     }
 
     /** Null: the topic exists, but the broker is too old to give it an id. */

@@ -5,18 +5,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells whether two addresses lead to the same data. The id of the cluster does not prove that alone: common images of Kafka give
  * each cluster the same one. It is stored as JSON, so fields are only added.
  */
 final class KafkaIdentity {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaIdentity.class);
-
     public String cluster;
 
     /** The id of each topic of the table, by its name. A topic that is missing, hidden from the login or without id is left out. */
@@ -24,21 +18,7 @@ final class KafkaIdentity {
 
     /** Null: not known within the limit. It finds Kafka's client through the thread's class loader, and never throws. */
     static KafkaIdentity ask(Map<String, String> tableOptions, Duration limit) {
-        Future<KafkaIdentity> answer =
-                Background.start(Thread.currentThread().getContextClassLoader(), () -> read(tableOptions, limit));
-        try {
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            // Only the class: a message can repeat a part of the login.
-            LOG.info(
-                    "Kafka did not tell its identity: {}",
-                    Background.rootCause(e).getClass().getName());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            answer.cancel(true);
-        }
-        return null;
+        return Background.within(limit, () -> read(tableOptions, limit));
     }
 
     private static KafkaIdentity read(Map<String, String> tableOptions, Duration limit) throws Exception {

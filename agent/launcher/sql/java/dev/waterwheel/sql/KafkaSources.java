@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Option;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,7 +9,6 @@ import java.util.Set;
 
 /** Notes in a plan which Kafka each source reads. A later edit of the address then needs only the new one. */
 final class KafkaSources {
-    private static final String BROKERS = Premise.OPTION.key(SourceOptions.BROKERS);
 
     /** A start waits only this long for an answer that it does not need itself. */
     private static final Duration FOR_LATER = Duration.ofSeconds(5);
@@ -21,11 +21,11 @@ final class KafkaSources {
     void identify(Matching matching, boolean checking) {
         for (int number = 0; number < matching.after.steps.size(); number++) {
             Plan.Step now = matching.after.steps.get(number);
-            if (!now.premises.containsKey(BROKERS)) {
+            if (!now.premises.containsKey(Premises.BROKERS)) {
                 continue;
             }
             Plan.Step old = matching.predecessor(number);
-            if (old != null && !now.premises.get(BROKERS).equals(old.premises.get(BROKERS))) {
+            if (old != null && !now.premises.get(Premises.BROKERS).equals(old.premises.get(Premises.BROKERS))) {
                 now.kafka = ask(now.options, FOR_THIS_CHANGE);
                 if (old.kafka == null && old.options != null) {
                     old.kafka = ask(old.options, FOR_LATER);
@@ -40,7 +40,7 @@ final class KafkaSources {
 
     /** Null: not known. */
     private KafkaIdentity ask(Map<String, String> options, Duration limit) {
-        String address = options.get(SourceOptions.BROKERS);
+        String address = options.get(Option.BROKERS);
         if (address == null || silent.contains(address)) {
             return null;
         }

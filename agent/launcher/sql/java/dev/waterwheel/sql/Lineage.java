@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,10 +21,12 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
  * node's position are no part of that. For a kind of node that is not known here, everything else counts.
  */
 final class Lineage {
-    private static final Set<String> PASS_THROUGH = Set.of("Exchange", "WatermarkAssigner", "MiniBatchAssigner", "DropUpdateBefore");
+    private static final Set<String> PASS_THROUGH =
+            Set.of("Exchange", "WatermarkAssigner", "MiniBatchAssigner", "DropUpdateBefore");
 
     /** Fields of nodes that decide how state is laid out, and that their descriptions leave out. */
-    private static final List<String> LAYOUT = List.of("needRetraction", "aggCallNeedRetractions", "leftUpsertKeys", "rightUpsertKeys");
+    private static final List<String> LAYOUT =
+            List.of("needRetraction", "aggCallNeedRetractions", "leftUpsertKeys", "rightUpsertKeys");
 
     /** A text in quotes, or a column with the fields below it, as the planner writes expressions. */
     private static final Pattern REFERENCE = Pattern.compile("'[^']*+'|(?<![\\w$])\\$(\\d+)((?:\\.\\w+)*+)");
@@ -55,7 +58,8 @@ final class Lineage {
         this.inputs = inputs;
         kind = node.getClass().getSimpleName().replace("StreamExec", "");
         type = LogicalTypeUtils.toRowType(Reflect.call(node, "getOutputType"));
-        description = Reflect.<String>call(node, "getDescription").replaceAll("\\$cor\\d+", ""); // counted through all statements
+        description = Reflect.<String>call(node, "getDescription")
+                .replaceAll("\\$cor\\d+", ""); // counted through all statements
         table = Tables.of(node);
         String identity = table == null ? "" : tables.get(Tables.name(table)).identity;
         meaning = Plan.digest(kind, derive(identity));
@@ -65,13 +69,17 @@ final class Lineage {
         }
         exact = Plan.digest(description, ofInputs(input -> input.exact));
         String filter = filter(identity);
-        filters = filter.isEmpty() && inputs.size() == 1 ? inputs.get(0).filters : Plan.digest(filter, ofInputs(input -> input.filters));
+        filters = filter.isEmpty() && inputs.size() == 1
+                ? inputs.get(0).filters
+                : Plan.digest(filter, ofInputs(input -> input.filters));
     }
 
     /** For people. */
     String label() {
         boolean source = kind.equals("TableSourceScan");
-        return source || kind.equals("Sink") ? (source ? "source " : "sink ") + table.getIdentifier().getObjectName() : kind;
+        return source || kind.equals("Sink")
+                ? (source ? "source " : "sink ") + table.getIdentifier().getObjectName()
+                : kind;
     }
 
     /** It holds totals, not rows. */
@@ -100,12 +108,16 @@ final class Lineage {
         } else if (kind.equals("Union")) {
             union();
         } else if (kind.equals("LookupJoin")) {
-            append(identity + resolveNames(attribute(description, "joinType") + attribute(description, "lookup")), lookedUp());
+            append(
+                    identity + resolveNames(attribute(description, "joinType") + attribute(description, "lookup")),
+                    lookedUp());
         } else if (kind.endsWith("Correlate")) {
             append(resolveNames(attribute(description, "joinType") + attribute(description, "correlate")), List.of());
         } else if (kind.equals("WindowTableFunction")) {
             append(resolveNames(description), List.of());
-        } else if (kind.equals("Deduplicate") && description.contains("keep=[FirstRow]") && description.contains("order=[PROCTIME]")) {
+        } else if (kind.equals("Deduplicate")
+                && description.contains("keep=[FirstRow]")
+                && description.contains("order=[PROCTIME]")) {
             append(resolveNames(operation()), List.of());
             return origin; // it remembers only the keys
         } else if (isAggregate()) {
@@ -118,17 +130,33 @@ final class Lineage {
 
     /** With WHERE a = 1, the planner writes the constant instead of the column. */
     private String projected(String expression) {
-        Lineage input = inputs.get(0);
-        int same = input.type.getFieldIndex(type.getFieldNames().get(columns.size()));
         String resolved = resolve(expression);
-        boolean filtered = String.valueOf(Reflect.<Object>field(node, "condition")).matches("(?s).*\\(\\$" + same + "[,)].*");
-        return filtered && resolved.equals(expression) ? input.columns.get(same) : resolved;
+        int same = filteredColumn(columns.size());
+        return same >= 0 && resolved.equals(expression) ? inputs.get(0).columns.get(same) : resolved;
+    }
+
+    /** The column of the input that has the name of one of its own, if its condition tests that; otherwise -1. */
+    int filteredColumn(int own) {
+        int same = inputs.get(0).type.getFieldIndex(type.getFieldNames().get(own));
+        return String.valueOf(Reflect.<Object>field(node, "condition")).matches("(?s).*\\(\\$" + same + "[,)].*")
+                ? same
+                : -1;
+    }
+
+    /** The columns in an expression of the planner: each with its number, and the fields below it. */
+    static List<MatchResult> references(String expression) {
+        return REFERENCE
+                .matcher(expression)
+                .results()
+                .filter(found -> found.group(1) != null)
+                .collect(Collectors.toList());
     }
 
     private void union() {
         origin = Plan.digest(new TreeSet<>(ofInputs(input -> input.origin)), inputs.size());
         while (columns.size() < type.getFieldCount()) {
-            columns.add(Plan.digest(new TreeSet<>(ofInputs(input -> input.origin + ":" + input.columns.get(columns.size())))));
+            columns.add(Plan.digest(
+                    new TreeSet<>(ofInputs(input -> input.origin + ":" + input.columns.get(columns.size())))));
         }
     }
 
@@ -145,7 +173,11 @@ final class Lineage {
         Object row = Reflect.call(Reflect.<Object>field(node, "temporalTableSourceSpec"), "getOutputType");
         List<String> names = Reflect.call(row, "getFieldNames");
         List<?> projection = Reflect.field(node, "projectionOnTemporalTable");
-        return projection == null ? names : projection.stream().map(expression -> resolve(expression.toString(), names)).collect(Collectors.toList());
+        return projection == null
+                ? names
+                : projection.stream()
+                        .map(expression -> resolve(expression.toString(), names))
+                        .collect(Collectors.toList());
     }
 
     /** The description without what changes only the output. */
@@ -174,14 +206,24 @@ final class Lineage {
         List<Object> parts = new ArrayList<>();
         for (String name : LAYOUT) {
             Object value = Reflect.field(node, name);
-            parts.add(value instanceof List ? ((List<?>) value).stream().map(key -> Plan.digest(key)).sorted().toArray() : value);
+            parts.add(
+                    value instanceof List
+                            ? ((List<?>) value)
+                                    .stream()
+                                            .map(key -> Plan.digest(key))
+                                            .sorted()
+                                            .toArray()
+                            : value);
         }
         Object join = joinSpec();
         if (join != null) {
             parts.add(Reflect.field(join, "leftKeys"));
             parts.add(Reflect.field(join, "rightKeys"));
             // In an inner join the rest of the condition is a filter. Other joins remember which rows have met it.
-            parts.add(Reflect.field(join, "joinType").toString().equals("InnerJoin") ? null : Reflect.field(join, "nonEquiCondition"));
+            parts.add(
+                    Reflect.field(join, "joinType").toString().equals("InnerJoin")
+                            ? null
+                            : Reflect.field(join, "nonEquiCondition"));
         }
         return Plan.digest(parts.toArray());
     }
@@ -191,7 +233,10 @@ final class Lineage {
         if (kind.endsWith("Calc")) {
             return condition == null ? "" : resolve(condition.toString());
         }
-        return identity + Stream.of("filter", "partitions", "hints", "where", "condition").map(name -> attribute(description, name)).collect(Collectors.joining());
+        return identity
+                + Stream.of("filter", "partitions", "hints", "where", "condition")
+                        .map(name -> attribute(description, name))
+                        .collect(Collectors.joining());
     }
 
     String resolve(String expression) {
@@ -202,7 +247,10 @@ final class Lineage {
     private static String resolve(String expression, List<String> columns) {
         String text = REFERENCE.matcher(expression).replaceAll(found -> {
             int column = found.group(1) == null ? columns.size() : Integer.parseInt(found.group(1));
-            return Matcher.quoteReplacement(column < columns.size() ? columns.get(column) + found.group(2).replace('.', '_') : found.group());
+            return Matcher.quoteReplacement(
+                    column < columns.size()
+                            ? columns.get(column) + found.group(2).replace('.', '_')
+                            : found.group());
         });
         return text.length() > LONGEST ? Plan.digest(text) : text;
     }
@@ -213,15 +261,20 @@ final class Lineage {
             return text;
         }
         Lineage input = inputs.get(0);
-        Pattern names = Pattern.compile("(?<![\\w$'])(?:" + anyOf(input.type.getFieldNames()) + ")(?![\\w$('])(?!=\\[)");
+        Pattern names =
+                Pattern.compile("(?<![\\w$'])(?:" + anyOf(input.type.getFieldNames()) + ")(?![\\w$('])(?!=\\[)");
         return names.matcher(text).replaceAll(found -> {
             int column = input.type.getFieldIndex(found.group());
-            return Plan.digest(input.columns.get(column), input.type.getTypeAt(column).copy(true));
+            return Plan.digest(
+                    input.columns.get(column), input.type.getTypeAt(column).copy(true));
         });
     }
 
     private static String anyOf(List<String> names) {
-        return names.stream().sorted(Comparator.comparing(String::length).reversed()).map(Pattern::quote).collect(Collectors.joining("|"));
+        return names.stream()
+                .sorted(Comparator.comparing(String::length).reversed())
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|"));
     }
 
     String attribute(String name) {

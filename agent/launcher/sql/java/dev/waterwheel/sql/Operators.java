@@ -1,12 +1,13 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,9 +36,9 @@ final class Operators {
         plan.flinkVersion = EnvironmentInformation.getVersion();
         plan.script = Statement.digest(session.script);
         plan.normalized = Statement.normalizedDigest(session.script);
-        List<ContextResolvedTable> used = job.nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
-        session.inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
-        plan.tables = Tables.identify(used, before.tables);
+        plan.key = before.key;
+        plan.queries = Statement.queryDigest(session.script, plan.key);
+        plan.tables = Tables.identify(session.tablesUsed(), before);
         plan.addresses = Questions.addresses(session);
         session.inserts.forEach((statement, insert) -> {
             ContextResolvedTable table = insert.getContextResolvedTable();
@@ -45,6 +46,8 @@ final class Operators {
             inserts.table = table.getIdentifier().getObjectName();
             inserts.standIn = session.changes.standIns.containsKey(table.getIdentifier());
             inserts.lines.add(statement.line);
+            Set<String> locations = Tables.locations(table);
+            inserts.destination = locations.isEmpty() ? "" : Plan.digest(locations, Tables.isFiles(table));
         });
         trace(new ArrayList<>(job.nodes));
         new TreeMap<>(new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(job.graph)).forEach((id, hash) -> {
@@ -56,44 +59,83 @@ final class Operators {
         });
         Settings settings = session.tableSettings();
         try {
-            describeSteps(new Steps(session, settings, plan.steps));
+            describeSteps(new Steps(settings, plan.steps));
+            plan.tree = job.tree;
+            if (plan.tree != null) {
+                describeTree(session);
+            }
         } catch (RuntimeException e) { // the job must run all the same
-            LoggerFactory.getLogger(Operators.class).warn("The plan cannot be described, so no edit is proven to keep its state", e);
+            LoggerFactory.getLogger(Operators.class)
+                    .warn("The plan cannot be described, so no edit is proven to keep its state", e);
             plan.steps.clear();
+            plan.tree = null;
             plan.operators.forEach(operator -> operator.step = -1);
         }
-        plan.resolved = Plan.digest(session.script.stream().map(statement -> statement.key + statement.text()).toArray(), settings.all);
-        plan.fingerprint = fingerprint();
+        plan.resolved = Plan.keyed(
+                plan.key,
+                session.script.stream()
+                        .map(statement -> statement.key + statement.text())
+                        .toArray(),
+                settings.all);
+        plan.fingerprint = fingerprint(settings);
         plan.edition = plan.fingerprint;
     }
 
     private void describeSteps(Steps steps) {
-        Map<Object, List<Plan.Operator>> owned = plan.operators.stream().collect(Collectors.groupingBy(operator -> job.ownerOf(nodes.get(operator))));
+        Map<Object, List<Plan.Operator>> owned =
+                plan.operators.stream().collect(Collectors.groupingBy(operator -> job.ownerOf(nodes.get(operator))));
         Map<Object, Flow> flows = new LinkedHashMap<>();
         for (Object node : job.nodes) {
             boolean holdsState = owned.getOrDefault(node, List.of()).stream().anyMatch(operator -> operator.stateful);
-            flows.put(node, new Flow(lineages.get(node), PlannedJob.inputs(node).stream().map(flows::get).collect(Collectors.toList()), holdsState));
+            flows.put(
+                    node,
+                    new Flow(
+                            lineages.get(node),
+                            PlannedJob.inputs(node).stream().map(flows::get).collect(Collectors.toList()),
+                            holdsState));
         }
-        Map<String, List<Flow>> sinks = flows.values().stream().filter(flow -> flow.step.kind.equals("Sink"))
-                .collect(Collectors.groupingBy(sink -> identity(sink.step.table)));
-        Map<String, Usage> usage = new HashMap<>();
-        job.usage.forEach((table, statements) -> usage.put(plan.tables.get(table).identity, statements));
         flows.forEach((node, flow) -> {
             if (flow.holdsState || flow.step.kind.equals("Sink")) {
                 Set<String> tables = new TreeSet<>(feeds.get(node).keySet());
-                // A sink of the legacy interface has no table here. toMap then fails, and no edit counts as proven.
-                int number = steps.add(flow, tables, tables.stream().collect(Collectors.toMap(usage::get, sinks::get)));
+                int number = steps.add(flow, tables);
                 owned.getOrDefault(node, List.of()).forEach(operator -> operator.step = number);
             }
         });
     }
 
+    /** Adds to each statement what Flink has made of it. */
+    private void describeTree(Session session) {
+        Tree tree = plan.tree;
+        tree.seal(plan.key);
+        plan.tables.forEach((name, table) -> tree.identities.put(name, table.identity));
+        Iterator<Tree.Insert> inserts = tree.inserts.iterator();
+        session.inserts.values().forEach(insert -> inserts.next().table = identity(insert.getContextResolvedTable()));
+        for (Tree.Insert insert : tree.inserts) {
+            List<Flow> sinks = plan.sinksOf(insert);
+            insert.changing = sinks.stream().anyMatch(Flow::readsChanges);
+            insert.materialized = sinks.stream().anyMatch(sink -> sink.holdsState);
+            insert.key = sinks.stream().map(Steps::keyOf).distinct().count() == 1 ? Steps.keyOf(sinks.get(0)) : null;
+            insert.optimized.standIn = plan.inserts.get(insert.table).standIn;
+            insert.optimized.results.addAll(
+                    sinks.size() == 1 ? sinks.get(0).inputs.get(0).reads.columns : List.of());
+            for (Flow sink : sinks) {
+                Reads.add(sink.reads.keys, "", insert.optimized.keys);
+                sink.upstream.stream()
+                        .filter(flow -> !flow.inputs.isEmpty())
+                        .forEach(flow -> insert.optimized.operators.add(flow.step.kind));
+            }
+        }
+    }
+
     /** Of a sink only the filter counts: a check can have planned a stand-in, and the start must name the same change. */
-    private String fingerprint() {
+    private String fingerprint(Settings settings) {
         Set<String> parts = new TreeSet<>();
-        plan.operators.stream().filter(operator -> operator.stateful && !operator.sink).forEach(operator -> parts.add(operator.meaning + operator.locations));
-        plan.steps.forEach(step -> parts.add(step.tables + String.valueOf(step.sink ? step.premises.get(Premise.FILTER.key()) : step.premises)));
-        return Plan.digest(plan.flinkVersion, plan.normalized, parts);
+        plan.operators.stream()
+                .filter(operator -> operator.stateful && !operator.sink)
+                .forEach(operator -> parts.add(operator.meaning + operator.locations));
+        plan.steps.forEach(step -> parts.add(
+                step.tables + String.valueOf(step.sink ? step.premises.get(Premises.FILTER) : step.premises)));
+        return Plan.digest(plan.flinkVersion, plan.normalized, parts, settings.effective);
     }
 
     private String identity(ContextResolvedTable table) {
@@ -103,7 +145,12 @@ final class Operators {
     /** Follows the rows from the sources, then back from the sinks. */
     private void trace(List<Object> steps) {
         for (Object step : steps) {
-            lineages.put(step, new Lineage(step, PlannedJob.inputs(step).stream().map(lineages::get).collect(Collectors.toList()), plan.tables));
+            lineages.put(
+                    step,
+                    new Lineage(
+                            step,
+                            PlannedJob.inputs(step).stream().map(lineages::get).collect(Collectors.toList()),
+                            plan.tables));
             feeds.put(step, new TreeMap<>());
         }
         Collections.reverse(steps);
@@ -133,7 +180,8 @@ final class Operators {
         operator.filters = lineage.filters;
         operator.exact = lineage.exact;
         // A sink of files would go on writing below the path in its state.
-        operator.locations = source || operator.sink && Tables.isFiles(lineage.table) ? Tables.locations(lineage.table) : Set.of();
+        operator.locations =
+                source || operator.sink && Tables.isFiles(lineage.table) ? Tables.locations(lineage.table) : Set.of();
         operator.role = code + "#" + roles.merge(List.of(step, code), 1, Integer::sum);
         operator.parallelism = node.getParallelism();
         operator.feeds = feeds.get(step);
@@ -152,13 +200,24 @@ final class Operators {
         return code.getClass().getName().replaceAll("\\$.*", "").replaceAll(".*\\.", "");
     }
 
+    /** The operator that reads the source of a step. */
+    StreamNode sourceOf(int step) {
+        return plan.operators.stream()
+                .filter(operator -> operator.step == step && operator.stateful)
+                .map(nodes::get)
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Changes the graph so that these operators find their state. */
     void restore(List<Plan.Operator> operators, Snapshot snapshot) {
         Map<Integer, Integer> saved = new HashMap<>();
         for (Plan.Operator operator : operators) {
             Reflect.call(nodes.get(operator), "setTransformationUID", operator.uid);
             if (snapshot.operators.containsKey(operator.id)) {
-                saved.put(nodes.get(operator).getId(), snapshot.operators.get(operator.id).getMaxParallelism());
+                saved.put(
+                        nodes.get(operator).getId(),
+                        snapshot.operators.get(operator.id).getMaxParallelism());
             }
         }
         Chains.fit(job.graph, saved);

@@ -1,5 +1,9 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Comparison;
+import dev.waterwheel.sql.tree.Tree;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.annotation.JsonAlias;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.annotation.JsonProperty;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonParseException;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 
 /**
  * What the state of each operator of a run means. It is stored as JSON, so fields are only added, and the text behind a
@@ -26,6 +35,12 @@ final class Plan {
 
     /** Digest of the statements with the values of their variables, and of their settings. Empty in older plans. */
     public String resolved = "";
+
+    /** The same with only the variables outside of options, and without layout and settings. Empty in older plans. */
+    public String queries = "";
+
+    /** For the digests of values that can be secret. Each plan has that of the plan before it. */
+    public String key = UUID.randomUUID().toString();
 
     /** Digest of all that decides about state. Empty in older plans. */
     public String fingerprint = "";
@@ -44,8 +59,25 @@ final class Plan {
 
     public List<Operator> operators = new ArrayList<>();
 
-    /** Each comes after its inputs. Older plans have none. */
+    /**
+     * Each comes after its inputs. The oldest plans have none. Under its new name a released runner does not find it, and plans
+     * the statements again instead of missing its own premises.
+     */
+    @JsonProperty("holders")
+    @JsonAlias("steps")
     public List<Step> steps = new ArrayList<>();
+
+    /** Null in older plans, and if the planner's objects cannot be read. */
+    public Tree tree;
+
+    /** See {@link Comparison#refiltered}. */
+    public Map<String, Set<String>> refiltered = new TreeMap<>();
+
+    /** The identities of the tables that some edit since their last replay has made right only from then on. */
+    public Set<String> partial = new TreeSet<>();
+
+    /** The ids of the requests for a replay that were carried out, the newest last. */
+    public List<String> replays = new ArrayList<>();
 
     /** Keys of statements that have changed a lasting catalog, see {@link CatalogChanges}. */
     public Set<String> done = new TreeSet<>();
@@ -63,6 +95,9 @@ final class Plan {
         public String table;
         public List<Integer> lines = new ArrayList<>();
 
+        /** Digest of its connector, topic, path and the like. Empty in older plans, and if it has none of them. */
+        public String destination = "";
+
         /** The table is a {@link StandIn}, so its operators are not known. */
         boolean standIn;
     }
@@ -77,11 +112,8 @@ final class Plan {
         /** Identities of the tables that its rows reach. */
         public Set<String> tables;
 
-        /** By the keys of {@link Premise}. */
+        /** See {@link Premises}. */
         public Map<String, String> premises = new TreeMap<>();
-
-        /** Digests of all filters before it, by the column that they test. {@link Rules#MIXED}: its state has seen several. */
-        public Map<String, String> filters = new TreeMap<>();
 
         /** For each input, the numbers of the nearest steps that can update or delete rows which arrive there. */
         public List<Set<Integer>> changesFrom = new ArrayList<>();
@@ -94,6 +126,14 @@ final class Plan {
 
         /** Of a source that reads Kafka; null: not known. */
         public KafkaIdentity kafka;
+
+        /** Of a source: the replay from whose beginning it has read; null: none. */
+        public Replay.Beginning replay;
+
+        Flow flow;
+
+        /** Of a sink: it does no harm to write its rows again. */
+        boolean replacesRows;
 
         /** Of a sink: a change of a row that it has not written does no harm. */
         boolean takesAnyChange;
@@ -117,6 +157,7 @@ final class Plan {
 
         /** Digests, see {@link Lineage}. */
         public String meaning;
+
         public String filters;
         public String exact;
         public Set<String> locations;
@@ -127,6 +168,8 @@ final class Plan {
         public boolean sink;
 
         /** The number of its step; -1: it belongs to none. */
+        @JsonProperty("holder")
+        @JsonAlias("step")
         public int step = -1;
 
         /** On how many paths its rows reach each table, by the table's identity. */
@@ -142,7 +185,42 @@ final class Plan {
         return script.equals(Statement.digest(statements)) || normalized.equals(Statement.normalizedDigest(statements));
     }
 
+    /** The nodes of a new plan that write a statement's rows. If Flink has merged some, they are all of its table. */
+    List<Flow> sinksOf(Tree.Insert insert) {
+        List<Flow> sinks = steps.stream()
+                .filter(step -> step.sink && step.tables.contains(insert.table))
+                .map(step -> step.flow)
+                .collect(Collectors.toList());
+        if (sinks.isEmpty()) {
+            throw new IllegalStateException("The sink of " + insert.table + " has an interface that is not known");
+        }
+        List<Tree.Insert> writers = tree.inserts.stream()
+                .filter(other -> other.table.equals(insert.table))
+                .collect(Collectors.toList());
+        return sinks.size() == writers.size() ? List.of(sinks.get(writers.indexOf(insert))) : sinks;
+    }
+
+    /** Released runners saved digests without a key. */
+    static Plan read(InputStream file) throws IOException {
+        JsonNode saved = PlanStore.JSON.readTree(file);
+        if (!saved.isObject()) {
+            throw new JsonParseException(null, "It has no plan in it");
+        }
+        Plan plan = PlanStore.JSON.treeToValue(saved, Plan.class);
+        if (!saved.has("key")) {
+            plan.resolved = Tree.digest(plan.key, plan.resolved);
+            plan.tables.values().forEach(table -> table.definition = Tree.digest(plan.key, table.definition));
+        }
+        return plan;
+    }
+
+    static String keyed(String key, Object... parts) {
+        return Tree.digest(key, digest(parts));
+    }
+
     static String digest(Object... parts) {
-        return UUID.nameUUIDFromBytes(Arrays.deepToString(parts).getBytes(StandardCharsets.UTF_8)).toString().replace("-", "");
+        return UUID.nameUUIDFromBytes(Arrays.deepToString(parts).getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .replace("-", "");
     }
 }

@@ -26,7 +26,8 @@ final class PlanStore {
     private static final String EXPORTED = "_plan.json";
 
     /** The job's directory, term and run in the path of checkpoints or of a savepoint. */
-    private static final Pattern RUN = Pattern.compile("(.*)/(?:(t\\d+)/(r\\d+)/checkpoints|savepoints/(t\\d+)-(r\\d+)-[^/]+)(?:/.*)?");
+    private static final Pattern RUN =
+            Pattern.compile("(.*)/(?:(t\\d+)/(r\\d+)/checkpoints|savepoints/(t\\d+)-(r\\d+)-[^/]+)(?:/.*)?");
 
     private final Path plan;
     private final Path done;
@@ -44,10 +45,11 @@ final class PlanStore {
 
     /** The plan that wrote a snapshot of any job; null if none was kept. */
     static Plan planOf(String snapshot) throws IOException {
-        for (Path file : Arrays.asList(new Path(snapshot.replaceFirst("/_metadata$", ""), EXPORTED), fileOf(snapshot))) {
+        for (Path file :
+                Arrays.asList(new Path(snapshot.replaceFirst("/_metadata$", ""), EXPORTED), fileOf(snapshot))) {
             if (file != null && file.getFileSystem().exists(file)) {
                 try (InputStream in = file.getFileSystem().open(file)) {
-                    return JSON.readValue(in, Plan.class);
+                    return Plan.read(in);
                 } catch (IOException e) {
                     throw new IOException("The SQL plan " + file + " cannot be read", e);
                 }
@@ -56,14 +58,22 @@ final class PlanStore {
         return null;
     }
 
+    /** The plan of a run of this job, given its checkpoint directory or as t1/r4; null if none was kept. */
+    Plan ofRun(String run) throws IOException {
+        return planOf(run.matches("t\\d+/r\\d+") ? plan.getParent().getParent() + "/" + run + "/checkpoints" : run);
+    }
+
     /** The plan of the job's last start; an empty one if it has none. */
     Plan newest() throws IOException {
         FileSystem files = plan.getFileSystem();
         Path newest = null;
         long highest = -1;
-        for (FileStatus file : files.exists(plan.getParent()) ? files.listStatus(plan.getParent()) : new FileStatus[0]) {
-            Matcher run = Pattern.compile("t(\\d+)-r(\\d+)\\.json").matcher(file.getPath().getName());
-            long number = run.matches() ? Long.parseLong(run.group(1)) << Integer.SIZE | Long.parseLong(run.group(2)) : -1;
+        for (FileStatus file :
+                files.exists(plan.getParent()) ? files.listStatus(plan.getParent()) : new FileStatus[0]) {
+            Matcher run = Pattern.compile("t(\\d+)-r(\\d+)\\.json")
+                    .matcher(file.getPath().getName());
+            long number =
+                    run.matches() ? Long.parseLong(run.group(1)) << Integer.SIZE | Long.parseLong(run.group(2)) : -1;
             if (number > highest) {
                 newest = file.getPath();
                 highest = number;
@@ -73,7 +83,7 @@ final class PlanStore {
             return new Plan();
         }
         try (InputStream in = files.open(newest)) {
-            return JSON.readValue(in, Plan.class);
+            return Plan.read(in);
         } catch (JsonProcessingException e) { // its start failed while it wrote the plan
             return new Plan();
         }
@@ -119,7 +129,8 @@ final class PlanStore {
                 out.sync();
             }
         } catch (IOException e) {
-            throw new IOException("The state storage at " + file.getParent() + " cannot be written: " + e.getMessage(), e);
+            throw new IOException(
+                    "The state storage at " + file.getParent() + " cannot be written: " + e.getMessage(), e);
         }
     }
 }

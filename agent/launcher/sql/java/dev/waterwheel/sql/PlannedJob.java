@@ -1,5 +1,7 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Tree;
+import dev.waterwheel.sql.tree.TreeReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -13,8 +15,8 @@ import org.apache.flink.streaming.api.transformations.SinkTransformation;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Executor;
 import org.apache.flink.table.operations.ModifyOperation;
-import org.apache.flink.table.operations.SinkModifyOperation;
 import org.apache.flink.table.resource.ResourceManager;
+import org.slf4j.LoggerFactory;
 
 /**
  * Plans INSERTs as Flink does when it executes them, and keeps the planner's nodes. Flink's compiled plan would have them too,
@@ -23,32 +25,45 @@ import org.apache.flink.table.resource.ResourceManager;
 final class PlannedJob {
     /** Each comes after its inputs. */
     final Set<Object> nodes = new LinkedHashSet<>();
+
     final StreamGraph graph;
 
-    /** By the full names of the tables that the statements write. */
-    final Map<String, Usage> usage = new HashMap<>();
+    /** The statements before they were optimized; null: a batch job, or the planner's objects cannot be read. */
+    final Tree tree;
 
     private final Map<Integer, Object> owners = new HashMap<>();
     private final Map<String, Object> sinks = new HashMap<>();
 
-    PlannedJob(TableEnvironmentImpl tables, List<ModifyOperation> inserts) {
+    /** The reader is null for a job without state. */
+    PlannedJob(TableEnvironmentImpl tables, List<ModifyOperation> inserts, TreeReader reader, Settings settings) {
         Object planner = tables.getPlanner();
         Reflect.call(planner, "beforeTranslation");
         List<Object> queries = new ArrayList<>();
         inserts.forEach(insert -> queries.add(Reflect.call(planner, "translateToRel", insert)));
-        for (int i = 0; i < inserts.size(); i++) {
-            String table = Tables.name(((SinkModifyOperation) inserts.get(i)).getContextResolvedTable());
-            usage.computeIfAbsent(table, name -> new Usage()).add(queries.get(i));
-        }
-        Object optimized = Reflect.call(planner, "optimize", toScala(queries, planner.getClass().getClassLoader()));
+        tree = reader == null ? null : read(reader, queries, settings);
+        Object optimized = Reflect.call(
+                planner, "optimize", toScala(queries, planner.getClass().getClassLoader()));
         Object plan = Reflect.call(planner, "translateToExecNodeGraph", optimized, false);
         List<Transformation<?>> transformations = Reflect.call(planner, "translateToPlan", plan);
         Reflect.call(planner, "afterTranslation");
         Reflect.<List<?>>call(plan, "getRootNodes").forEach(this::visit);
 
         Reflect.<ResourceManager>field(tables, "resourceManager").addJarConfiguration(tables.getConfig());
-        String name = "insert-into_" + String.join(",", Reflect.<List<String>>call(tables, "extractSinkIdentifierNames", inserts));
-        graph = (StreamGraph) Reflect.<Executor>field(tables, "execEnv").createPipeline(transformations, tables.getConfig().getConfiguration(), name);
+        String name = "insert-into_"
+                + String.join(",", Reflect.<List<String>>call(tables, "extractSinkIdentifierNames", inserts));
+        graph = (StreamGraph) Reflect.<Executor>field(tables, "execEnv")
+                .createPipeline(transformations, tables.getConfig().getConfiguration(), name);
+    }
+
+    private static Tree read(TreeReader reader, List<Object> queries, Settings settings) {
+        try {
+            queries.forEach(reader::add);
+            return reader.finish(settings.effective);
+        } catch (RuntimeException | StackOverflowError e) { // the job must run all the same
+            LoggerFactory.getLogger(PlannedJob.class)
+                    .warn("The statements cannot be saved, so no edit is proven to keep its state", e);
+            return null;
+        }
     }
 
     private static Object toScala(List<Object> list, ClassLoader planner) {
@@ -77,8 +92,10 @@ final class PlannedJob {
         if (transformation == null || owners.putIfAbsent(transformation.getId(), node) != null) {
             return;
         }
-        // Flink makes the operators of such a sink later. Their names begin with the sink's, which therefore has to be unique.
-        while (transformation instanceof SinkTransformation && sinks.putIfAbsent(transformation.getName() + ": ", node) != null) {
+        // Flink makes the operators of such a sink later. Their names begin with the sink's, which therefore has to be
+        // unique.
+        while (transformation instanceof SinkTransformation
+                && sinks.putIfAbsent(transformation.getName() + ": ", node) != null) {
             transformation.setName(transformation.getName() + "[" + sinks.size() + "]");
         }
         transformation.getInputs().forEach(input -> claim(input, node));
@@ -94,6 +111,8 @@ final class PlannedJob {
         if (owner != null) {
             return owner;
         }
-        return operator.getInEdges().isEmpty() ? nodes.iterator().next() : ownerOf(graph.getSourceVertex(operator.getInEdges().get(0)));
+        return operator.getInEdges().isEmpty()
+                ? nodes.iterator().next()
+                : ownerOf(graph.getSourceVertex(operator.getInEdges().get(0)));
     }
 }

@@ -58,7 +58,9 @@ final class Questions {
                 .collect(Collectors.toList());
         boolean takesNoState = matching.before.tables.isEmpty();
         Plan before = takesNoState && !used.isEmpty() ? store.newest() : matching.before;
-        return judge(findings(changed(used, before, matching.after), session.classes()), before);
+        Plan after = new Plan(); // with the key of that plan
+        after.tables = session.batch ? Map.of() : Tables.identify(session.tablesUsed(), before);
+        return judge(findings(changed(used, before, after), session.classes()), before);
     }
 
     /** A table that only has another name is not among them. The plan of a batch job has no tables, so all of its tables are. */

@@ -1,6 +1,7 @@
 package dev.waterwheel.sql;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +11,8 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
 
 /**
- * The plan of a snapshot that has none: an older agent or a plain Flink wrote it, or it was copied by hand. Or the steps of a plan
- * that an older runner has saved without them.
+ * The plan of a snapshot that has none: an older agent or a plain Flink wrote it, or it was copied by hand. Or the tree and
+ * the steps of a plan that an older runner or another Flink has saved.
  */
 final class RebuiltPlan {
     private RebuiltPlan() {}
@@ -27,10 +28,17 @@ final class RebuiltPlan {
         Plan plan = null;
         for (int parallelism : parallelisms) {
             try {
-                plan = plan(new Configuration(config).set(CoreOptions.DEFAULT_PARALLELISM, parallelism), script, new Plan());
+                plan = plan(
+                        new Configuration(config).set(CoreOptions.DEFAULT_PARALLELISM, parallelism),
+                        script,
+                        new Plan());
             } catch (StatementException e) {
-                throw start.writer == null ? e : own.get(0).refuse("the job's state has no plan yet, and the statements that wrote it do not run with this spec. "
-                        + "Restart the job once with its previous spec, then apply the change");
+                throw start.writer == null
+                        ? e
+                        : own.get(0)
+                                .refuse(
+                                        "the job's state has no plan yet, and the statements that wrote it do not run with this spec. "
+                                                + "Restart the job once with its previous spec, then apply the change");
             }
             if (identify(plan, snapshot)) {
                 return plan;
@@ -40,8 +48,8 @@ final class RebuiltPlan {
         return plan;
     }
 
-    /** Adds the steps to a saved plan. It stays without them if the statements that wrote it are not known, or no longer run. */
-    static void addSteps(Plan saved, Configuration current, Start start) {
+    /** Gives a saved plan the tree and the steps of this runner. It stays as it is if the statements that wrote it are not known, or no longer run. */
+    static void renew(Plan saved, Configuration current, Start start) {
         Plan rebuilt;
         try {
             Configuration config = configOfWriter(current, start);
@@ -53,13 +61,35 @@ final class RebuiltPlan {
         } catch (StatementException e) {
             return;
         }
+        if (rebuilt.tree == null) {
+            return;
+        }
         rebuilt.script = saved.script;
-        new Matching(saved, rebuilt, new Snapshot()).predecessors.forEach((now, old) -> old.step = now.step);
+        Map<Plan.Operator, Integer> numbers = new HashMap<>();
+        new Matching(saved, rebuilt, new Snapshot()).predecessors.forEach((now, old) -> {
+            numbers.put(old, now.step);
+            if (now.stateful && now.step >= 0 && old.step >= 0) {
+                keepWhatTheRunKnew(saved.steps.get(old.step), rebuilt.steps.get(now.step));
+            }
+        });
+        saved.operators.forEach(old -> old.step = numbers.getOrDefault(old, -1));
+        saved.inserts.forEach(
+                (table, inserts) -> inserts.destination = rebuilt.inserts.getOrDefault(table, inserts).destination);
+        if (saved.steps.isEmpty()) {
+            saved.addresses = rebuilt.addresses;
+            saved.fingerprint = rebuilt.fingerprint;
+            saved.edition = rebuilt.edition;
+        }
         saved.steps = rebuilt.steps;
-        saved.addresses = rebuilt.addresses;
+        saved.tree = rebuilt.tree;
         saved.resolved = rebuilt.resolved;
-        saved.fingerprint = rebuilt.fingerprint;
-        saved.edition = rebuilt.edition;
+    }
+
+    private static void keepWhatTheRunKnew(Plan.Step saved, Plan.Step rebuilt) {
+        rebuilt.kafka = saved.kafka;
+        rebuilt.replay = saved.replay;
+        rebuilt.premises.computeIfPresent(
+                Premises.BROKERS, (key, address) -> saved.premises.getOrDefault(key, address));
     }
 
     private static Configuration configOfWriter(Configuration current, Start start) {

@@ -6,12 +6,12 @@ import java.util.stream.IntStream;
 import org.apache.flink.util.ExceptionUtils;
 
 /** Reaches Flink's planner, whose classes are in a class loader of their own. */
-final class Reflect {
+public final class Reflect {
     private Reflect() {}
 
     /** The value of a field; null if the object has no such field. */
     @SuppressWarnings("unchecked")
-    static <T> T field(Object of, String name) {
+    public static <T> T field(Object of, String name) {
         for (Class<?> type = of == null ? null : of.getClass(); type != null; type = type.getSuperclass()) {
             try {
                 Field field = type.getDeclaredField(name);
@@ -28,7 +28,7 @@ final class Reflect {
 
     /** Calls a method of an object, or a static one of a class. A checked exception becomes the cause of an unchecked one. */
     @SuppressWarnings("unchecked")
-    static <T> T call(Object of, String name, Object... args) {
+    public static <T> T call(Object of, String name, Object... args) {
         Method method = method(of instanceof Class ? (Class<?>) of : of.getClass(), name, args);
         try {
             method.setAccessible(true);
@@ -43,8 +43,10 @@ final class Reflect {
         for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
             for (Method method : type == Object.class ? owner.getMethods() : type.getDeclaredMethods()) {
                 Class<?>[] takes = method.getParameterTypes();
-                if (method.getName().equals(name) && takes.length == args.length
-                        && IntStream.range(0, args.length).allMatch(i -> takes[i].isPrimitive() || takes[i].isInstance(args[i]))) {
+                if (method.getName().equals(name)
+                        && takes.length == args.length
+                        && IntStream.range(0, args.length)
+                                .allMatch(i -> takes[i].isPrimitive() || takes[i].isInstance(args[i]))) {
                     return method;
                 }
             }

@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,10 +14,13 @@ import java.util.stream.Collectors;
 
 /** Says what a start does to the state of each statement, and to lasting catalogs. */
 final class Report {
+    private static final int MOST_NAMED = 4;
+
     private final Session session;
 
     /** Both null: the state was not compared. */
     private final Verdict verdict;
+
     private final Matching matching;
 
     Report(Session session, Verdict verdict) {
@@ -26,33 +30,92 @@ final class Report {
     }
 
     /** The answer of the launcher's State, with a line for each statement. */
-    Map<String, Object> answer(Snapshot snapshot, List<String> asked) {
+    Map<String, Object> answer(Snapshot snapshot, List<String> asked, long since) {
         List<String> lines = new ArrayList<>(asked);
         session.changes.skipped.forEach(statement -> lines.add("line " + statement.line
-                + (statement.does("insert") ? ": an earlier start has created its table, which keeps its options" : ": ran at an earlier start, and is not repeated")));
-        session.changes.pending.forEach(statement -> lines.add("line " + statement.line + ": changes a lasting catalog at the start; a rollback does not undo that"));
+                + (statement.does("insert")
+                        ? ": an earlier start has created its table, which keeps its options"
+                        : ": ran at an earlier start, and is not repeated")));
+        session.changes.pending.forEach(statement -> lines.add(
+                "line " + statement.line + ": changes a lasting catalog at the start; a rollback does not undo that"));
         if (session.changes.unplannable()) {
-            lines.add("not known: the job reads a table that the start creates or changes, so its state is compared only then");
+            lines.add(
+                    "not known: the job reads a table that the start creates or changes, so its state is compared only then");
         } else if (snapshot.unreadable.isEmpty()) {
             tables().forEach(table -> lines.add(statements(table) + ": " + verdict(table, snapshot)));
         }
         List<Map<String, Object>> lost = new ArrayList<>();
         reasons().forEach((name, bytes) -> lost.add(Map.of("name", name, "bytes", bytes)));
-        Map<String, Object> answer = new HashMap<>(Map.of("lost", lost, "statements", lines, "unknown", snapshot.unreadable));
+        Map<String, Object> answer =
+                new HashMap<>(Map.of("lost", lost, "statements", lines, "unknown", snapshot.unreadable));
         if (!lost.isEmpty()) {
-            answer.put("change", Map.of("id", verdict.id, "empty", emptied(), "keep", verdict.keepable, "accepted", verdict.accepted));
+            answer.put(
+                    "change",
+                    Map.of(
+                            "id",
+                            verdict.id,
+                            "empty",
+                            emptied(),
+                            "keep",
+                            verdict.keepable,
+                            "accepted",
+                            verdict.accepted));
+        }
+        if (verdict != null
+                && (!lost.isEmpty() || verdict.requested || !verdict.partial().isEmpty())) {
+            answer.put(
+                    "fromNowOn",
+                    matching.after.partial.stream()
+                            .filter(matching.after.inserts::containsKey)
+                            .map(table -> insertsOf(table).table)
+                            .collect(Collectors.toList()));
+            answer.put("replay", replay(since, lines));
         }
         return answer;
     }
 
+    /** Adds its notes to the lines. */
+    private Map<String, Object> replay(long since, List<String> lines) {
+        Replay replay = verdict.replay;
+        boolean accepted = verdict.accepted.equals(Consent.REPLAY);
+        List<String> notes = replay.isPossible() ? Rereading.notes(replay, matching.after, since) : List.of();
+        if (accepted || verdict.accepted.isEmpty()) {
+            notes.forEach(note -> lines.add((accepted ? "the replay: " : "in a replay: ") + note));
+        }
+        Set<String> operators = new LinkedHashSet<>();
+        for (Plan.Operator now : matching.after.operators) {
+            if (now.stateful && replay.empties(now)) {
+                now.feeds.keySet().forEach(table -> operators.add(now.label + " (" + linesOf(table) + ")"));
+            }
+        }
+        return Map.of(
+                "offered",
+                replay.isPossible(),
+                "accepted",
+                accepted,
+                "operators",
+                operators,
+                "notes",
+                notes,
+                "obstacle",
+                replay.obstacle);
+    }
+
     /** What a start says that the verdict refuses. The agent reads the end of it. */
     StatementException refusal() {
-        Plan.Inserts first = tables().stream().filter(table -> !losses(table).isEmpty() || !doubts(table).isEmpty())
-                .findFirst().map(matching.after.inserts::get).orElse(null);
-        Statement at = session.script.stream().filter(statement -> first == null || first.lines.contains(statement.line)).findFirst().orElseThrow();
-        return at.refuse("the SQL cannot take all state of the job: " + String.join("; ", reasons().keySet())
+        Plan.Inserts first = tables().stream()
+                .filter(table -> !losses(table).isEmpty() || !doubts(table).isEmpty())
+                .findFirst()
+                .map(matching.after.inserts::get)
+                .orElse(null);
+        Statement at = session.script.stream()
+                .filter(statement -> first == null || first.lines.contains(statement.line))
+                .findFirst()
+                .orElseThrow();
+        return at.refuse("the SQL cannot take all state of the job: "
+                + String.join("; ", reasons().keySet())
                 + ". With state: empty these start empty: " + String.join("; ", emptied())
-                + " [change " + verdict.id + "; ways: " + Consent.EMPTY + (verdict.keepable ? ", " + Consent.KEEP : "") + "]");
+                + " [change " + verdict.id + "; ways: " + String.join(", ", verdict.ways()) + "]");
     }
 
     private Set<String> tables() {
@@ -66,34 +129,59 @@ final class Report {
     private Map<String, Long> reasons() {
         Map<String, Long> reasons = new TreeMap<>();
         if (verdict != null) {
-            matching.losses.forEach(loss -> reasons.merge(statements(loss.table) + ": " + loss.what, loss.bytes, Long::sum));
-            tables().forEach(table -> doubts(table).forEach(doubt -> reasons.put(statements(table) + ": " + doubt, 0L)));
+            matching.losses.forEach(
+                    loss -> reasons.merge(statements(loss.table) + ": " + loss.what, loss.bytes, Long::sum));
+            tables().forEach(table ->
+                    doubts(table).forEach(doubt -> reasons.put(statements(table) + ": " + doubt, 0L)));
         }
         return reasons;
     }
 
     private Set<String> losses(String table) {
-        return matching.losses.stream().filter(loss -> loss.table.equals(table)).map(loss -> loss.what).collect(Collectors.toCollection(TreeSet::new));
+        return matching.losses.stream()
+                .filter(loss -> loss.table.equals(table))
+                .map(loss -> loss.what)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Each reason once, with the first step that it concerns. What follows from another reason is left out. */
+    /** Each reason once. What follows from another reason is left out. */
     private List<String> doubts(String table) {
-        List<Doubt> all = verdict.doubts.stream().filter(doubt -> doubt.tables.contains(table)).collect(Collectors.toList());
-        boolean hasCause = !losses(table).isEmpty() || all.stream().anyMatch(doubt -> doubt.kind != Doubt.Kind.NEIGHBOUR);
-        Map<String, String> byReason = new LinkedHashMap<>();
-        all.stream().filter(doubt -> doubt.kind != Doubt.Kind.NEIGHBOUR || !hasCause)
-                .forEach(doubt -> byReason.putIfAbsent(doubt.kind == Doubt.Kind.NEIGHBOUR ? "" : doubt.reason, doubt.label + ", " + doubt.reason));
-        return new ArrayList<>(byReason.values());
+        List<Doubt> all = verdict.doubts.stream()
+                .filter(doubt -> doubt.tables.contains(table))
+                .collect(Collectors.toList());
+        int first = all.stream().mapToInt(doubt -> doubt.rank).min().orElse(0);
+        Map<String, Set<String>> subjects = new LinkedHashMap<>();
+        all.stream()
+                .filter(doubt -> doubt.rank == first)
+                .forEach(doubt -> subjects.computeIfAbsent(doubt.reason, reason -> new LinkedHashSet<>())
+                        .add(doubt.subject));
+        return subjects.entrySet().stream()
+                .limit(first < Doubt.LAST ? subjects.size() : losses(table).isEmpty() ? 1 : 0)
+                .map(reason -> listed(reason.getValue()) + (reason.getKey().isEmpty() ? "" : ", " + reason.getKey()))
+                .collect(Collectors.toList());
+    }
+
+    private static String listed(Set<String> texts) {
+        String named = texts.stream().limit(MOST_NAMED).collect(Collectors.joining(", and "));
+        return named + (texts.size() > MOST_NAMED ? ", and " + (texts.size() - MOST_NAMED) + " more" : "");
     }
 
     /** The operators that have state now, and none if the owner lets them start empty. */
     private List<String> emptied() {
         Map<String, Set<String>> labels = new LinkedHashMap<>();
         for (Plan.Operator now : verdict.emptied) {
-            now.feeds.keySet().forEach(table -> labels.computeIfAbsent(table, t -> new LinkedHashSet<>()).add(now.label));
+            now.feeds
+                    .keySet()
+                    .forEach(table -> labels.computeIfAbsent(table, t -> new LinkedHashSet<>())
+                            .add(now.label));
         }
         for (Matching.Loss loss : matching.losses) {
-            labels.computeIfAbsent(loss.table, t -> new LinkedHashSet<>()).add(loss.operator == null ? "the operators without a plan" : loss.operator.label);
+            labels.computeIfAbsent(loss.table, t -> new LinkedHashSet<>())
+                    .add(loss.operator == null ? "the operators without a plan" : loss.operator.label);
+        }
+        if (labels.isEmpty()) { // they are new
+            verdict.doubts.forEach(doubt -> doubt.tables.forEach(table ->
+                    labels.computeIfAbsent(table, t -> new LinkedHashSet<>()).add(doubt.label)));
         }
         List<String> names = new ArrayList<>();
         labels.forEach((table, all) -> all.forEach(label -> names.add(label + " (" + linesOf(table) + ")")));
@@ -110,7 +198,9 @@ final class Report {
             return "an unknown statement";
         }
         String lines = inserts.lines.stream().map(String::valueOf).collect(Collectors.joining(", "));
-        return (matching.after.inserts.containsKey(table) ? "" : "former ") + (inserts.lines.size() == 1 ? "line " : "lines ") + lines;
+        return (matching.after.inserts.containsKey(table) ? "" : "former ")
+                + (inserts.lines.size() == 1 ? "line " : "lines ")
+                + lines;
     }
 
     private String statements(String table) {
@@ -118,11 +208,16 @@ final class Report {
     }
 
     private String verdict(String table, Snapshot snapshot) {
-        List<String> reasons = new ArrayList<>(losses(table));
-        reasons.addAll(doubts(table));
-        Set<String> emptied = verdict.emptied.stream().filter(now -> now.feeds.containsKey(table)).map(now -> now.label)
+        List<String> reasons = new ArrayList<>(doubts(table));
+        reasons.addAll(losses(table));
+        if (verdict.accepted.equals(Consent.REPLAY) && verdict.replay.tables.contains(table)) {
+            return "starts empty and reads its sources again, as spec.stateChange says";
+        }
+        Set<String> emptied = verdict.emptied.stream()
+                .filter(now -> now.feeds.containsKey(table))
+                .map(now -> now.label)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        boolean emptying = !verdict.accepted.isEmpty() && !verdict.accepted.equals(Consent.KEEP) && !emptied.isEmpty();
+        boolean emptying = List.of(Consent.EMPTY, Consent.ALLOW_LOSS).contains(verdict.accepted) && !emptied.isEmpty();
         if (reasons.isEmpty() && !emptying) {
             return withState(table, snapshot) + notKnown(table);
         }
@@ -132,7 +227,28 @@ final class Report {
         if (emptying) {
             reasons.add("these start empty: " + String.join(", ", emptied));
         }
-        return (losses(table).isEmpty() && !emptying ? "cannot keep its state: " : "state would be lost: ") + String.join("; ", reasons);
+        return (losses(table).isEmpty() && !emptying ? "cannot keep its state: " : "state would be lost: ")
+                + String.join("; ", reasons)
+                + (emptying ? "" : replayable(table));
+    }
+
+    private String replayable(String table) {
+        return new Replay(matching, List.of(table)).isPossible() ? "; can be replayed" : "";
+    }
+
+    /** Which of two things it means that a statement keeps its state. */
+    private String meaning(String table, boolean keeps) {
+        if (!verdict.partial().contains(table)) {
+            return keeps ? ", as if the new SQL had always run" : "";
+        }
+        Set<String> changes = verdict.differences.fromNowOn.getOrDefault(table, Set.of("an earlier edit"));
+        boolean changing = matching.after.steps.stream()
+                .anyMatch(step -> step.sink && step.tables.contains(table) && step.flow.readsChanges());
+        return "; from now on: " + listed(changes)
+                + (changing
+                        ? "; a row that does not change again stays as it was written, or is missing"
+                        : "; earlier rows stay as they were written")
+                + replayable(table);
     }
 
     private String withState(String table, Snapshot snapshot) {
@@ -144,18 +260,29 @@ final class Report {
             if (!now.feeds.containsKey(table) || !now.stateful || now.sink) {
                 continue;
             }
-            (old == null || !snapshot.operators.containsKey(old.id) ? empty : old.feeds.containsKey(table) ? kept : shared).add(now.label);
+            (old == null || !snapshot.operators.containsKey(old.id)
+                            ? empty
+                            : old.feeds.containsKey(table) ? kept : shared)
+                    .add(now.label);
         }
-        String verdict = kept.isEmpty() ? "starts empty" : "keeps its state" + (empty.isEmpty() ? "" : "; starts empty: " + String.join(", ", empty));
+        String verdict = kept.isEmpty()
+                ? "starts empty"
+                : "keeps its state" + meaning(table, true)
+                        + (empty.isEmpty() ? "" : "; starts empty: " + String.join(", ", empty));
         if (!shared.isEmpty()) {
             verdict += "; continues from the state of other statements: " + String.join(", ", shared);
         }
-        return verdict + (matching.after.inserts.get(table).standIn ? "; its sink is checked at the start" : "");
+        return verdict
+                + (kept.isEmpty() ? meaning(table, false) : "")
+                + (matching.after.inserts.get(table).standIn ? "; its sink is checked at the start" : "");
     }
 
     private String notKnown(String table) {
-        Set<String> questions = new TreeSet<>();
-        verdict.rules.notKnown.forEach((step, open) -> questions.addAll(matching.after.steps.get(step).tables.contains(table) ? open : Set.of()));
+        Set<String> questions = new TreeSet<>(verdict.differences.notKnown.getOrDefault(table, Set.of()));
+        verdict.premises.unproven.stream()
+                .filter(source -> source.tables.contains(table))
+                .forEach(source -> questions.add(
+                        "whether " + source.label + " reads the same data with its new '" + Option.BROKERS + "'"));
         return questions.isEmpty() ? "" : "; not known: " + String.join(", ", questions);
     }
 }

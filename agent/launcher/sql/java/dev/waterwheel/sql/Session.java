@@ -1,10 +1,12 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.tree.TreeReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +20,7 @@ import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.catalog.CatalogTable;
+import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.operations.CreateTableASOperation;
 import org.apache.flink.table.operations.Operation;
@@ -28,7 +31,7 @@ import org.apache.flink.table.operations.ddl.DropTableOperation;
 import org.apache.flink.table.resource.ResourceManager;
 
 /** One pass over a script, in a table environment of its own. It starts no job. */
-final class Session {
+final class Session implements TreeReader.Script {
     private static final Pattern FUNCTION =
             Pattern.compile("(?is)(?:CREATE|ALTER)[\\s\\w]*?\\sFUNCTION\\s.*?(\\w+)`?\\s+AS\\s+'([^']*)'");
 
@@ -43,22 +46,29 @@ final class Session {
 
     private final Configuration config;
     private final TableEnvironmentImpl tables;
+    private final String written;
+    private final boolean hasVariablesInQueries;
     private PlannedJob job;
 
     Session(Configuration config, List<Statement> script, CatalogChanges changes) {
         this.config = config;
         this.script = script;
         this.changes = changes;
+        written = script.stream().map(Statement::written).collect(Collectors.joining("\n"));
+        hasVariablesInQueries = script.stream().anyMatch(Statement::hasVariablesInQuery);
         // Whether the job is a batch job has to be known before everything else.
-        Configuration mode = new Configuration().set(ExecutionOptions.RUNTIME_MODE, config.get(ExecutionOptions.RUNTIME_MODE));
+        Configuration mode =
+                new Configuration().set(ExecutionOptions.RUNTIME_MODE, config.get(ExecutionOptions.RUNTIME_MODE));
         for (Statement statement : script) {
             if (statement.does("set") && statement.key.equals(ExecutionOptions.RUNTIME_MODE.key())) {
                 mode.setString(statement.key, statement.text());
             }
         }
-        EnvironmentSettings settings = EnvironmentSettings.newInstance().withConfiguration(mode).build();
+        EnvironmentSettings settings =
+                EnvironmentSettings.newInstance().withConfiguration(mode).build();
         batch = !settings.isStreamingMode();
-        StreamExecutionEnvironment env = new StreamExecutionEnvironment(new Configuration(config), Thread.currentThread().getContextClassLoader());
+        StreamExecutionEnvironment env = new StreamExecutionEnvironment(
+                new Configuration(config), Thread.currentThread().getContextClassLoader());
         env.configure(mode);
         tables = (TableEnvironmentImpl) StreamTableEnvironment.create(env, settings);
         order = new Order(tables, batch);
@@ -91,7 +101,12 @@ final class Session {
         } else if (operation instanceof ReplaceTableAsOperation) {
             ReplaceTableAsOperation replace = (ReplaceTableAsOperation) operation;
             ObjectIdentifier name = replace.getCreateTableOperation().getTableIdentifier();
-            changes.runPart(statement, "REPLACE " + name, new DropTableOperation(name, replace.isCreateOrReplace(), false), tables, order);
+            changes.runPart(
+                    statement,
+                    "REPLACE " + name,
+                    new DropTableOperation(name, replace.isCreateOrReplace(), false),
+                    tables,
+                    order);
             create(statement, replace.getCreateTableOperation());
             return replace.toSinkModifyOperation(tables.getCatalogManager());
         }
@@ -103,18 +118,28 @@ final class Session {
         ObjectIdentifier name = create.getTableIdentifier();
         changes.runPart(statement, "CREATE " + name, create, tables, order);
         CatalogTable written = Reflect.call(create, "getCatalogTable"); // its return type differs between versions
-        List<String> wanted = written.getUnresolvedSchema().getColumns().stream().map(Schema.UnresolvedColumn::getName).collect(Collectors.toList());
-        List<String> has = tables.getCatalogManager().getTableOrError(name).getResolvedSchema().getColumnNames();
+        List<String> wanted = written.getUnresolvedSchema().getColumns().stream()
+                .map(Schema.UnresolvedColumn::getName)
+                .collect(Collectors.toList());
+        List<String> has = tables.getCatalogManager()
+                .getTableOrError(name)
+                .getResolvedSchema()
+                .getColumnNames();
         if (!has.toString().equalsIgnoreCase(wanted.toString())) {
-            throw new ValidationException("the table " + name.getObjectName() + " exists with the columns " + has + ", but the query has " + wanted
-                    + ". Write ALTER TABLE before this statement, or choose another name");
+            throw new ValidationException(
+                    "the table " + name.getObjectName() + " exists with the columns " + has + ", but the query has "
+                            + wanted + ". Write ALTER TABLE before this statement, or choose another name");
         }
     }
 
     /** Whether the script has no catalog but those in memory, and no module or jar of its own. */
     boolean usesOnlyBuiltIns() {
-        return !CatalogChanges.anyLasting(tables) && List.of(tables.listModules()).equals(List.of("core")) && tables.listUserDefinedFunctions().length == 0
-                && Reflect.<ResourceManager>field(tables, "resourceManager").getResources().isEmpty();
+        return !CatalogChanges.anyLasting(tables)
+                && List.of(tables.listModules()).equals(List.of("core"))
+                && tables.listUserDefinedFunctions().length == 0
+                && Reflect.<ResourceManager>field(tables, "resourceManager")
+                        .getResources()
+                        .isEmpty();
     }
 
     /** Has the jars that the script has added too. */
@@ -132,14 +157,48 @@ final class Session {
         return new Settings(config, tables.getConfig());
     }
 
-    Map<String, String> optionsOfCatalog(String name) {
-        return tables.getCatalogManager().getCatalogDescriptor(name).map(catalog -> catalog.getConfiguration().toMap()).orElse(Map.of());
+    @Override
+    public Map<String, String> optionsOfCatalog(String name) {
+        if (tables.getCatalog(name).filter(DryCatalog::isLasting).isEmpty()) {
+            return null;
+        }
+        return tables.getCatalogManager()
+                .getCatalogDescriptor(name)
+                .map(catalog -> catalog.getConfiguration().toMap())
+                .orElse(Map.of());
+    }
+
+    @Override
+    public boolean says(String text) {
+        return written.contains(text);
+    }
+
+    @Override
+    public boolean hasVariablesInQueries() {
+        return hasVariablesInQueries;
+    }
+
+    @Override
+    public String codeOf(String function) {
+        return functions.getOrDefault(function.toLowerCase(Locale.ROOT), "");
+    }
+
+    /** Once for each use. */
+    List<ContextResolvedTable> tablesUsed() {
+        List<ContextResolvedTable> used =
+                job().nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
+        inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
+        return used;
     }
 
     PlannedJob job() {
         if (job == null) {
             try {
-                job = new PlannedJob(tables, new ArrayList<>(inserts.values()));
+                job = new PlannedJob(
+                        tables,
+                        new ArrayList<>(inserts.values()),
+                        batch ? null : new TreeReader(this),
+                        tableSettings());
             } catch (RuntimeException | LinkageError e) {
                 // Of a sink, Flink sees only now that it cannot be written to.
                 inserts.forEach((statement, insert) -> statement.guard(() -> tables.explainInternal(List.of(insert))));

@@ -2,11 +2,15 @@ package dev.waterwheel.sql;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
+import org.apache.flink.runtime.jobgraph.OperatorID;
+import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
+import org.apache.flink.util.StringUtils;
 
 /** The operators of a checkpoint or savepoint. */
 final class Snapshot {
@@ -24,7 +28,11 @@ final class Snapshot {
         }
         try {
             // By name: a shared Flink keeps the launcher of the agent that started it, where this method is not public.
-            Object metadata = Reflect.call(Class.forName("dev.waterwheel.launcher.State"), "read", path, Thread.currentThread().getContextClassLoader());
+            Object metadata = Reflect.call(
+                    Class.forName("dev.waterwheel.launcher.State"),
+                    "read",
+                    path,
+                    Thread.currentThread().getContextClassLoader());
             for (OperatorState state : ((CheckpointMetadata) metadata).getOperatorStates()) {
                 snapshot.operators.put(state.getOperatorID().toHexString(), state);
             }
@@ -37,11 +45,51 @@ final class Snapshot {
         return snapshot;
     }
 
+    /** What a snapshot of a plan will have. */
+    static Snapshot expectedOf(Plan plan) {
+        Snapshot snapshot = new Snapshot();
+        for (Plan.Operator operator : plan.operators) {
+            OperatorState state = emptyState(new OperatorID(StringUtils.hexStringToByte(operator.id)));
+            if (operator.sink ? keepsOutput(operator, plan) : operator.step >= 0) {
+                state.setCoordinatorState(new ByteStreamStateHandle(operator.id, new byte[0]));
+            }
+            snapshot.operators.put(operator.id, state);
+        }
+        return snapshot;
+    }
+
+    /** In doubt, the writer of a topic, path or table has state. */
+    private static boolean keepsOutput(Plan.Operator sink, Plan plan) {
+        boolean writesSomewhere = sink.feeds.keySet().stream()
+                .map(plan.inserts::get)
+                .anyMatch(inserts -> inserts == null || !inserts.destination.isEmpty());
+        return sink.role.matches(".*(Materializer|Committer).*")
+                || writesSomewhere && sink.role.matches(".*(Writer|Compact).*");
+    }
+
+    /** Flink 2 takes a name and a uid first. */
+    private static OperatorState emptyState(OperatorID id) {
+        Constructor<?> constructor = OperatorState.class.getConstructors()[0];
+        try {
+            return (OperatorState)
+                    (constructor.getParameterCount() == 3
+                            ? constructor.newInstance(id, 1, 128)
+                            : constructor.newInstance(null, null, id, 1, 128));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** Why this Flink cannot restore an operator's state; empty: nothing is known against it. */
     String whyNotRestorable(String id) {
         try {
-            return hasState(id) ? Reflect.call(Class.forName("dev.waterwheel.launcher.Restorable"), "whyNot", operators.get(id),
-                    Thread.currentThread().getContextClassLoader()) : "";
+            return hasState(id)
+                    ? Reflect.call(
+                            Class.forName("dev.waterwheel.launcher.Restorable"),
+                            "whyNot",
+                            operators.get(id),
+                            Thread.currentThread().getContextClassLoader())
+                    : "";
         } catch (ClassNotFoundException e) { // a shared Flink of an older agent
             return "";
         }
@@ -49,7 +97,9 @@ final class Snapshot {
 
     boolean hasState(String id) {
         OperatorState state = operators.get(id);
-        return state != null && (state.getCoordinatorState() != null || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState));
+        return state != null
+                && (state.getCoordinatorState() != null
+                        || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState));
     }
 
     /** An operator that has read all its input has no state, but must not run again. */

@@ -30,7 +30,14 @@ public final class Sql {
     private final KafkaSources kafka = new KafkaSources();
     private final PlanStore store;
     private final Snapshot snapshot;
+
+    /** The snapshot, or the one that the run that works will write. */
+    private Snapshot compared;
+
     private final Set<String> done;
+
+    /** Of the session that was judged last; null: it has no state. */
+    private Operators operators;
 
     private Sql(String steps, Start start) throws IOException {
         start.statements = PlanStore.JSON.readTree(steps);
@@ -40,6 +47,7 @@ public final class Sql {
         config.set(CoreOptions.DEFAULT_PARALLELISM, env.getParallelism());
         store = new PlanStore(config);
         snapshot = Snapshot.read(start.again ? "" : start.snapshot, checking);
+        compared = snapshot;
         done = store.doneStatements();
     }
 
@@ -58,7 +66,7 @@ public final class Sql {
         Session kept = KeptPlan.take(script, config);
         Session session = kept != null ? kept : new Session(config, script, CatalogChanges.dryRun(done));
         if (!before.wasMadeOf(script)) {
-            session.order.check(!start.snapshot.isEmpty());
+            session.order.check(!start.snapshot.isEmpty() || compared != snapshot);
         }
         Verdict verdict = judge(before, session);
         if (checking) {
@@ -79,7 +87,13 @@ public final class Sql {
             done.addAll(session.changes.ran);
             store.markDone(done);
             verdict.matching.after.done = done;
+            if (verdict.accepted.equals(Consent.REPLAY)) {
+                Rereading.begin(verdict.replay, verdict.matching.after, consent);
+            }
             store.write(verdict.matching.after);
+            if (operators != null) {
+                Rereading.rewind(operators, session.job().graph);
+            }
         }
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
         if (verdict != null && !verdict.accepted.isEmpty()) {
@@ -92,8 +106,12 @@ public final class Sql {
     private void planAhead(Plan before) throws Exception {
         Session session = new Session(config, script, CatalogChanges.dryRun(done));
         if (!session.batch) {
-            Operators operators = new Operators(session, before);
-            Verdict verdict = new Verdict(new Matching(before, operators.plan, snapshot), isEdit(before), Map.of(), consent);
+            operators = new Operators(session, before);
+            Verdict verdict = new Verdict(
+                    new Matching(before, operators.plan, compared),
+                    Likeness.of(before, script, start),
+                    Map.of(),
+                    consent);
             verdict.record();
             operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
             PlanStore.JSON.writeValueAsBytes(operators.plan);
@@ -106,34 +124,44 @@ public final class Sql {
     }
 
     private Plan planOfSnapshot() throws IOException {
-        if (snapshot.operators.isEmpty()) {
+        Plan saved = checking && !start.running.isEmpty() ? store.ofRun(start.running) : null;
+        if (saved == null && snapshot.operators.isEmpty()) {
             return new Plan();
         }
-        Plan saved = PlanStore.planOf(start.snapshot);
+        boolean ofTheRun = saved != null;
+        saved = ofTheRun ? saved : PlanStore.planOf(start.snapshot);
         if (saved == null) {
             return RebuiltPlan.of(snapshot, config, script, start);
         }
-        if (saved.steps.isEmpty() && isEdit(saved)) {
-            RebuiltPlan.addSteps(saved, config, start);
+        if ((saved.tree == null || Likeness.isOfAnotherFlink(saved)) && Likeness.of(saved, script, start).edited) {
+            RebuiltPlan.renew(saved, config, start);
         }
+        compared = ofTheRun ? Snapshot.expectedOf(saved) : snapshot;
         return saved;
-    }
-
-    private boolean isEdit(Plan before) {
-        return !before.wasMadeOf(script) || start.writerSettings != null || start.writerEnv != null;
     }
 
     /** Gives each operator the id of the state that it takes. Null: the job cannot be planned yet. */
     private Verdict judge(Plan before, Session session) {
         if (session.batch) {
-            return new Verdict(new Matching(before, new Plan(), snapshot), true, Map.of(), consent); // it takes no state
+            return new Verdict(
+                    new Matching(before, new Plan(), compared),
+                    new Likeness(true, false),
+                    Map.of(),
+                    consent); // it takes no state
         } else if (session.changes.unplannable()) {
             return null;
         }
-        Operators operators = new Operators(session, before);
-        Matching matching = new Matching(before, operators.plan, snapshot);
+        operators = new Operators(session, before);
+        Matching matching = new Matching(before, operators.plan, compared);
         kafka.identify(matching, checking);
-        Verdict verdict = new Verdict(matching, isEdit(before), unreadable(matching), consent);
+        Verdict verdict = new Verdict(matching, Likeness.of(before, script, start), unreadable(matching), consent);
+        if (verdict.requested && verdict.isProven() && !verdict.replay.isPossible()) {
+            throw session.inserts
+                    .keySet()
+                    .iterator()
+                    .next()
+                    .refuse(verdict.replay.obstacle + ". Or remove stateChange from the spec");
+        }
         verdict.record();
         operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
         return verdict;
@@ -142,8 +170,11 @@ public final class Sql {
     /** Reading the headers of all state takes time, which a start spends only on another Flink, or to do what a check has offered. */
     private Map<Plan.Operator, String> unreadable(Matching matching) {
         Map<Plan.Operator, String> reasons = new LinkedHashMap<>();
-        if (checking || !consent.change.isEmpty() || !matching.before.flinkVersion.equals(matching.after.flinkVersion)) {
-            matching.after.operators.stream().filter(matching.predecessors::containsKey)
+        if (checking
+                || !consent.change.isEmpty()
+                || !matching.before.flinkVersion.equals(matching.after.flinkVersion)) {
+            matching.after.operators.stream()
+                    .filter(matching.predecessors::containsKey)
                     .forEach(now -> reasons.put(now, snapshot.whyNotRestorable(matching.predecessors.get(now).id)));
             reasons.values().removeIf(String::isEmpty);
         }
@@ -166,7 +197,8 @@ public final class Sql {
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
         List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
-        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(snapshot, asked));
+        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict)
+                .answer(compared, asked, consent.way.equals(Consent.REPLAY) ? consent.since : -1));
         StreamGraph graph;
         if (session.changes.unplannable()) {
             env.fromSequence(0, 0).uid("unplanned").sinkTo(new DiscardingSink<>());

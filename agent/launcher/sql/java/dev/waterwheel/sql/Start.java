@@ -8,6 +8,9 @@ final class Start {
     /** Whose state the job takes; empty: none. */
     public String snapshot = "";
 
+    /** In a check: the run that works, if it has no snapshot yet. The start will take its state. */
+    public String running = "";
+
     /** The job's own statements, which come as an argument of their own. */
     JsonNode statements;
 

@@ -12,11 +12,17 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 /** A statement in the words of its author, and where they stand in the script. */
 final class Statement {
     /** How Flink says where in a statement something is wrong. */
-    private static final Pattern PLACE = Pattern.compile(
-            " ?(?:From |At |at )?line (\\d+), column (\\d+)(?: to line \\d+, column \\d+)?(?:: )?");
+    private static final Pattern PLACE =
+            Pattern.compile(" ?(?:From |At |at )?line (\\d+), column (\\d+)(?: to line \\d+, column \\d+)?(?:: )?");
 
     /** A text in quotes, a hint, or what does not change a statement: comments, white space and the quotes of names. */
-    private static final Pattern NOISE = Pattern.compile("('[^']*+'|/\\*\\+)|--[^\\n]*+|/\\*.*?\\*/|[\\s`]++", Pattern.DOTALL);
+    private static final Pattern NOISE =
+            Pattern.compile("('[^']*+'|/\\*\\+)|--[^\\n]*+|/\\*.*?\\*/|[\\s`]++", Pattern.DOTALL);
+
+    private static final Pattern TOKEN = Pattern.compile("('[^']*+')|[^']++");
+
+    /** The beginning of 'key' = 'value', up to a place in its value. */
+    private static final Pattern IN_OPTION = Pattern.compile("[(,]'[^']++'=(?:'[^']*+)?$");
 
     final String key;
     final int line;
@@ -45,7 +51,10 @@ final class Statement {
             String quote = part.path("quote").asText();
             String value = variable.isEmpty() ? part.path("text").asText() : variables.get(variable);
             if (value == null) {
-                throw new StatementException(place(line, column) + "$(" + variable + "): there is no such environment variable: set it in spec.env", null);
+                throw new StatementException(
+                        place(line, column) + "$(" + variable
+                                + "): there is no such environment variable: set it in spec.env",
+                        null);
             }
             String escaped = forLogin(value, part.path("login").asText());
             text = variable.isEmpty() || quote.isEmpty() ? escaped : escaped.replace(quote, quote + quote);
@@ -58,7 +67,8 @@ final class Statement {
             if (where.isEmpty() || bare && value.matches("\".*\"")) {
                 return value;
             }
-            String escaped = value.replaceAll("[\\\\\"']", "\\\\$0").replace("\n", "\\n").replace("\r", "\\r");
+            String escaped =
+                    value.replaceAll("[\\\\\"']", "\\\\$0").replace("\n", "\\n").replace("\r", "\\r");
             return bare ? '"' + escaped + '"' : escaped;
         }
     }
@@ -81,12 +91,49 @@ final class Statement {
     }
 
     static String digest(List<Statement> script) {
-        return Plan.digest(script.stream().map(statement -> statement.key + statement.written()).toArray());
+        return Plan.digest(script.stream()
+                .map(statement -> statement.key + statement.written())
+                .toArray());
     }
 
     /** The same for scripts that differ in their layout alone. */
     static String normalizedDigest(List<Statement> script) {
-        return Plan.digest(script.stream().map(statement -> statement.key + statement.normalized()).toArray());
+        return Plan.digest(script.stream()
+                .map(statement -> statement.key + statement.normalized())
+                .toArray());
+    }
+
+    static String queryDigest(List<Statement> script, String key) {
+        return Plan.keyed(key, script.stream().map(Statement::query).toArray());
+    }
+
+    /** As {@link #normalized}, with the case of texts and the values of all variables but those in options. */
+    private String query() {
+        StringBuilder text = new StringBuilder();
+        StringBuilder written = new StringBuilder();
+        for (Part part : parts) {
+            boolean isOption = !part.variable.isEmpty() && endsWithinAnOption(written);
+            text.append(isOption ? "$(" + part.variable + ")" : part.text);
+            written.append(part.variable.isEmpty() ? part.text : "");
+        }
+        return key
+                + TOKEN.matcher(NOISE.matcher(does("set") ? "" : text).replaceAll("$1"))
+                        .replaceAll(token -> Matcher.quoteReplacement(
+                                token.group(1) != null
+                                        ? token.group()
+                                        : token.group().toUpperCase(Locale.ROOT)));
+    }
+
+    private static boolean endsWithinAnOption(CharSequence text) {
+        return IN_OPTION
+                .matcher(NOISE.matcher(text).replaceAll("$1").replace("''", ""))
+                .find();
+    }
+
+    boolean hasVariablesInQuery() {
+        return parts.stream().anyMatch(part -> !part.variable.isEmpty())
+                && !does("set")
+                && !query().equalsIgnoreCase(normalized());
     }
 
     private static String place(int line, int column) {
@@ -106,8 +153,10 @@ final class Statement {
     }
 
     /** The text with the names of its variables, whose values may differ between clusters. */
-    private String written() {
-        return parts.stream().map(part -> part.variable.isEmpty() ? part.text : "$(" + part.variable + ")").collect(Collectors.joining());
+    String written() {
+        return parts.stream()
+                .map(part -> part.variable.isEmpty() ? part.text : "$(" + part.variable + ")")
+                .collect(Collectors.joining());
     }
 
     /** The same for statements that differ in their layout alone. */

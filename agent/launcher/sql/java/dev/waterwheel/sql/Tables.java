@@ -13,8 +13,17 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 /** Tells which tables of two plans are the same, and where their data is. */
 final class Tables {
     /** Options that say which data a source reads. A position in other data means nothing. */
-    static final List<String> LOCATION =
-            List.of("topic", "topics", "path", "stream", "stream.arn", "database-name", "schema-name", "table-name", "collection", "index");
+    static final List<String> LOCATION = List.of(
+            "topic",
+            "topics",
+            "path",
+            "stream",
+            "stream.arn",
+            "database-name",
+            "schema-name",
+            "table-name",
+            "collection",
+            "index");
 
     private Tables() {}
 
@@ -37,6 +46,10 @@ final class Tables {
         return "filesystem".equals(options(table).get("connector"));
     }
 
+    static boolean keepsNoRows(ContextResolvedTable table) {
+        return Set.of("print", "blackhole").contains(options(table).getOrDefault("connector", ""));
+    }
+
     /** A digest for each topic, path and the like. */
     static Set<String> locations(ContextResolvedTable table) {
         Set<String> all = new TreeSet<>();
@@ -53,14 +66,19 @@ final class Tables {
     }
 
     /** A table is the earlier one with the same definition, or else the one with the same name. */
-    static Map<String, Plan.Table> identify(Collection<ContextResolvedTable> used, Map<String, Plan.Table> earlier) {
+    static Map<String, Plan.Table> identify(Collection<ContextResolvedTable> used, Plan before) {
+        Map<String, Plan.Table> earlier = before.tables;
         Map<String, Set<String>> definitions = new TreeMap<>(); // hints give a table several
         for (ContextResolvedTable table : used) {
-            definitions.computeIfAbsent(name(table), name -> new TreeSet<>()).add(Plan.digest(table.getResolvedSchema().getColumnNames(), options(table)));
+            definitions
+                    .computeIfAbsent(name(table), name -> new TreeSet<>())
+                    .add(Plan.digest(table.getResolvedSchema().getColumnNames(), options(table)));
         }
         Map<String, Plan.Table> tables = new TreeMap<>();
-        definitions.forEach((name, all) -> tables.computeIfAbsent(name, n -> new Plan.Table()).definition = Plan.digest(all));
-        Map<String, List<Plan.Table>> defined = earlier.values().stream().collect(Collectors.groupingBy(table -> table.definition));
+        definitions.forEach((name, all) ->
+                tables.computeIfAbsent(name, n -> new Plan.Table()).definition = Plan.keyed(before.key, all));
+        Map<String, List<Plan.Table>> defined =
+                earlier.values().stream().collect(Collectors.groupingBy(table -> table.definition));
         Set<String> taken = new HashSet<>();
         tables.forEach((name, table) -> {
             if (earlier.containsKey(name) && earlier.get(name).definition.equals(table.definition)) {

@@ -10,15 +10,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Decides whether a change is refused, which ways its owner has, and which state each operator takes on the chosen way. */
 final class Verdict {
     private static final int ID_LENGTH = 12;
+    private static final int REMEMBERED_REQUESTS = 50;
 
     final Matching matching;
-    final Rules rules;
+    final Premises premises;
+    final Differences differences;
     final List<Doubt> doubts;
 
     /** Names this change of this state. */
@@ -30,6 +33,12 @@ final class Verdict {
     /** Whether the owner can choose {@link Consent#KEEP}. */
     final boolean keepable;
 
+    /** Of what is refused; otherwise of what is right only from some edit on, or else of all. */
+    final Replay replay;
+
+    /** The owner asks for a replay that has not begun yet. */
+    final boolean requested;
+
     /** The way of {@link Consent} that is taken; empty: none. */
     final String accepted;
 
@@ -38,14 +47,18 @@ final class Verdict {
 
     private final List<Plan.Step> steps;
     private final Set<String> losingTables;
+    private final Consent consent;
     private final Map<Plan.Operator, Plan.Operator> substitutes = new HashMap<>();
 
     /** Takes why Flink cannot read the state of some new operators. */
-    Verdict(Matching matching, boolean edited, Map<Plan.Operator, String> unreadable, Consent consent) {
+    Verdict(Matching matching, Likeness likeness, Map<Plan.Operator, String> unreadable, Consent consent) {
         this.matching = matching;
         steps = matching.after.steps;
-        rules = new Rules(matching, edited);
-        doubts = new ArrayList<>(rules.doubts);
+        this.consent = consent;
+        differences = new Differences(matching, likeness);
+        premises = new Premises(matching, likeness.edited);
+        doubts = new ArrayList<>(differences.doubts);
+        doubts.addAll(premises.doubts);
         unreadable.forEach((now, reason) -> doubts.add(new Doubt(now, reason, Doubt.Kind.UNREADABLE)));
         losingTables = matching.losses.stream().map(loss -> loss.table).collect(Collectors.toSet());
         id = Plan.digest(editionOf(matching.before), matching.after.fingerprint).substring(0, ID_LENGTH);
@@ -58,10 +71,19 @@ final class Verdict {
                 && doubts.stream().noneMatch(doubt -> doubt.kind == Doubt.Kind.UNREADABLE)
                 && !(emptied.isEmpty() && substitutes.isEmpty());
 
-        accepted = choose(consent);
+        requested = consent.requested
+                && !matching.before.operators.isEmpty()
+                && !matching.before.replays.contains(consent.change);
+        replay = isProven()
+                ? Replay.ofPossible(matching, partial().isEmpty() ? matching.after.inserts.keySet() : partial())
+                : new Replay(matching, refusedTables());
+        accepted = choose();
         predecessors = new HashMap<>(matching.predecessors);
         if (accepted.equals(Consent.KEEP)) {
             predecessors.putAll(substitutes);
+        } else if (accepted.equals(Consent.REPLAY)) {
+            predecessors.keySet().removeIf(replay::empties);
+            doubts.forEach(doubt -> predecessors.remove(doubt.operator));
         } else if (!accepted.isEmpty()) {
             predecessors.keySet().removeAll(emptied);
         }
@@ -75,15 +97,45 @@ final class Verdict {
         return !isProven() && accepted.isEmpty();
     }
 
+    Set<String> refusedTables() {
+        Set<String> tables = new TreeSet<>(losingTables);
+        doubts.forEach(doubt -> tables.addAll(doubt.tables));
+        return tables;
+    }
+
+    /** The tables that are right only from this edit on, or from an earlier one, unless they are replayed. */
+    Set<String> partial() {
+        Set<String> tables = new TreeSet<>(matching.before.partial);
+        tables.addAll(differences.fromNowOn.keySet());
+        tables.retainAll(matching.after.inserts.keySet());
+        return tables;
+    }
+
     /** Writes into the new plan what later verdicts have to know of this one. Call it once. */
     void record() {
-        matching.after.edition = edition();
+        Plan plan = matching.after;
+        plan.edition = edition();
+        plan.refiltered = differences.refiltered;
+        plan.partial = partial();
+        plan.replays = new ArrayList<>(matching.before.replays);
+        if (accepted.equals(Consent.REPLAY)) {
+            plan.refiltered.keySet().removeAll(replay.tables);
+            plan.partial.removeAll(replay.tables);
+            plan.partial.addAll(consent.since < 0 ? Set.of() : replay.tables);
+        } else if (!accepted.isEmpty()) {
+            plan.partial.addAll(refusedTables());
+            emptied.forEach(now -> plan.partial.addAll(accepted.equals(Consent.KEEP) ? Set.of() : now.feeds.keySet()));
+        }
+        boolean usesTheRequest =
+                consent.requested && !plan.replays.contains(consent.change) && (isProven() || !requested);
+        if (usesTheRequest) {
+            plan.replays.add(consent.change);
+            plan.replays =
+                    plan.replays.subList(Math.max(0, plan.replays.size() - REMEMBERED_REQUESTS), plan.replays.size());
+        }
         predecessors.forEach((now, old) -> {
             if (now.stateful && now.step >= 0 && old.step >= 0) {
-                Plan.Step is = steps.get(now.step);
-                Plan.Step was = matching.before.steps.get(old.step);
-                is.filters.replaceAll(
-                        (column, digest) -> Rules.hasOneFilter(column, was, is) ? digest : Rules.MIXED + digest);
+                steps.get(now.step).replay = matching.before.steps.get(old.step).replay;
             }
         });
     }
@@ -102,15 +154,23 @@ final class Verdict {
         return plan.edition.isEmpty() ? plan.script : plan.edition;
     }
 
-    private String choose(Consent consent) {
+    private String choose() {
         if (isProven()) {
-            return "";
+            return requested && replay.isPossible() ? Consent.REPLAY : "";
         }
-        boolean offered = consent.way.equals(Consent.EMPTY) || consent.way.equals(Consent.KEEP) && keepable;
+        boolean offered = ways().contains(consent.way);
         if (consent.change.equals(id) && offered) {
             return consent.way;
         }
         return consent.allowLoss && followsFromLosses() ? Consent.ALLOW_LOSS : "";
+    }
+
+    /** The ways to allow a refused change, the best first. */
+    List<String> ways() {
+        List<String> ways = new ArrayList<>(replay.isPossible() ? List.of(Consent.REPLAY) : List.of());
+        ways.add(Consent.EMPTY);
+        ways.addAll(keepable ? List.of(Consent.KEEP) : List.of());
+        return ways;
     }
 
     /** A standing consent covers state that cannot be taken, and what has to start empty with it in the same statements. */
@@ -118,8 +178,12 @@ final class Verdict {
         Set<Integer> replacing = newSteps();
         replacing.removeIf(number -> !losingTables.containsAll(steps.get(number).tables));
         Set<Integer> affected = withNeighbours(replacing);
-        return doubts.stream().allMatch(doubt -> affected.contains(doubt.step))
+        return doubts.stream().allMatch(doubt -> affected.contains(doubt.step) || isOfALosingSink(doubt))
                 && emptied.stream().allMatch(now -> losingTables.containsAll(now.feeds.keySet()));
+    }
+
+    private boolean isOfALosingSink(Doubt doubt) {
+        return doubt.step >= 0 && steps.get(doubt.step).sink && losingTables.containsAll(doubt.tables);
     }
 
     private Set<Integer> newSteps() {
@@ -171,7 +235,7 @@ final class Verdict {
             }
             Plan.Operator now = matching.substitute(old).orElse(null);
             if (now != null
-                    && Rules.survivesChangeOfTtl(
+                    && Premises.survivesChangeOfTtl(
                             matching.before.steps.get(old.step), steps.get(now.step), matching.after.flinkVersion)) {
                 substitutes.put(now, old);
             } else if (!matching.isRemoved(old, loss.table)) {

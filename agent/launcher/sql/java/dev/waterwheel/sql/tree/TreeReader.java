@@ -1,0 +1,280 @@
+package dev.waterwheel.sql.tree;
+
+import dev.waterwheel.sql.Reflect;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.flink.table.catalog.Column;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.source.ScanTableSource;
+import org.apache.flink.table.functions.UserDefinedFunction;
+
+/** Copies the planner's objects into a {@link Tree}, field by field. So it also saves the fields that no rule knows. */
+public final class TreeReader {
+    /** Objects of these packages are copied with their fields. Of all others the text counts. */
+    private static final Pattern COPIED = Pattern.compile(
+            "org\\.apache\\.calcite\\.(rel|rex)\\..*|org\\.apache\\.flink\\.table\\.planner\\.plan\\.(nodes|abilities)\\..*");
+    /** Fields that say nothing about the query: the planner's own books, and what follows from other fields. */
+    private static final Set<String> BOOKKEEPING = Set.of(
+            "cluster",
+            "traitSet",
+            "traits",
+            "digest",
+            "hash",
+            "nodeCount",
+            "pos",
+            "rowType",
+            "joinInfo",
+            "tableSink",
+            "bitmap$0");
+
+    private static final Pattern TYPE_OF_LITERAL = Pattern.compile(
+            "('(?:[^']|'')*+')|_[\\w-]+(?=')|:[A-Z][A-Z_ ]*(?:\\([\\d, ]*\\))?(?: ?CHARACTER SET \"[^\"]*\")?");
+    private static final Pattern TEXT_OR_NUMBER = Pattern.compile("'(?:[^']|'')*+'|\\d[\\d.]*");
+
+    private final Tree tree = new Tree();
+    private final Script script;
+    private final Map<List<Object>, Node> distinct = new HashMap<>();
+    private final Map<Object, Node> copies = new IdentityHashMap<>();
+    private final Node settings = node("Settings");
+    private Node hints;
+
+    /** What the planner's objects do not tell of a script. */
+    public interface Script {
+        /** Whether its author has written a text, which then is no value of a variable. */
+        boolean says(String text);
+
+        boolean hasVariablesInQueries();
+
+        /** What a function is declared as; empty: not by the script. */
+        String codeOf(String function);
+
+        /** Null: the catalog is in memory. */
+        Map<String, String> optionsOfCatalog(String name);
+    }
+
+    public TreeReader(Script script) {
+        this.script = script;
+    }
+
+    /** Adds an INSERT, before the planner optimizes it. */
+    public void add(Object query) {
+        Tree.Insert insert = new Tree.Insert();
+        hints = node("Hints");
+        copies.clear();
+        insert.query = copy(query);
+        insert.hints = keep(hints);
+        tree.inserts.add(insert);
+    }
+
+    public Tree finish(Map<String, String> options) {
+        options.forEach((key, value) -> settings.secrets.put(key, List.of(value)));
+        tree.settings = keep(settings);
+        return tree;
+    }
+
+    private static Node node(String kind) {
+        Node node = new Node();
+        node.kind = kind;
+        return node;
+    }
+
+    private Node keep(Node node) {
+        return distinct.computeIfAbsent(List.of(node.kind, node.fields, node.secrets, node.parts), key -> {
+            tree.nodes.add(node);
+            return node;
+        });
+    }
+
+    private Node copy(Object object) {
+        if (copies.containsKey(object)) {
+            return copies.get(object);
+        }
+        Node node = node(object.getClass().getSimpleName());
+        boolean isOperation = is(object, "AbstractRelNode");
+        List<?> inputs = isOperation ? Reflect.call(object, "getInputs") : List.of();
+        for (String name : fieldsOf(object)) {
+            Object value = Reflect.field(object, name);
+            if (value != inputs && inputs.stream().noneMatch(input -> input == value)) {
+                put(node, name, value);
+            }
+        }
+        if (isOperation) {
+            put(node, "inputs", inputs);
+            Reflect.<List<?>>call(Reflect.<Object>call(object, "getRowType"), "getFieldList")
+                    .forEach(column -> put(node, "columns", column));
+        } else if (is(object, "RexLiteral")) {
+            describeLiteral(node, object);
+        }
+        copies.put(object, keep(node));
+        return copies.get(object);
+    }
+
+    private static Set<String> fieldsOf(Object object) {
+        Set<String> names = new TreeSet<>();
+        for (Class<?> type = object.getClass(); type != Object.class; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                boolean numbersTheNode = field.getName().equals("id") && field.getType() == int.class;
+                if (!Modifier.isStatic(field.getModifiers()) && !numbersTheNode) {
+                    names.add(field.getName());
+                }
+            }
+        }
+        names.removeAll(BOOKKEEPING);
+        return names;
+    }
+
+    private static boolean is(Object object, String className) {
+        Class<?> type = object.getClass();
+        while (type != null && !type.getSimpleName().equals(className)) {
+            type = type.getSuperclass();
+        }
+        return type != null;
+    }
+
+    private void put(Node node, String name, Object value) {
+        if (value == null) {
+            return;
+        } else if (isPlain(value)) {
+            String text = value instanceof Iterable ? listed((Iterable<?>) value) : value.toString();
+            node.fields.compute(name, (key, none) -> text.equals("[]") ? null : text);
+        } else if (is(value, "RelDataTypeImpl")) {
+            node.fields.put(name, Reflect.call(value, "getFullTypeString"));
+        } else if (is(value, "RelDataTypeFieldImpl")) {
+            Node column = node("Column");
+            column.fields.put("name", Reflect.call(value, "getName"));
+            put(column, "index", Reflect.call(value, "getIndex"));
+            put(column, "type", Reflect.call(value, "getType"));
+            add(node, name, keep(column));
+        } else if (is(value, "SqlOperator")) {
+            describeFunction(node, value);
+        } else if (is(value, "RelHint")) {
+            hints.secrets
+                    .computeIfAbsent(
+                            Reflect.<String>field(value, "hintName").toUpperCase(Locale.ROOT), key -> new ArrayList<>())
+                    .add(Reflect.field(value, "listOptions") + " " + Reflect.field(value, "kvOptions"));
+        } else if (is(value, "TableSourceTable")) {
+            add(node, "table", table(Reflect.call(value, "contextResolvedTable"), Reflect.call(value, "tableSource")));
+        } else if (value instanceof ContextResolvedTable) {
+            add(node, "table", table((ContextResolvedTable) value, null));
+        } else {
+            putOther(node, name, value);
+        }
+    }
+
+    private void putOther(Node node, String name, Object value) {
+        if (value instanceof Object[]) {
+            Arrays.stream((Object[]) value).forEach(one -> putOther(node, name, one));
+        } else if (value instanceof int[]) {
+            node.fields.merge(name, Arrays.toString((int[]) value), String::concat);
+        } else if (value instanceof Iterable) {
+            ((Iterable<?>) value).forEach(one -> put(node, name, one));
+        } else if (value instanceof Map) {
+            ((Map<?, ?>) value).forEach((key, one) -> put(node, name + "." + key, one));
+        } else if (COPIED.matcher(value.getClass().getName()).matches()) {
+            add(node, name, copy(value));
+        } else {
+            node.secrets.computeIfAbsent(name, key -> new ArrayList<>()).add(value.toString());
+        }
+    }
+
+    private static void add(Node node, String name, Node part) {
+        node.parts.computeIfAbsent(name, key -> new ArrayList<>()).add(part);
+    }
+
+    /** The planner's own flags, positions and numbers of rows, or lists of them. */
+    private static boolean isPlain(Object value) {
+        if (value instanceof Iterable) {
+            boolean plain = true;
+            for (Object one : (Iterable<?>) value) {
+                plain &= isPlain(one);
+            }
+            return plain;
+        }
+        boolean flag = value instanceof Boolean || value instanceof Enum;
+        return flag || value instanceof Integer || is(value, "CorrelationId");
+    }
+
+    private static String listed(Iterable<?> values) {
+        List<Object> all = new ArrayList<>();
+        values.forEach(all::add);
+        return all.toString();
+    }
+
+    private void describeFunction(Node node, Object function) {
+        String name = Reflect.call(function, "getName");
+        node.fields.put("function", name);
+        node.fields.put("syntax", String.valueOf(Reflect.<Object>call(function, "getSyntax")));
+        Object resolved = Reflect.field(function, "resolvedFunction");
+        Object code = resolved == null ? null : Reflect.call(resolved, "getDefinition");
+        if (code instanceof UserDefinedFunction) {
+            settings.secrets.put(Value.FUNCTION + name, List.of(code.getClass().getName() + script.codeOf(name)));
+        }
+    }
+
+    private void describeLiteral(Node node, Object literal) {
+        String text = TYPE_OF_LITERAL.matcher(literal.toString()).replaceAll("$1");
+        if (node.field("type").matches("INTERVAL (DAY|HOUR|MINUTE|SECOND).*") && text.matches("\\d{1,18}")) {
+            node.fields.put(Value.MILLIS, text);
+            node.text = Wording.interval(Long.parseLong(text));
+            return;
+        }
+        Predicate<String> isShown = part -> !script.hasVariablesInQueries() || script.says(part);
+        node.text = TEXT_OR_NUMBER
+                .matcher(text)
+                .replaceAll(part -> Matcher.quoteReplacement(isShown.test(part.group()) ? part.group() : "$(…)"));
+    }
+
+    /** Takes what reads the table; null: it is written. */
+    private Node table(ContextResolvedTable table, Object source) {
+        Node node = node("Table");
+        node.text = table.getIdentifier().getObjectName();
+        node.fields.put("name", table.getIdentifier().asSummaryString());
+        ResolvedCatalogTable definition = table.getResolvedTable();
+        List<String> physical = new ArrayList<>();
+        for (Column column : definition.getResolvedSchema().getColumns()) {
+            String type = column.getDataType().getLogicalType().asSummaryString();
+            if (column.isPhysical()) {
+                physical.add(column.getName());
+                node.fields.put(Option.COLUMN + column.getName(), type);
+            } else {
+                node.secrets.put(Option.COLUMN + column.getName(), List.of(type + column.explainExtras()));
+            }
+        }
+        node.fields.put(Option.COLUMNS, String.join("\n", physical));
+        definition
+                .getResolvedSchema()
+                .getPrimaryKey()
+                .ifPresent(key -> node.fields.put("PRIMARY KEY", String.join(", ", key.getColumns())));
+        definition.getDistribution().ifPresent(buckets -> node.fields.put("DISTRIBUTED BY", buckets.toString()));
+        node.fields.put("PARTITIONED BY", String.join(", ", definition.getPartitionKeys()));
+        if (source instanceof ScanTableSource) {
+            List<String> kinds = new ArrayList<>();
+            ((ScanTableSource) source).getChangelogMode().getContainedKinds().forEach(kind -> kinds.add(kind.name()));
+            node.fields.put(Option.CHANGES, String.join(", ", kinds));
+        }
+        Map<String, String> catalog =
+                script.optionsOfCatalog(table.getIdentifier().getCatalogName());
+        definition.getOptions().forEach((key, value) -> {
+            boolean ofCatalog = catalog != null && !script.says("'" + key + "'");
+            Option.put(node, ofCatalog ? Option.PROPERTY : Option.OPTION, key, value);
+        });
+        if (catalog != null) {
+            catalog.forEach((key, value) -> Option.put(node, Option.CATALOG, key, value));
+            node.fields.put(Option.PLACE, table.getIdentifier().toObjectPath().getFullName());
+        }
+        return keep(node);
+    }
+}
