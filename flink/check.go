@@ -30,6 +30,9 @@ type SQLStart struct {
 	WriterSettings map[string]string `json:"writerSettings,omitzero"`
 	// WriterEnv are the plain values of the variables that the writer's statements use, and that differ now.
 	WriterEnv map[string]string `json:"writerEnv,omitempty"`
+	// Running is the directory of checkpoints of a run that has no snapshot of its own yet, and whose state the program will take.
+	// A check compares with that run's plan, and the writer is that run.
+	Running string `json:"running,omitempty"`
 }
 
 // WithStart is the program of a job with SQL for one start or check.
@@ -37,5 +40,6 @@ func (p Program) WithStart(s SQLStart) Program {
 	if text, err := json.Marshal(s); err == nil { // it has only texts and numbers
 		p.Args = append(slices.Clip(p.Args), string(text))
 	}
+	p.ComparesRun = s.Running != ""
 	return p
 }

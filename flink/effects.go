@@ -17,7 +17,7 @@ func Effects(before *Spec, after Spec) []string {
 		return []string{"The job starts again.", resumes(after)}
 	case !runs:
 		return []string{"The job stays suspended."}
-	case SameRun(*before, after):
+	case !NeedsNewRun(*before, after):
 		return []string{"The job does not restart."}
 	}
 	return RestartEffects(after)

@@ -90,6 +90,7 @@ const (
 	RemedyRollBack     RemedyKind = "rollback"
 	RemedyRollBackTo   RemedyKind = "rollback-to"
 	RemedyAllowChange  RemedyKind = "allow-change"
+	RemedyReplay       RemedyKind = "replay"
 	RemedyResume       RemedyKind = "resume"
 	RemedyMove         RemedyKind = "move"
 	RemedyCancelMove   RemedyKind = "cancel-move"

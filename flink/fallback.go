@@ -33,11 +33,11 @@ func (f Fallback) Retry() Fallback { return Fallback{Good: f.Good, Running: f.Ru
 // For is the part that an agent needs in an order with a spec.
 func (f Fallback) For(spec Spec) Fallback {
 	var out Fallback
-	if f.Good != nil && !SameRun(f.Good.Spec, spec) {
+	if f.Good != nil && NeedsNewRun(f.Good.Spec, spec) {
 		out.Good = new(*f.Good)
 		out.Good.Spec.StateChange = StateChange{} // it was for the state before that version, and older agents refuse the field
 	}
-	if f.Running != nil && !SameRun(f.Running.Spec, spec) && (f.Resume || f.IsRefused()) {
+	if f.Running != nil && NeedsNewRun(f.Running.Spec, spec) && (f.Resume || f.IsRefused()) {
 		out.Running, out.Refused = f.Running, SpecRefusal{Reason: f.Refused.Reason, Message: f.Refused.Message}
 	}
 	return out

@@ -31,10 +31,12 @@ type Program struct {
 	Edit        bool  // a check is of a new spec, and asks the systems of the tables that it changes
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
 	// StateChange and AllowLoss are what its spec allows to happen to the job's state.
-	StateChange StateChange
-	AllowLoss   bool
-	Inputs      string // see Spec.ProgramInputs
-	KeyGroups   int32  // see Spec.KeyGroups
+	StateChange    StateChange
+	AllowLoss      bool
+	RequestsReplay bool   // see Spec.RequestsReplay
+	ComparesRun    bool   // a check compares it with a run that has no snapshot yet, see SQLStart.Running
+	Inputs         string // see Spec.ProgramInputs
+	KeyGroups      int32  // see Spec.KeyGroups
 	// WarmUpFor is the id of the job whose start a check prepares; empty: none.
 	WarmUpFor string
 	Uploads   []Library // see Spec.Uploads
@@ -45,6 +47,7 @@ func ProgramOf(s Spec) Program {
 	p := Program{EntryClass: s.MainClass(), Args: s.Jar.Args, Parallelism: s.Parallelism, Fetched: s.Downloads()}
 	p.StateChange, p.AllowLoss, p.Inputs = s.StateChange, s.AllowNonRestoredState, s.ProgramInputs()
 	p.KeyGroups, p.Uploads = s.KeyGroups(), s.Uploads()
+	p.RequestsReplay = s.RequestsReplay()
 	if s.SQL != "" {
 		p.Args = []string{readScript(s.SQL).Argument()}
 	}
@@ -90,6 +93,7 @@ type RESTQuery struct {
 	Archive   string // where to look how the job ended if its JobManager does not have it, see RunObserved; empty: nowhere
 
 	Position PositionQuery
+	Replay   *ReplayQuery // nil: not asked
 }
 
 // RefusalKind is why an act cannot be done, as far as decisions differ.

@@ -279,6 +279,7 @@ type JobObserved struct {
 	Fence       Fence      // asked for alone; zero: not asked, or not answered
 	IdleState   *IdleState // nil: not asked
 	Position    Position   // in Latest; zero: not asked, or not answered
+	Replay      ReplayObserved
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

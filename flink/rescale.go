@@ -79,7 +79,7 @@ func OnlyRescales(before, after Spec) bool {
 		return false
 	}
 	before.Parallelism = after.Parallelism
-	return SameRun(before, after)
+	return !NeedsNewRun(before, after)
 }
 
 // ObstacleToRescale is what the specs and the fence of a run show against a rescale in place. Without one, the program still has

@@ -69,7 +69,7 @@ type Spec struct {
 	// AllowNonRestoredState has a run start although its snapshot has state of operators that the program lacks. That
 	// state is left behind, and is in no later snapshot.
 	AllowNonRestoredState bool
-	// StateChange allows one change that was refused because of the job's state.
+	// StateChange allows one change that was refused because of the job's state, or requests a replay.
 	StateChange StateChange `json:",omitzero"`
 	// AllowMajorUpgrade allows a change of FlinkVersion from 1.x to 2.x that keeps the job's state. Flink does not promise that
 	// 2.x can read it.
@@ -281,7 +281,7 @@ func SpecEqual(a, b Spec) bool {
 // SameRun reports whether one run does for both specs: they differ at most in what steers later decisions alone, that is
 // in desired state, upgrade mode, switch, cluster, start snapshot, what may be left behind of one, the consent to a new Flink,
 // its checks, when a version that fails is given up, its snapshots, where it may run, and what its agent may change. They can also
-// differ in spelling: comments and layout of SQL, units of equal amounts.
+// differ in spelling: comments and layout of SQL, units of equal amounts. A request for a replay does not count: see NeedsNewRun.
 func SameRun(a, b Spec) bool { return sameRun(a, b, sameMeaning) }
 
 // SameRunAsWritten is SameRun for an older agent, to which each other spelling is a change.

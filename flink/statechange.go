@@ -1,6 +1,7 @@
 package flink
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -8,31 +9,59 @@ import (
 
 // Values of StateChange.State.
 const (
-	StateEmpty = "empty"
-	StateKeep  = "keep"
+	StateEmpty  = "empty"
+	StateKeep   = "keep"
+	StateReplay = "replay"
 )
 
 // StateChange allows one change that was refused because of the job's state. It has no effect on a change with another id.
+// It can also request a replay, see Spec.ReplayRequest.
 type StateChange struct {
 	ID    string
 	State string
+	Since string `json:",omitzero"` // with StateReplay, see SinceTime; empty: from the oldest record
 }
 
 // String is the value as a manifest has it. The id is quoted, since YAML reads some ids as numbers.
-func (c StateChange) String() string { return fmt.Sprintf("{id: %q, state: %s}", c.ID, c.State) }
+func (c StateChange) String() string {
+	if c.Since != "" {
+		return fmt.Sprintf("{id: %q, state: %s, since: %q}", c.ID, c.State, c.Since)
+	}
+	return fmt.Sprintf("{id: %q, state: %s}", c.ID, c.State)
+}
 
 // RefusedChange is a change of a program that cannot be proven to fit the job's state, and what a StateChange can allow.
 type RefusedChange struct {
-	ID         string
-	Generation int32  `json:",omitzero"` // whose spec cannot take the state; 0: the spec was only checked
-	Empty      bool   `json:",omitzero"` // StateEmpty is offered
-	Keep       bool   `json:",omitzero"` // StateKeep is offered
-	Operators  string `json:",omitzero"` // that StateEmpty starts without state, for people; empty: not known
+	ID          string
+	Generation  int32  `json:",omitzero"` // whose spec cannot take the state; 0: the spec was only checked
+	Empty       bool   `json:",omitzero"` // StateEmpty is offered
+	Keep        bool   `json:",omitzero"` // StateKeep is offered
+	Operators   string `json:",omitzero"` // that StateEmpty starts without state, for people; empty: not known
+	Replay      bool   `json:",omitzero"` // StateReplay is offered
+	ReplayNotes string `json:",omitzero"` // see ReplayOffer.Notes; empty: not known
+	SQL         bool   `json:",omitzero"` // the program is SQL
 }
 
-// Ways are the values of spec.stateChange that allow the change.
+// Warning says what a person agrees to with StateReplay or StateEmpty. It has texts of the job.
+func (r RefusedChange) Warning(state string) string {
+	if state == StateReplay {
+		return cmp.Or(r.ReplayNotes, "Operators start empty, and their sources read again. Until the job has caught up, readers see earlier values")
+	}
+	warning := "These operators lose their state and start empty: " + cmp.Or(r.Operators, "those that the refusal names")
+	if r.SQL {
+		warning += ". " + totalsBeginAtZero
+	}
+	return warning
+}
+
+const totalsBeginAtZero = "Totals begin at zero and overwrite the table, while sources of appended rows keep their position"
+
+// Ways are the values of spec.stateChange that allow the change, the best one first.
 func (r RefusedChange) Ways() []StateChange {
 	var ways []StateChange
+	if r.Replay {
+		ways = append(ways, StateChange{ID: r.ID, State: StateReplay})
+	}
 	if r.Empty {
 		ways = append(ways, StateChange{ID: r.ID, State: StateEmpty})
 	}
@@ -53,7 +82,8 @@ func ValidateStateChange(field string, c StateChange) []Fault {
 	if !IsChangeID(c.ID) {
 		f.add(field+".id", c.ID, "must be the 12 hexadecimal digits that `waterwheel why` or `waterwheel diff --check` shows for the refused change")
 	}
-	f.oneOf(field+".state", c.State, StateEmpty, StateKeep)
+	f.oneOf(field+".state", c.State, StateReplay, StateEmpty, StateKeep)
+	f.since(field+".since", c)
 	return f.list
 }
 
@@ -75,22 +105,30 @@ func (r RefusedChange) Advice(job string, newest int32) []string {
 
 func (r RefusedChange) advice(how func(StateChange) string) (sentences []string) {
 	for _, way := range r.Ways() {
-		if way.State == StateKeep {
+		switch {
+		case way.State == StateReplay:
+			sentences = append(sentences, "To replay the sources: "+how(way), r.Warning(StateReplay))
+		case way.State == StateKeep:
 			sentences = append(sentences, "To keep the state, at the risk of wrong results: "+how(way))
-			continue
-		}
-		if r.Operators == "" {
+		case r.Operators == "":
 			sentences = append(sentences, "To let the named operators start empty: "+how(way))
-			continue
+		default:
+			sentences = append(sentences, "To let operators start empty: "+how(way), "These start empty then: "+r.Operators)
 		}
-		sentences = append(sentences, "To let operators start empty: "+how(way), "These start empty then: "+r.Operators)
+		if way.State == StateEmpty && r.SQL {
+			sentences = append(sentences, totalsBeginAtZero)
+		}
 	}
 	return sentences
 }
 
 // Command is the command line that sets the value for a job.
 func (c StateChange) Command(job string) string {
-	return fmt.Sprintf("waterwheel allow-change %s --id %s --state %s", job, c.ID, c.State)
+	command := fmt.Sprintf("waterwheel allow-change %s --id %s --state %s", job, c.ID, c.State)
+	if c.Since != "" {
+		command += " --since " + ShellWord(c.Since)
+	}
+	return command
 }
 
 // Explanation is the message of a check, and how a manifest allows the change that it refused.

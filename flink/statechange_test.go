@@ -13,7 +13,7 @@ func TestAStateChangeNeedsAnIDAndAState(t *testing.T) {
 		{ID: "3f9a1c2b7d10", State: "keep"}: "[]",
 		{ID: "3f9a", State: "empty"}:        `spec.stateChange.id: "3f9a": must be the 12 hexadecimal digits`,
 		{State: "empty"}:                    "spec.stateChange.id: must be",
-		{ID: "3f9a1c2b7d10", State: "drop"}: `spec.stateChange.state: "drop": must be empty or keep`,
+		{ID: "3f9a1c2b7d10", State: "drop"}: `spec.stateChange.state: "drop": must be replay, empty or keep`,
 	} {
 		spec := flink.Spec{Cluster: "c", FlinkVersion: "2.3", Jar: flink.Jar{URI: "local:///opt/flink/usrlib/job.jar"}, StateChange: way}
 		if got := fmt.Sprint(flink.Validate("default", "clicks", nil, spec)); !strings.Contains(got, want) {

@@ -105,6 +105,7 @@ type Status struct {
 	Fence     Fence         `json:",omitzero"` // of the last run that told
 	// RefusedChange is set while the order is refused because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
+	Replay        ReplayStatus  `json:",omitzero"`
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
@@ -164,7 +165,7 @@ func (s Status) Equal(o Status) bool {
 		!slices.Equal(s.Links.Logs, o.Links.Logs) {
 		return false
 	}
-	if !s.Explanation.Equal(o.Explanation) {
+	if !s.Explanation.Equal(o.Explanation) || s.Replay != o.Replay {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -97,9 +97,7 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 	if s.Rescale != "" {
 		f.oneOf("spec.rescale", s.Rescale, RescaleAuto, RescaleMayRepeat, RescaleNewRun)
 	}
-	if s.StateChange != (StateChange{}) {
-		f.list = append(f.list, ValidateStateChange("spec.stateChange", s.StateChange)...)
-	}
+	f.stateChange(s)
 	if s.Rollback != "" {
 		f.oneOf("spec.rollback", s.Rollback, RollbackAuto, RollbackNever)
 	}

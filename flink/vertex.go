@@ -10,8 +10,11 @@ type Graph struct {
 	Unproven int `json:",omitzero"`
 	// Change is the change that Lost is about; zero: nothing is lost, or an older launcher answered.
 	Change RefusedChange `json:",omitzero"`
-	// Accepted is what of the spec allows Change: StateEmpty, StateKeep or "allowNonRestoredState"; empty: nothing does.
+	// Accepted is what of the spec allows Change: StateReplay, StateEmpty, StateKeep or "allowNonRestoredState"; empty: nothing does.
 	Accepted string `json:",omitempty"`
+	// FromNowOn names the tables of SQL that are right only from now on; empty: all kept state is as if the SQL had always run.
+	FromNowOn string      `json:",omitempty"`
+	Replay    ReplayOffer `json:",omitzero"`
 }
 
 // Refuses reports whether the program of a spec must not start with the state that it was compared with.

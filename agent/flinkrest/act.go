@@ -79,7 +79,7 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 		c.warmUp(ctx, endpoint, p)
 	}
 	var graph flink.Graph
-	if snapshot != "" {
+	if snapshot != "" || p.ComparesRun && !p.Unchecked {
 		graph = c.compared(ctx, answer.Plan.Name)
 	}
 	graph.Vertices = answer.vertices()

@@ -58,9 +58,9 @@ func (c *Client) Gauges(ctx context.Context, endpoint, jobID string) (flink.Gaug
 	return all, wrap("list metrics", ctx.Err())
 }
 
-func gaugeOf(vertex string, listed []aggregate) flink.Gauge {
+func gaugeOf(vertex string, offered []aggregate) flink.Gauge {
 	g := flink.Gauge{Vertex: vertex}
-	for _, m := range listed {
+	for _, m := range offered {
 		source := strings.HasPrefix(m.ID, ofSource)
 		switch {
 		case slices.Contains(taskMetrics, m.ID), source && slices.Contains(sourceMetrics, m.name()):

@@ -20,8 +20,10 @@ type lostAnswer struct {
 		UID   string `json:"uid"`
 		Bytes int64  `json:"bytes"`
 	} `json:"lost"`
-	Unknown string       `json:"unknown"`
-	Change  changeAnswer `json:"change"`
+	Unknown   string       `json:"unknown"`
+	Change    changeAnswer `json:"change"`
+	FromNowOn []string     `json:"fromNowOn"`
+	Replay    replayAnswer `json:"replay"`
 }
 
 // compared reads which state a program could not take, or why that is not known. Then the restore tells.
@@ -31,12 +33,16 @@ func (c *Client) compared(ctx context.Context, text string) flink.Graph {
 		c.log.InfoContext(ctx, "the state of the job was not compared with the new program", "why", a.Unknown, "err", err)
 		return flink.Graph{Unread: failure.OneLine(a.Unknown)}
 	}
-	var graph flink.Graph
+	graph := flink.Graph{FromNowOn: listed(a.FromNowOn), Replay: a.Replay.offer()}
 	for _, l := range a.Lost[:min(len(a.Lost), maxLost)] {
 		graph.Lost = append(graph.Lost, flink.LostState{Name: failure.OneLine(l.Name), UID: failure.OneLine(l.UID), Bytes: l.Bytes})
 	}
 	if len(graph.Lost) > 0 && flink.IsChangeID(a.Change.ID) {
 		graph.Change, graph.Accepted = a.Change.refused(), failure.OneLine(a.Change.Accepted)
+		graph.Replay.Accepted = graph.Replay.Accepted || graph.Accepted == flink.StateReplay
+		if graph.Replay.Offered {
+			graph.Change.Replay, graph.Change.ReplayNotes = true, graph.Replay.Notes
+		}
 	}
 	return graph
 }

@@ -170,6 +170,7 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 		c.idleState(ctx, endpoint, job)
 	}
 	c.position(ctx, endpoint, q.Position, job)
+	c.replay(ctx, endpoint, q.Replay, job)
 	return cmp.Or(errs[:]...)
 }
 

@@ -17,6 +17,8 @@ import (
 const (
 	keyChangeID    = "waterwheel.state-change.id"
 	keyChangeState = "waterwheel.state-change.state"
+	keyChangeSince = "waterwheel.state-change.since"
+	keyRequested   = "waterwheel.state-change.requested"
 	keyAllowLoss   = "waterwheel.state-change.allow-loss"
 )
 
@@ -29,6 +31,12 @@ func withConsent(settings map[string]string, p flink.Program) map[string]string 
 	maps.Copy(all, settings)
 	if p.StateChange != (flink.StateChange{}) {
 		all[keyChangeID], all[keyChangeState] = p.StateChange.ID, p.StateChange.State
+	}
+	if since, has := p.StateChange.SinceTime(); has {
+		all[keyChangeSince] = fmt.Sprint(since.UnixMilli())
+	}
+	if p.RequestsReplay {
+		all[keyRequested] = "true"
 	}
 	if p.Inputs != "" {
 		all[keyInputs] = p.Inputs
@@ -48,12 +56,17 @@ type changeAnswer struct {
 }
 
 func (a changeAnswer) refused() flink.RefusedChange {
-	named := a.Empty[:min(len(a.Empty), maxLost)]
-	operators := failure.OneLine(strings.Join(named, "; "))
-	if more := len(a.Empty) - len(named); more > 0 {
-		operators += fmt.Sprintf(" and %d more", more)
+	return flink.RefusedChange{ID: a.ID, Empty: len(a.Empty) > 0, Keep: a.Keep, Operators: listed(a.Empty)}
+}
+
+// listed is a bounded text of some names.
+func listed(names []string) string {
+	named := names[:min(len(names), maxLost)]
+	text := failure.OneLine(strings.Join(named, "; "))
+	if more := len(names) - len(named); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
 	}
-	return flink.RefusedChange{ID: a.ID, Empty: len(a.Empty) > 0, Keep: a.Keep, Operators: operators}
+	return text
 }
 
 // refusedStart is the message with which launcher and SQL runner refuse a start because of the job's state.
@@ -75,7 +88,7 @@ func readStateRefusal(raw []byte) *flink.Refusal {
 		Kind: flink.RefusedProgram, Cause: flink.Cause{Message: failure.OneLine(reasons)},
 		Change: flink.RefusedChange{
 			ID: id, Empty: strings.Contains(ways, flink.StateEmpty), Keep: strings.Contains(ways, flink.StateKeep),
-			Operators: failure.OneLine(operators),
+			Operators: failure.OneLine(operators), Replay: strings.Contains(ways, flink.StateReplay),
 		},
 	}
 }

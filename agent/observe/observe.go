@@ -59,6 +59,9 @@ func (o *Observer) Observe(ctx context.Context, order flink.Order, m plan.Memory
 		ask := flink.RESTQuery{JobID: run.JobID(), TriggerID: q.Triggers[run], Retention: run == q.Retention, State: run == q.State, Commits: run == q.Commits, Shared: runs[i].Shared != nil}
 		ask.Fence, ask.Canceler, ask.IdleState = run == q.Fence, run == q.Canceler, run == q.IdleState
 		ask.Replaced = m.Previous != nil && m.Previous.Run == run
+		if r := q.Replay; r != nil && r.Run == run && !at.Before(r.NotBefore) {
+			ask.Replay = &r.Query
+		}
 		if c := m.Current; c != nil && c.Run == run {
 			ask.Position = heal.AskPosition(m.Tuning.Signs, c.Spec)
 		}

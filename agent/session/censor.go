@@ -26,7 +26,7 @@ var verbatim = fields{
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
 	"FailureGroup":  "origin process_id",
 	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
-	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id",
+	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id", "ReplayProgress": "id",
 }
 
 // headed are the texts that begin with the agent's own words.

@@ -23,6 +23,7 @@ const settleSlack = 6 * time.Second
 
 // job is a job in a fake Flink. The caller of its methods holds the lock of the storage.
 type job struct {
+	sql       sqlState
 	place     *Place
 	launch    flink.Launch
 	submitted time.Time
@@ -104,7 +105,7 @@ func (j *job) write(s flink.Snapshot, intermediate bool) File {
 	j.number++
 	s.Path, s.Run = flink.NormalizePath(s.Path), j.launch.Run
 	f := File{Snapshot: s, Number: j.number, Intermediate: intermediate, FlinkVersion: j.launch.Spec.FlinkVersion, Operators: operators(j.launch.Spec)}
-	f.Meaning = meaning(j.launch.Spec)
+	f.Meaning, f.sql = meaning(j.launch.Spec), j.sql
 	j.place.Storage.files[s.Path] = f
 	if !intermediate {
 		j.latest = f

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -30,9 +31,12 @@ const (
 	ImageThatCrashes = "flink:crashes" // like CrashesLate
 )
 
-// meaning is what the state of a program means.
+// meaning is what the state of a program means. SQL has another meaning if it has MAX.
 func meaning(s flink.Spec) string {
 	if s.Jar.EntryClass == OtherMeaning || s.Jar.EntryClass == CrashesInMeaning {
+		return OtherMeaning
+	}
+	if strings.Contains(s.SQL, "MAX(") {
 		return OtherMeaning
 	}
 	return ""
@@ -43,7 +47,11 @@ func unproven(s flink.Spec, f File) flink.RefusedChange {
 	if f.CompletedAt.IsZero() || f.Meaning == meaning(s) {
 		return flink.RefusedChange{}
 	}
-	return flink.RefusedChange{ID: flink.ChangeID(f.Meaning, meaning(s)), Empty: true, Keep: true, Operators: "source; count"}
+	change := flink.RefusedChange{ID: flink.ChangeID(f.Meaning, meaning(s)), Empty: true, Keep: true, Operators: "source; count"}
+	if s.SQL != "" {
+		change.Replay, change.ReplayNotes = true, replayNotes
+	}
+	return change
 }
 
 const unprovenReason = "count, whose filter differs"

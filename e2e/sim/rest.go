@@ -57,6 +57,7 @@ func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) (ou
 			out.Job, out.Trigger = c.job.observe(), c.job.triggered(q.TriggerID)
 			c.job.tellFence(q, out.Job)
 			c.job.tellVertices(out.Job)
+			c.job.sql.tellReplay(q.Replay, out.Job)
 			out.TriggerGone = q.TriggerID != "" && out.Trigger == nil
 		}
 		return nil
@@ -98,6 +99,9 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 				g.Accepted = p.StateChange.State
 			}
 		}
+		if ok && c.launch.Spec.SQL != "" {
+			f.sql.tellCheck(c.launch.Spec, p, &g)
+		}
 		return cmp.Or(r.place.fault.Main, runMain(c.launch.Spec))
 	})
 	return g, err
@@ -125,6 +129,7 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		}
 		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number, fence: fence{on: fences, beatAt: now}}
 		j.launch.Spec.AllowNonRestoredState = s.AllowNonRestoredState
+		j.sql = from.sql.started(c.launch.Spec, s.Program, unproven(c.launch.Spec, from).ID, now)
 		c.job, storage.jobs = j, append(storage.jobs, j)
 		j.emit(Started, now, from)
 		if cause := RestoreError(j.launch.Spec, from); path != "" && cause != nil {

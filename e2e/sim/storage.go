@@ -18,6 +18,7 @@ type File struct {
 	FlinkVersion string // that wrote it
 	Operators    int    // with state in it
 	Meaning      string // of that state
+	sql          sqlState
 }
 
 // EventKind is what happened in a fake Flink.

@@ -31,6 +31,9 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		if g := w.compare(a.Program, a.State); out.Err == "" && g != nil {
 			out.Graph = g
 		}
+		if out.Err == "" && out.Graph == nil && a.Program.EntryClass == flink.SQLRunner {
+			return w.checkSQL(a)
+		}
 		return out
 	case plan.Submit:
 		return w.submit(a)
@@ -169,7 +172,7 @@ func (w *world) ensure(l flink.Launch) plan.Outcome {
 // compare is what the launcher says of a change that it cannot prove; nil: there is none.
 func (w *world) compare(p flink.Program, snapshot string) *plan.Graph {
 	from, exists := w.disk[flink.NormalizePath(snapshot)]
-	if w.fault.changes == "" || !exists || from.class == p.EntryClass {
+	if w.fault.changes == "" || p.EntryClass == flink.SQLRunner || !exists || from.class == p.EntryClass {
 		return nil
 	}
 	g := &plan.Graph{
@@ -187,7 +190,7 @@ func (w *world) refusalForState(s flink.Submission) *flink.Refusal {
 	if s.RefuseRowsInFlight && w.disk[s.SnapshotPath].inFlight {
 		return &flink.Refusal{Kind: flink.RefusedInFlight}
 	}
-	if g := w.compare(s.Program, s.SnapshotPath); g != nil && g.Accepted == "" {
+	if g := cmp.Or(w.compare(s.Program, s.SnapshotPath), w.compareSQL(s.Program, w.disk[s.SnapshotPath].sql)); g.Refuses(flink.Spec{}) {
 		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: w.fault.changes}, Change: g.Change}
 	}
 	return nil
@@ -236,6 +239,7 @@ func (w *world) startJob(r *run, s flink.Submission) {
 		from, w.fault.restore = *p, nil
 	}
 	j := &job{id: s.JobID, state: flink.JobInitializing, since: w.now, start: w.now, wrong: from != s.SnapshotPath, leaves: s.AllowNonRestoredState}
+	j.sql = w.startSQL(s)
 	w.done, w.emptied = false, false
 	r.job, r.drops, r.to, r.groups = j, w.drops, w.to, w.groups(r.launch.Spec)
 	if k := r.kube; k != nil && r.launch.Spec.StateStorage.Root != "" {

@@ -16,6 +16,7 @@ type Questions struct {
 	IdleState    flink.Run            // which restored state does this run's program seem not to read? The zero Run: not asked
 	Fence        flink.Run            // does this run's job have a fence? The zero Run: not asked
 	Canceler     flink.Run            // if this run's job is canceled, did its fence do that? The zero Run: not asked
+	Replay       *ReplayQuestion      // nil: not asked
 	SnapshotPath string               // does this path exist?
 	Dead         *DeadRun             // which is its newest snapshot?
 	Ended        flink.Run            // how did this run's job end, if its JobManager does not know? The zero Run: not asked
@@ -58,6 +59,7 @@ func Ask(o flink.Order, m Memory) Questions {
 		q.IdleState = c.Run
 	}
 	q.Fence, q.Canceler = m.askOfFence()
+	q.Replay = m.Replay.question(c)
 	if c != nil && c.End != nil && !c.End.Listed {
 		q.Dead = &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(o.Tenant), Storage: m.storedAfar(c) && m.Next != nil}
 	}

@@ -156,7 +156,7 @@ func (p *facts) isUnsettledEdit(c *RunRecord) bool {
 	if stable == nil {
 		return c.Generation > 1 && !p.arrived()
 	}
-	return stable.Generation < c.Generation && !flink.SameRun(stable.Spec, c.Spec)
+	return stable.Generation < c.Generation && flink.NeedsNewRun(stable.Spec, c.Spec)
 }
 
 // lastTrouble is the newest thing that others have said against the job or its next run. down: the job does not work.

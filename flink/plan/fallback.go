@@ -122,7 +122,7 @@ func (p *ledger) resumed(own flink.Order) bool {
 		return false
 	}
 	p.m.Resume.Done, p.order = true, own
-	if f.IsRefused() && !flink.SameRun(c.Spec, own.Spec) && p.m.Retried != p.asked() {
+	if f.IsRefused() && flink.NeedsNewRun(c.Spec, own.Spec) && p.m.Retried != p.asked() {
 		c.Good = true // also if it was found without a record
 		p.refuse(nil, f.Refused.Reason, naming(flink.WithoutAdvice(f.Refused.Message)))
 	}

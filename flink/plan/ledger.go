@@ -30,6 +30,7 @@ func (p *ledger) succeed(path, why string) {
 // handedIn records that a run's job is handed in, before that is done.
 func (p *ledger) handedIn(r *RunRecord) {
 	if r.Phase != PhaseSubmitted {
+		r.Replay.Expected = p.m.Replay.noteSubmission(r)
 		r.Phase, r.PhaseSince, r.Attempts, r.LastErr, r.Graph = PhaseSubmitted, p.now, 0, "", nil
 	}
 }

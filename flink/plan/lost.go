@@ -26,13 +26,18 @@ func (p *facts) stateToTake() string {
 	return p.m.Snapshot.Path
 }
 
+// comparesState reports whether the check of a successor has state to compare its program with.
+func (p *facts) comparesState(n *RunRecord) bool {
+	return p.stateToTake() != "" || p.unsavedWriter(n) != nil
+}
+
 // refuseLostState refuses a program that cannot take the job's state. Its start would be refused too, with the old run stopped
 // by then.
 func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if n.Graph != nil && p.trial != nil {
 		p.trial.Report = n.Graph.Report
 	}
-	if !n.Graph.Refuses(p.order.Spec) || p.stateToTake() == "" {
+	if !n.Graph.Refuses(p.order.Spec) || !p.comparesState(n) {
 		return nil
 	}
 	p.refuse(nil, stateRefused, ofLostState(n))
@@ -55,7 +60,7 @@ func ofLostState(n *RunRecord) flink.Explanation {
 	if n.Graph.Change.ID == "" { // an older launcher answered
 		return followedBy(ledBy(what, naming(lostWords(lost))), ownWords("%s", ways))
 	}
-	return ofChange(n.Spec, lostWords(lost), n.Graph.Change)
+	return ofChange(n.Spec, withObstacle(lostWords(lost), n.Graph.Replay), n.Graph.Change)
 }
 
 // lostWords names operators, with how much state each has.

@@ -103,6 +103,7 @@ func (p *pass) learn() *Plan {
 	}
 	p.keepRoot()
 	p.note()
+	p.holdReplayConsent()
 	p.noteBases()
 	p.learnSlots()
 	p.order.Spec.Base = p.baseOfOrder()

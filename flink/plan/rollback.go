@@ -83,7 +83,7 @@ func (p *facts) onTrial(c *RunRecord) bool {
 		until = f.At // it may take long to end after that
 	}
 	young := until.Sub(c.versionSince()) < returnWithin*c.Spec.SettleTime()
-	return s != nil && (young || s.Failing == c.Run) && !flink.SameRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+	return s != nil && (young || s.Failing == c.Run) && flink.NeedsNewRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }
 
 // returns reports whether the last good version is to run, since the wanted one failed. Not so where a person has to say from
@@ -114,7 +114,9 @@ func (p *facts) before() Version {
 		return v
 	}
 	v := p.m.Stable.Version
-	v.Spec.StateChange = flink.StateChange{} // it was for the state before that version
+	if !v.Spec.RequestsReplay() { // the runner has carried a request out, and without it a rollback would count as a new one
+		v.Spec.StateChange = flink.StateChange{} // it was for the state before that version
+	}
 	return v
 }
 
@@ -152,7 +154,7 @@ func (p *facts) outgrewStable(c *RunRecord) bool {
 func (p *ledger) noteFailing(c *RunRecord, j flink.JobObserved) {
 	s, settle := p.m.Stable, c.Spec.SettleTime()
 	often := p.now.Sub(j.Cause.At) < settle && int64(p.now.Sub(c.versionSince())/settle) < int64(c.failuresOfVersion(j))
-	if often && s != nil && !flink.SameRun(s.Spec, c.Spec) {
+	if often && s != nil && flink.NeedsNewRun(s.Spec, c.Spec) {
 		p.m.Stable = new(*s)
 		p.m.Stable.Failing = c.Run
 	}
@@ -161,7 +163,7 @@ func (p *ledger) noteFailing(c *RunRecord, j flink.JobObserved) {
 // keepStableSnapshot remembers what the last good version left, when its run is over.
 func keepStableSnapshot(p *pass, c *RunRecord) *Plan {
 	ran := !c.RunningAt.IsZero() || p.m.Snapshot.Run == c.Run // else the newest snapshot may be that of a failed version
-	if s := p.m.Stable; s != nil && flink.SameRun(s.Spec, c.Spec) && s.Snapshot != p.m.Snapshot && (ran || s.Snapshot.IsZero()) {
+	if s := p.m.Stable; s != nil && !flink.NeedsNewRun(s.Spec, c.Spec) && s.Snapshot != p.m.Snapshot && (ran || s.Snapshot.IsZero()) {
 		p.stableLeft(p.m.Snapshot)
 	}
 	return nil
@@ -213,7 +215,7 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 	if r.Graph == nil || len(r.Graph.Lost) == 0 {
 		return nil
 	}
-	why := lostWords(r.Graph.Lost)
+	why := withObstacle(lostWords(r.Graph.Lost), r.Graph.Replay)
 	p.refuseReturn(r, why, r.Graph.Change)
 	return p.abandon(r, returnLost+why)
 }

@@ -344,10 +344,17 @@ func (s *script) edited(rest string) (flink.Spec, error) {
 			spec.Jar.EntryClass = value
 		case "sql":
 			spec.Jar, spec.SQL = flink.Jar{}, value
+		case "select": // SQL that the runner can compare
+			spec.Jar, spec.SQL = flink.Jar{}, "INSERT INTO sums SELECT "+value+" FROM carts;"
 		case "allowNonRestoredState":
 			spec.AllowNonRestoredState = value == "true"
 		case "allow": // the change that was refused last, with this state
 			spec.StateChange = flink.StateChange{ID: s.refused, State: value}
+			if value == "" {
+				spec.StateChange = flink.StateChange{}
+			}
+		case "replay": // on request
+			spec.StateChange = spec.ReplayRequest(worldUID, s.w.order.Generation+1)
 		case "rollback":
 			spec.Rollback = value
 		case "rescale":
@@ -420,6 +427,7 @@ func (s *script) tell(p plan.Plan) {
 		s.refused = c.ID
 		flags += fmt.Sprintf(" Change=%s of generation %d %v", c.ID, c.Generation, c.Ways())
 	}
+	flags += replayFlags(p.Status.Replay)
 	head := fmt.Sprintf("%s %s %s%s", p.Situation, p.Status.State, act, flags)
 	if head == s.last {
 		return
@@ -648,6 +656,10 @@ func (s *script) setFault(rest string) error {
 		f.loses = arg
 	case "changes":
 		f.changes = arg
+	case "from-now-on":
+		f.fromNowOn = arg
+	case "no-replay":
+		f.noReplay = arg
 	case "in-flight":
 		f.inFlight = true
 	case "main":

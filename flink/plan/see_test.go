@@ -37,6 +37,7 @@ func (w *world) observe() flink.Observed {
 			}
 		}
 		w.seeRescales(r, q, &o)
+		w.seeReplay(r, q.Replay, o.REST.Job)
 		ob.Runs = append(ob.Runs, o)
 	}
 	if q.SnapshotPath != "" {

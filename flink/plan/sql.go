@@ -70,6 +70,21 @@ func (p *facts) writerOf(snapshot string, r *RunRecord) *SQLWriter {
 	return w
 }
 
+// unsavedWriter is the run of SQL whose state a successor will take, if that run has no snapshot of its own yet; else nil. The
+// newest snapshot is then of other SQL, or there is none. A shared Flink can have an older runner, which refuses the question.
+func (p *facts) unsavedWriter(n *RunRecord) *RunRecord {
+	c := p.m.Current
+	if !live(c) || c.Run == n.Run || p.m.Snapshot.Run == c.Run {
+		return nil
+	}
+	bothAreSQL := c.Spec.SQL != "" && n.Spec.SQL != ""
+	takesItsState := c.Spec.StateStorage.Root != "" && !p.fresh() && !p.namesStart()
+	if !bothAreSQL || !takesItsState || n.Spec.ShareWith != "" {
+		return nil
+	}
+	return c
+}
+
 // programOf is the program of a run that takes the state of a snapshot.
 func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
 	program := flink.ProgramOf(r.Spec)
@@ -77,8 +92,11 @@ func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
 		return program.InTerm(r.Run.Term)
 	}
 	start := flink.SQLStart{Snapshot: snapshot, AllowLoss: r.Spec.AllowNonRestoredState, Again: !r.AfterJob.IsZero()}
-	texts := r.Spec.SQL
-	if w := p.writerOf(snapshot, r); w != nil {
+	texts, w := r.Spec.SQL, p.writerOf(snapshot, r)
+	if c := p.unsavedWriter(r); c != nil {
+		start.Running, w = c.checkpointsDir(p.order.Tenant), newSQLWriter(snapshot, c.Spec)
+	}
+	if w != nil && !w.plansAs(r.Spec) {
 		start.Writer, texts = flink.SQLSteps(w.SQL), texts+w.SQL
 		start.WriterSettings, start.WriterEnv = w.otherSettings(r.Spec), w.otherEnv(r.Spec)
 	}

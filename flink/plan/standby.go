@@ -112,6 +112,7 @@ func (p *pass) cannotStandBy(r *flink.Request, why string) *Plan {
 func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
 	p.standsBy(r, false, "")
 	p.m.Trial.Message, p.m.Trial.RefusedChange = ofLostState(n).Detail, n.Graph.Change
+	p.m.Trial.RefusedChange.SQL = n.Graph.Change.ID != "" && n.Spec.SQL != ""
 	p.dropNext()
 }
 

@@ -29,7 +29,7 @@ func ofChange(spec flink.Spec, reasons string, change flink.RefusedChange) flink
 // offer adds to the refusal that was just recorded what spec.stateChange can allow in the spec of a generation.
 func (p *ledger) offer(change flink.RefusedChange, generation int32) {
 	if change.ID != "" {
-		change.Generation = generation
+		change.Generation, change.SQL = generation, p.order.Spec.SQL != ""
 		p.m.Refused.Change = change
 	}
 }
@@ -101,8 +101,8 @@ func (p *ledger) notePredecessor(r *RunRecord) {
 		return
 	}
 	p.m.Predecessor = nil
-	isStable := p.m.Stable != nil && flink.SameRun(p.m.Stable.Spec, c.Spec)
-	if !isStable && !flink.SameRun(c.Spec, r.Spec) {
+	isStable := p.m.Stable != nil && !flink.NeedsNewRun(p.m.Stable.Spec, c.Spec)
+	if !isStable && flink.NeedsNewRun(c.Spec, r.Spec) {
 		p.m.Predecessor = new(c.version())
 	}
 }
@@ -112,5 +112,5 @@ func (p *ledger) notePredecessor(r *RunRecord) {
 func (p *facts) returnsToPredecessor(c *RunRecord) bool {
 	f, before := p.m.Refused, p.m.Predecessor
 	forState := f != nil && f.Run == c.Run && (f.Reason == stateRefused || f.Reason == inFlightRefused)
-	return forState && before != nil && !flink.SameRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+	return forState && before != nil && flink.NeedsNewRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }

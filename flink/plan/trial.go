@@ -87,14 +87,15 @@ func (p *pass) passes(n *RunRecord) *Plan {
 	if n.Graph != nil && n.Graph.Unproven > 0 {
 		p.trial.Message += fmt.Sprintf(trialNotKnown, n.Graph.Unproven)
 	}
+	p.trial.Message += fromNowOnWords(n.Graph, p.order)
 	return again
 }
 
 // provesState reports whether the check of a run that passed it has shown that it takes all state of the job.
 func (p *facts) provesState(n *RunRecord) bool {
 	g := cmp.Or(n.Graph, new(Graph))
-	compared := n.Spec.Check != flink.CheckNever && p.stateToTake() != "" && g.Unread == ""
-	allFits := g.Accepted == "" && len(g.Lost) == 0 && g.Unproven == 0
+	compared := n.Spec.Check != flink.CheckNever && p.comparesState(n) && g.Unread == ""
+	allFits := g.Accepted == "" && !g.Replay.Accepted && len(g.Lost) == 0 && g.Unproven == 0
 	return compared && allFits && g.Report != ""
 }
 
@@ -103,8 +104,10 @@ func (p *facts) whatIsProven(n *RunRecord) string {
 	switch g := cmp.Or(n.Graph, new(Graph)); {
 	case n.Spec.Check == flink.CheckNever:
 		return trialUnchecked
-	case p.stateToTake() == "":
+	case !p.comparesState(n):
 		return trialWithoutState
+	case g.Replay.Accepted:
+		return joinWords(trialReplays, ". ", g.Replay.Notes)
 	case g.Accepted == flink.StateEmpty:
 		return trialStartsEmpty + g.Change.Operators
 	case g.Accepted == flink.StateKeep:
@@ -117,6 +120,10 @@ func (p *facts) whatIsProven(n *RunRecord) string {
 		return trialUnproven
 	case g.Report == "":
 		return trialOperatorsOnly
+	case g.FromNowOn != "":
+		return trialKeepsState
+	case n.Spec.SQL != "":
+		return trialPassed + trialAsIfAlways
 	}
 	return trialPassed
 }

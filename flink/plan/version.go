@@ -82,7 +82,7 @@ func (p *facts) outdated(r *RunRecord) bool { return p.differs(r) && !p.refused(
 
 // differs reports whether a run was started from something else than the order now asks for.
 func (p *facts) differs(r *RunRecord) bool {
-	return r.Run.Term != p.order.Term || r.Restart != p.order.Restart || !flink.SameRun(r.Spec, p.order.Spec)
+	return r.Run.Term != p.order.Term || r.Restart != p.order.Restart || flink.NeedsNewRun(r.Spec, p.order.Spec)
 }
 
 // refused reports whether the order's generation is known to be unable to start.
@@ -113,7 +113,7 @@ func (p *ledger) newRun() *RunRecord {
 	p.m.LastRun++
 	p.m.Place = p.seen.Room.Place
 	v, c := p.wanted(), p.m.Current
-	good := c != nil && c.Good && flink.SameRun(c.Spec, v.Spec) || p.returns() && (p.m.Stable == nil || !p.m.Stable.Untried)
+	good := c != nil && c.Good && !flink.NeedsNewRun(c.Spec, v.Spec) || p.returns() && (p.m.Stable == nil || !p.m.Stable.Untried)
 	unasked := good && (p.returns() || c.Restart == v.Restart && (c.Phase == PhaseProven || c.Unasked))
 	v.Spec.Base = v.Spec.Base.With(p.seen.Room.BaseFor(v.Spec))
 	var progress Progress

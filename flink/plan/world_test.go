@@ -98,6 +98,8 @@ type faults struct {
 	swallows   bool           // a hand-in is answered well, and nothing comes of it, while set
 	cancelHang bool           // a job that is canceled does not end, while set
 	stuck      bool           // a job that restarts does not come up again, while set
+	fromNowOn  string         // the table that other SQL makes right only from now on, while set
+	noReplay   string         // why no replay is possible, while set
 	fights     string         // somebody changes this object again whenever it is put back, while set
 	incomplete string         // why no checkpoint completes, while set
 	noProof    bool           // Flink does not say where a job came from, while set
@@ -113,7 +115,8 @@ type snapshot struct {
 	run  flink.Run
 
 	class    string // of the program that wrote it
-	inFlight bool   // it has rows in flight
+	sql      sqlState
+	inFlight bool // it has rows in flight
 
 	wrong bool // written by a job that Flink did not start from where it was told
 }
@@ -178,6 +181,7 @@ type job struct {
 	latest   flink.Snapshot
 	cause    *flink.Cause
 	restarts int32 // of its tasks, by Flink
+	sql      sqlState
 }
 
 func newWorld(start time.Time) *world {
@@ -361,7 +365,7 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 			continue
 		}
 		path := flink.NormalizePath(t.dir + "/savepoint-" + j.id[:6])
-		w.disk[path] = snapshot{pos: j.pos, kind: flink.KindSavepoint, at: w.now, run: r.launch.Run, wrong: j.wrong, class: r.launch.Spec.Jar.EntryClass}
+		w.disk[path] = snapshot{pos: j.pos, kind: flink.KindSavepoint, at: w.now, run: r.launch.Run, wrong: j.wrong, class: r.launch.Spec.Jar.EntryClass, sql: j.sql}
 		t.location = path
 		if w.fault.stopFails {
 			w.fault.stopFails = false
@@ -414,7 +418,7 @@ func (w *world) checkpoint(r *run, j *job) {
 	path := fmt.Sprintf("%s/chk-%d", w.dir(r), j.chk)
 	w.disk[path] = snapshot{
 		pos: j.pos, kind: flink.KindCheckpoint, id: j.chk, at: w.now, run: r.launch.Run, wrong: j.wrong,
-		class: r.launch.Spec.Jar.EntryClass, inFlight: w.fault.inFlight,
+		class: r.launch.Spec.Jar.EntryClass, inFlight: w.fault.inFlight, sql: j.sql,
 	}
 	delete(w.disk, fmt.Sprintf("%s/chk-%d", w.dir(r), j.chk-1))
 	j.latest = flink.Snapshot{Path: path, Kind: flink.KindCheckpoint, ID: j.chk, CompletedAt: w.now}

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,6 +78,7 @@ var forms = map[flink.RemedyKind]Form{
 		Title: "Keep the state anyway", Command: "allow-change JOB --id ID --state STATE", Action: "allow-change", Confirm: true,
 		Warning: "It is not proven that the state fits the changed program. Results can be wrong, without any error.",
 	},
+	flink.RemedyReplay: {Title: "Replay the sources", Command: "allow-change JOB --state replay", Action: "allow-change", Confirm: true, Warning: replayWarning},
 	flink.RemedySetSecret: {
 		Title: "Save a new password as a secret", Command: "secret set TARGET",
 		Warning: "Then replace the variable's value by sealed: and the name of the secret. Earlier versions of the job still show the old password.",
@@ -150,6 +150,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 	if r.Kind == flink.RemedyCancelMove && f.Move.Failover {
 		a.Title = "Cancel the failover"
 	}
+	if r.Kind == flink.RemedyReplay {
+		a.Warning = f.requestWarning()
+	}
 	if r.Kind != flink.RemedyAllowChange {
 		return a
 	}
@@ -158,9 +161,11 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 		spec = fmt.Sprintf("the spec of generation %d", refused.Generation)
 	}
 	a.Note = fmt.Sprintf("Or add `stateChange: %s` to %s", r.Change, spec)
-	if r.Change.State == flink.StateEmpty {
-		a.Title = "Let operators start empty"
-		a.Warning = "These operators lose their state and start empty: " + cmp.Or(refused.Operators, "those that the refusal names") + "."
+	switch r.Change.State {
+	case flink.StateReplay:
+		a.Title, a.Warning = forms[flink.RemedyReplay].Title, refused.Warning(flink.StateReplay)+"."
+	case flink.StateEmpty:
+		a.Title, a.Warning = "Let operators start empty", refused.Warning(flink.StateEmpty)+"."
 	}
 	return a
 }

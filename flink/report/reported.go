@@ -92,7 +92,8 @@ func hasBetterVersion(f *Facts) bool {
 	return newestNeverWorked && f.Job.HasOtherVersion && s.State != flink.Finished
 }
 
-// waysOfChange decide about a change that is refused because of the job's state: to undo it, and then each way to allow it.
+// waysOfChange decide about a change that is refused because of the job's state: to replay, to undo it, and then each other way to
+// allow it.
 func waysOfChange(f *Facts) (ways []flink.Remedy) {
 	refused := f.Status.RefusedChange
 	if refused.ID == "" {
@@ -106,7 +107,12 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 		ways = flink.Remedies(flink.RemedyRollBack)
 	}
 	for _, way := range refused.Ways() {
-		ways = append(ways, flink.Remedy{Kind: flink.RemedyAllowChange, Change: way})
+		remedy := flink.Remedy{Kind: flink.RemedyAllowChange, Change: way}
+		if way.State == flink.StateReplay {
+			ways = slices.Insert(ways, 0, remedy)
+		} else {
+			ways = append(ways, remedy)
+		}
 	}
 	return ways
 }

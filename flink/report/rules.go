@@ -40,6 +40,9 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	clusterIsSilent,
 	storageShowsSign,
 	failoverIsRefused,
+	replayProgresses,
+	replayWasAbandoned,
+	tablesAreRightFromNowOn,
 	jobLags,
 	jobIsSuspended,
 	deletedJobLeftState,
@@ -295,6 +298,9 @@ const usualLagLimit = time.Minute
 
 func jobLags(f *Facts, _ *flink.Explanation) (finding, bool) {
 	if !(f.Lag.Seconds > cmp.Or(f.Lag.Limit, usualLagLimit).Seconds()) { // NaN too
+		return finding{}, false
+	}
+	if f.replayExplainsLag() {
 		return finding{}, false
 	}
 	lag := (time.Duration(min(math.Ceil(f.Lag.Seconds), math.MaxInt32)) * time.Second).String()

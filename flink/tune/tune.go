@@ -50,7 +50,7 @@ func Next(c Case) flink.Tuning {
 
 // decides reports whether the agent may change the job's settings: it runs as it should by all earlier decisions.
 func (b *book) decides() bool {
-	return b.free() && b.c.Memory.Refused == nil && b.trying() == nil && flink.SameRun(b.run.Spec, b.spec())
+	return b.free() && b.c.Memory.Refused == nil && b.trying() == nil && !flink.NeedsNewRun(b.run.Spec, b.spec())
 }
 
 // free reports whether the job has a run that is not being stopped or replaced, and decisions are not paused.

@@ -82,7 +82,7 @@ func rightsOf(p access.Principal, tenant string) report.Rights {
 
 // isWayBack reports whether `rollback` without a generation would take a version: it differs, and it runs or has settled.
 func isWayBack(v *flink.Version, job store.Job, s flink.Status) bool {
-	if v == nil || v.Generation == job.Generation || flink.SameRun(v.Spec, job.Spec) {
+	if v == nil || v.Generation == job.Generation || !flink.NeedsNewRun(v.Spec, job.Spec) {
 		return false
 	}
 

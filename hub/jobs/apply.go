@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // Apply creates the job or changes its labels, annotations and spec; Tenant, Name and these of want count. expect is the
@@ -147,7 +148,8 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 	return s.withinQuota(t, have, c.want)
 }
 
-// unsupplied refuses a change whose secrets or uploaded jars would not reach its cluster. hasHome: that cluster is known.
+// unsupplied refuses a change whose secrets or uploaded jars would not reach its cluster, or whose replay it cannot do.
+// hasHome: that cluster is known.
 func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []flink.Fault {
 	spec := c.want.Spec
 	faults := s.plainPasswords(o.have.Spec, spec)
@@ -162,6 +164,10 @@ func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []
 	}
 	if why := s.takesNoUploads(o.home, o.have.UID, spec); why != "" && (o.moves || len(o.have.Spec.Uploads()) == 0) {
 		faults = append(faults, flink.Fault{Field: "spec.cluster", Value: o.home.Name, Remedy: why})
+	}
+	if canReplay, _ := s.offers(o.home.UID, o.have.UID, feed.Replays); !canReplay && spec.StateChange.State == flink.StateReplay {
+		remedy := fmt.Sprintf("the agent of cluster %s is too old for a replay: the cluster's owner has to upgrade it", o.home.Name)
+		faults = append(faults, flink.Fault{Field: "spec.stateChange.state", Value: flink.StateReplay, Remedy: remedy})
 	}
 	return faults
 }
@@ -240,6 +246,12 @@ func allowedText(before, after flink.Spec, heard flink.Status) string {
 		return ""
 	}
 	text := fmt.Sprintf("; allows change %s with state: %s", way.ID, way.State)
+	if after.RequestsReplay() {
+		text = "; requests replay " + way.ID
+	}
+	if way.Since != "" {
+		text += " since " + way.Since
+	}
 	for _, refused := range []flink.RefusedChange{heard.RefusedChange, heard.Check.RefusedChange} {
 		if refused.ID == way.ID && way.State == flink.StateEmpty && refused.Operators != "" {
 			return text + " for " + refused.Operators

@@ -28,17 +28,20 @@ var errPreviewed = errors.New("previewed")
 // its spec.
 func (c change) restarts(before flink.Spec) bool {
 	before, after := before.Tuned(c.heard.Overrides), c.want.Spec.Tuned(c.heard.Overrides)
-	return before.State != flink.StateSuspended && after.State != flink.StateSuspended && (c.anyway != "" || !flink.SameRun(before, after))
+	return before.State != flink.StateSuspended && after.State != flink.StateSuspended && (c.anyway != "" || flink.NeedsNewRun(before, after))
 }
 
 // restartsAnyway says why a running job restarts for a change that by itself needs no new run; empty: it does not.
 func (s *Service) restartsAnyway(t *store.Txn, j store.Job, c change) string {
 	before, after := j.Spec.Tuned(c.heard.Overrides), c.want.Spec.Tuned(c.heard.Overrides)
-	if before.State == flink.StateSuspended || after.State == flink.StateSuspended || !flink.SameRun(before, after) {
+	if before.State == flink.StateSuspended || after.State == flink.StateSuspended || flink.NeedsNewRun(before, after) {
 		return ""
 	}
 	holder := holderOf(t, j)
-	if s.store.Reported(j, holder.UID).Fallback.IsRefused() && !sameVersion(j.Spec, c.want.Spec) {
+	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() && !sameVersion(j.Spec, c.want.Spec) {
+		if withdrawsReplay := before.RequestsReplay() && !flink.NeedsNewRun(f.Running.Spec, c.want.Spec); withdrawsReplay {
+			return ""
+		}
 		return fmt.Sprintf("Generation %d is refused, and each edit tries it again.", j.Generation)
 	}
 	if has, _ := s.offers(holder.UID, j.UID, feed.IgnoresSpelling); has {

@@ -179,6 +179,7 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	}
 	if c := s.GetStateChange(); c != nil {
 		p.field("State change", "%s is allowed with state: %s", c.GetId(), c.GetState())
+		p.field("Replay since", "%s", c.GetSince())
 	}
 }
 
@@ -189,6 +190,8 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 		p.field("Summary", "%s", headline)
 	}
 	p.field("Message", "%s", summary.Sentence(s))
+	p.field("Replay", "%s", wire.ReplayFromProto(s.GetReplay()).Progress)
+	p.field("Only from now on", "%s", s.GetReplay().GetFromNowOn())
 	p.hold(s)
 	if at := s.GetDecisionsPausedUntil(); at != nil {
 		p.field("Decisions", "paused until %s", moment(p.now, at))

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,8 +37,24 @@ func (h *hub) followRollout(cmd *cobra.Command, j *flinkv1.Job, r rollout) (err 
 	}
 	if err == nil {
 		say(cmd, "job/%s %s", j.GetMetadata().GetName(), done)
+		h.tellOfReplay(cmd, j)
 	}
 	return err
+}
+
+// tellOfReplay says if the tables of a job that is up to date are not right yet. The note does not fail the command.
+func (h *hub) tellOfReplay(cmd *cobra.Command, applied *flinkv1.Job) {
+	if applied.GetSpec().GetSql() == "" {
+		return
+	}
+	at := *h
+	at.tenant = applied.GetMetadata().GetTenant()
+	j, err := at.job(cmd.Context(), applied.GetMetadata().GetName())
+	if r := wire.ReplayFromProto(j.GetStatus().GetReplay()); err == nil && (r.FromNowOn != "" || r.Progress.UnderWay()) {
+		for line := range strings.SplitSeq(inBlocks(j), "\n") {
+			say(cmd, "%s", line)
+		}
+	}
 }
 
 // arrives waits until a job is as it was applied.

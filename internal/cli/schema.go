@@ -131,7 +131,7 @@ func rules() map[string]manifest.Rule {
 		"JobSpec.allowMajorUpgrade":     {Default: "false"},
 
 		"StateChange.id":    {Required: true},
-		"StateChange.state": {Required: true, Values: []string{flink.StateEmpty, flink.StateKeep}},
+		"StateChange.state": {Required: true, Values: []string{flink.StateReplay, flink.StateEmpty, flink.StateKeep}},
 
 		"Library.uri":            {Required: true},
 		"Checkpointing.interval": {Default: plain.Checkpointing.Interval, Range: "100ms to 24h"},

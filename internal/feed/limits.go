@@ -32,6 +32,8 @@ const (
 	Uploads uint64 = 4096
 	// Rollouts is the feature of an agent that keeps the image of each version, and knows planned restarts.
 	Rollouts uint64 = 8192
+	// Replays is the feature of an agent that can replay the sources of SQL.
+	Replays uint64 = 16384
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

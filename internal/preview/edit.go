@@ -167,6 +167,9 @@ func (e Edit) sayRestart(o *Outcome) {
 	if e.RestartsAnyway != "" {
 		o.say("%s", e.RestartsAnyway)
 	}
+	if e.Want.RequestsReplay() && e.Want.StateChange.ID != e.Job.stateOwner().StateChange.ID {
+		o.say("spec.stateChange requests a replay: sources read again, and readers see earlier values until the job has caught up.")
+	}
 	e.sayWhyNewRun(o)
 	switch {
 	case e.Want.Switch == flink.SwitchCold:

@@ -54,9 +54,9 @@ func (j *Job) stateOwner() flink.Spec {
 	return j.Spec
 }
 
-// sameRun reports whether one run serves both specs. The job may run with other values than those of its spec.
+// sameRun reports whether a run of the first spec serves the second. The job may run with other values than those of its spec.
 func (j *Job) sameRun(a, b flink.Spec) bool {
-	return flink.SameRun(a.Tuned(j.Status.Overrides), b.Tuned(j.Status.Overrides))
+	return !flink.NeedsNewRun(a.Tuned(j.Status.Overrides), b.Tuned(j.Status.Overrides))
 }
 
 // Action is what happens to the job's run.

@@ -69,7 +69,7 @@ func ReportToProto(r *report.Report, f *report.Facts) *flinkv1.Summary {
 		if a.Kind == flink.RemedyRestartFromSnapshot || a.Kind == flink.RemedyRestartFromDeleted {
 			remedy.From = a.Target
 		}
-		if a.Kind == flink.RemedyAllowChange {
+		if a.Kind == flink.RemedyAllowChange || a.Kind == flink.RemedyReplay {
 			remedy.StateChange = StateChangeToProto(a.Change)
 		}
 		p.Remedies = append(p.Remedies, remedy.Build())

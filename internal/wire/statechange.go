@@ -10,12 +10,12 @@ func StateChangeToProto(c flink.StateChange) *flinkv1.StateChange {
 	if c == (flink.StateChange{}) {
 		return nil
 	}
-	return flinkv1.StateChange_builder{Id: c.ID, State: c.State}.Build()
+	return flinkv1.StateChange_builder{Id: c.ID, State: c.State, Since: c.Since}.Build()
 }
 
 // StateChangeFromProto reads spec.stateChange.
 func StateChangeFromProto(p *flinkv1.StateChange) flink.StateChange {
-	return flink.StateChange{ID: p.GetId(), State: p.GetState()}
+	return flink.StateChange{ID: p.GetId(), State: p.GetState(), Since: p.GetSince()}
 }
 
 // RefusedChangeToProto writes a refused change; nil: there is none.
@@ -23,7 +23,10 @@ func RefusedChangeToProto(r flink.RefusedChange) *flinkv1.RefusedChange {
 	if r == (flink.RefusedChange{}) {
 		return nil
 	}
-	return flinkv1.RefusedChange_builder{Id: r.ID, Generation: r.Generation, Empty: r.Empty, Keep: r.Keep, Operators: r.Operators}.Build()
+	return flinkv1.RefusedChange_builder{
+		Id: r.ID, Generation: r.Generation, Empty: r.Empty, Keep: r.Keep, Operators: r.Operators,
+		Replay: r.Replay, ReplayNotes: r.ReplayNotes, Sql: r.SQL,
+	}.Build()
 }
 
 // RefusedChangeFromProto reads a refused change. One with a malformed id is none: the id becomes a part of commands.
@@ -31,7 +34,10 @@ func RefusedChangeFromProto(p *flinkv1.RefusedChange) flink.RefusedChange {
 	if !flink.IsChangeID(p.GetId()) {
 		return flink.RefusedChange{}
 	}
-	return flink.RefusedChange{ID: p.GetId(), Generation: p.GetGeneration(), Empty: p.GetEmpty(), Keep: p.GetKeep(), Operators: p.GetOperators()}
+	return flink.RefusedChange{
+		ID: p.GetId(), Generation: p.GetGeneration(), Empty: p.GetEmpty(), Keep: p.GetKeep(), Operators: p.GetOperators(),
+		Replay: p.GetReplay(), ReplayNotes: p.GetReplayNotes(), SQL: p.GetSql(),
+	}
 }
 
 // CheckToProto writes what came of a check.

@@ -75,6 +75,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
 	p.RefusedChange, p.Explanation = RefusedChangeToProto(s.RefusedChange), explanationToProto(s.Explanation)
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
+	p.Replay = replayToProto(s.Replay)
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
 	}
@@ -141,7 +142,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		s.Decisions = append(s.Decisions, decisionFromProto(d))
 	}
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
-	s.RefusedChange = RefusedChangeFromProto(p.GetRefusedChange())
+	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
 	return s
 }
 

@@ -1175,7 +1175,8 @@ type JobSpec_builder struct {
 	Standby bool
 	// What happens when the job's cluster is lost.
 	Failover *Failover
-	// Allows one change that was refused because of the job's state. The refusal shows what to write here.
+	// Allows one change that was refused because of the job's state, or requests a replay. The refusal or the check shows what to
+	// write here.
 	StateChange *StateChange
 	// The ServiceAccount of the job's pods, one that the cluster's owner lists for its tenant. Default: the tenant's own.
 	// Kubernetes only.
@@ -1240,6 +1241,7 @@ type StateChange struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id    string                 `protobuf:"bytes,1,opt,name=id"`
 	xxx_hidden_State string                 `protobuf:"bytes,2,opt,name=state"`
+	xxx_hidden_Since string                 `protobuf:"bytes,3,opt,name=since"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -1283,6 +1285,13 @@ func (x *StateChange) GetState() string {
 	return ""
 }
 
+func (x *StateChange) GetSince() string {
+	if x != nil {
+		return x.xxx_hidden_Since
+	}
+	return ""
+}
+
 func (x *StateChange) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -1291,14 +1300,21 @@ func (x *StateChange) SetState(v string) {
 	x.xxx_hidden_State = v
 }
 
+func (x *StateChange) SetSince(v string) {
+	x.xxx_hidden_Since = v
+}
+
 type StateChange_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The id in the refusal: 12 hexadecimal digits.
+	// The id in the refusal, or the one that a check names for a replay: 12 hexadecimal digits.
 	Id string
-	// empty: the operators that the refusal names start without state. keep: they keep their state, although results can be
-	// wrong then.
+	// replay: the operators that the refusal names start without state, and their sources read again; only for SQL. empty: they
+	// start without state. keep: they keep their state, although results can be wrong then.
 	State string
+	// With replay: Kafka sources read from this time, such as 2026-12-20T10:00:00Z, or from this date in UTC, such as 2026-12-20.
+	// Default: from their oldest record.
+	Since string
 }
 
 func (b0 StateChange_builder) Build() *StateChange {
@@ -1307,6 +1323,7 @@ func (b0 StateChange_builder) Build() *StateChange {
 	_, _ = b, x
 	x.xxx_hidden_Id = b.Id
 	x.xxx_hidden_State = b.State
+	x.xxx_hidden_Since = b.Since
 	return m0
 }
 
@@ -3290,6 +3307,7 @@ type JobStatus struct {
 	xxx_hidden_Explanation          *Explanation           `protobuf:"bytes,36,opt,name=explanation"`
 	xxx_hidden_Outdated             *Outdated              `protobuf:"bytes,37,opt,name=outdated"`
 	xxx_hidden_SettledRestart       int32                  `protobuf:"varint,38,opt,name=settled_restart,json=settledRestart"`
+	xxx_hidden_Replay               *ReplayStatus          `protobuf:"bytes,39,opt,name=replay"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3597,6 +3615,13 @@ func (x *JobStatus) GetSettledRestart() int32 {
 	return 0
 }
 
+func (x *JobStatus) GetReplay() *ReplayStatus {
+	if x != nil {
+		return x.xxx_hidden_Replay
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3749,6 +3774,10 @@ func (x *JobStatus) SetSettledRestart(v int32) {
 	x.xxx_hidden_SettledRestart = v
 }
 
+func (x *JobStatus) SetReplay(v *ReplayStatus) {
+	x.xxx_hidden_Replay = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3882,6 +3911,13 @@ func (x *JobStatus) HasOutdated() bool {
 	return x.xxx_hidden_Outdated != nil
 }
 
+func (x *JobStatus) HasReplay() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Replay != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3958,6 +3994,10 @@ func (x *JobStatus) ClearOutdated() {
 	x.xxx_hidden_Outdated = nil
 }
 
+func (x *JobStatus) ClearReplay() {
+	x.xxx_hidden_Replay = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4027,6 +4067,8 @@ type JobStatus_builder struct {
 	Outdated *Outdated
 	// The metadata.restart of the last version that settled.
 	SettledRestart int32
+	// The last replay of a job with SQL, and what calls for another. Absent: there is nothing to tell.
+	Replay *ReplayStatus
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4071,6 +4113,292 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Explanation = b.Explanation
 	x.xxx_hidden_Outdated = b.Outdated
 	x.xxx_hidden_SettledRestart = b.SettledRestart
+	x.xxx_hidden_Replay = b.Replay
+	return m0
+}
+
+// ReplayStatus is the last replay of a job, and what calls for another.
+type ReplayStatus struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Progress  *ReplayProgress        `protobuf:"bytes,1,opt,name=progress"`
+	xxx_hidden_FromNowOn string                 `protobuf:"bytes,2,opt,name=from_now_on,json=fromNowOn"`
+	xxx_hidden_Offered   bool                   `protobuf:"varint,3,opt,name=offered"`
+	xxx_hidden_Obstacle  string                 `protobuf:"bytes,4,opt,name=obstacle"`
+	xxx_hidden_Abandoned bool                   `protobuf:"varint,5,opt,name=abandoned"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *ReplayStatus) Reset() {
+	*x = ReplayStatus{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplayStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplayStatus) ProtoMessage() {}
+
+func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ReplayStatus) GetProgress() *ReplayProgress {
+	if x != nil {
+		return x.xxx_hidden_Progress
+	}
+	return nil
+}
+
+func (x *ReplayStatus) GetFromNowOn() string {
+	if x != nil {
+		return x.xxx_hidden_FromNowOn
+	}
+	return ""
+}
+
+func (x *ReplayStatus) GetOffered() bool {
+	if x != nil {
+		return x.xxx_hidden_Offered
+	}
+	return false
+}
+
+func (x *ReplayStatus) GetObstacle() string {
+	if x != nil {
+		return x.xxx_hidden_Obstacle
+	}
+	return ""
+}
+
+func (x *ReplayStatus) GetAbandoned() bool {
+	if x != nil {
+		return x.xxx_hidden_Abandoned
+	}
+	return false
+}
+
+func (x *ReplayStatus) SetProgress(v *ReplayProgress) {
+	x.xxx_hidden_Progress = v
+}
+
+func (x *ReplayStatus) SetFromNowOn(v string) {
+	x.xxx_hidden_FromNowOn = v
+}
+
+func (x *ReplayStatus) SetOffered(v bool) {
+	x.xxx_hidden_Offered = v
+}
+
+func (x *ReplayStatus) SetObstacle(v string) {
+	x.xxx_hidden_Obstacle = v
+}
+
+func (x *ReplayStatus) SetAbandoned(v bool) {
+	x.xxx_hidden_Abandoned = v
+}
+
+func (x *ReplayStatus) HasProgress() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Progress != nil
+}
+
+func (x *ReplayStatus) ClearProgress() {
+	x.xxx_hidden_Progress = nil
+}
+
+type ReplayStatus_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Absent: no replay is known.
+	Progress *ReplayProgress
+	// The tables that are right only from the last edit of the SQL on, for people. Empty: there are none.
+	FromNowOn string
+	// With from_now_on: a replay on request can write them again.
+	Offered bool
+	// Why it cannot. Empty: it can, or the reason is not known.
+	Obstacle string
+	// The job returned to its state from before a replay that had begun, so its tables may have earlier values.
+	Abandoned bool
+}
+
+func (b0 ReplayStatus_builder) Build() *ReplayStatus {
+	m0 := &ReplayStatus{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Progress = b.Progress
+	x.xxx_hidden_FromNowOn = b.FromNowOn
+	x.xxx_hidden_Offered = b.Offered
+	x.xxx_hidden_Obstacle = b.Obstacle
+	x.xxx_hidden_Abandoned = b.Abandoned
+	return m0
+}
+
+// ReplayProgress is how far the sources of a replay have read.
+type ReplayProgress struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id          string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_BeganAt     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=began_at,json=beganAt"`
+	xxx_hidden_CaughtUpAt  *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=caught_up_at,json=caughtUpAt"`
+	xxx_hidden_Records     float64                `protobuf:"fixed64,4,opt,name=records"`
+	xxx_hidden_RecordsLeft float64                `protobuf:"fixed64,5,opt,name=records_left,json=recordsLeft"`
+	xxx_hidden_RecordsRead float64                `protobuf:"fixed64,6,opt,name=records_read,json=recordsRead"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *ReplayProgress) Reset() {
+	*x = ReplayProgress{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplayProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplayProgress) ProtoMessage() {}
+
+func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ReplayProgress) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *ReplayProgress) GetBeganAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_BeganAt
+	}
+	return nil
+}
+
+func (x *ReplayProgress) GetCaughtUpAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_CaughtUpAt
+	}
+	return nil
+}
+
+func (x *ReplayProgress) GetRecords() float64 {
+	if x != nil {
+		return x.xxx_hidden_Records
+	}
+	return 0
+}
+
+func (x *ReplayProgress) GetRecordsLeft() float64 {
+	if x != nil {
+		return x.xxx_hidden_RecordsLeft
+	}
+	return 0
+}
+
+func (x *ReplayProgress) GetRecordsRead() float64 {
+	if x != nil {
+		return x.xxx_hidden_RecordsRead
+	}
+	return 0
+}
+
+func (x *ReplayProgress) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *ReplayProgress) SetBeganAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_BeganAt = v
+}
+
+func (x *ReplayProgress) SetCaughtUpAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_CaughtUpAt = v
+}
+
+func (x *ReplayProgress) SetRecords(v float64) {
+	x.xxx_hidden_Records = v
+}
+
+func (x *ReplayProgress) SetRecordsLeft(v float64) {
+	x.xxx_hidden_RecordsLeft = v
+}
+
+func (x *ReplayProgress) SetRecordsRead(v float64) {
+	x.xxx_hidden_RecordsRead = v
+}
+
+func (x *ReplayProgress) HasBeganAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_BeganAt != nil
+}
+
+func (x *ReplayProgress) HasCaughtUpAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_CaughtUpAt != nil
+}
+
+func (x *ReplayProgress) ClearBeganAt() {
+	x.xxx_hidden_BeganAt = nil
+}
+
+func (x *ReplayProgress) ClearCaughtUpAt() {
+	x.xxx_hidden_CaughtUpAt = nil
+}
+
+type ReplayProgress_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// As in spec.stateChange.
+	Id      string
+	BeganAt *timestamppb.Timestamp
+	// Absent: the replay is under way.
+	CaughtUpAt *timestamppb.Timestamp
+	// About how many records the sources had to read at the beginning. -1: not known.
+	Records float64
+	// How many wait in front of them now. -1: not known.
+	RecordsLeft float64
+	// How many they have read since the job's tasks last started.
+	RecordsRead float64
+}
+
+func (b0 ReplayProgress_builder) Build() *ReplayProgress {
+	m0 := &ReplayProgress{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_BeganAt = b.BeganAt
+	x.xxx_hidden_CaughtUpAt = b.CaughtUpAt
+	x.xxx_hidden_Records = b.Records
+	x.xxx_hidden_RecordsLeft = b.RecordsLeft
+	x.xxx_hidden_RecordsRead = b.RecordsRead
 	return m0
 }
 
@@ -4086,7 +4414,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4098,7 +4426,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4182,7 +4510,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4194,7 +4522,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4403,7 +4731,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4415,7 +4743,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4510,19 +4838,22 @@ func (b0 Cause_builder) Build() *Cause {
 
 // RefusedChange is a change of a program that cannot be proven to fit the job's state, and what spec.stateChange can allow.
 type RefusedChange struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id         string                 `protobuf:"bytes,1,opt,name=id"`
-	xxx_hidden_Generation int32                  `protobuf:"varint,2,opt,name=generation"`
-	xxx_hidden_Empty      bool                   `protobuf:"varint,3,opt,name=empty"`
-	xxx_hidden_Keep       bool                   `protobuf:"varint,4,opt,name=keep"`
-	xxx_hidden_Operators  string                 `protobuf:"bytes,5,opt,name=operators"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id          string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Generation  int32                  `protobuf:"varint,2,opt,name=generation"`
+	xxx_hidden_Empty       bool                   `protobuf:"varint,3,opt,name=empty"`
+	xxx_hidden_Keep        bool                   `protobuf:"varint,4,opt,name=keep"`
+	xxx_hidden_Operators   string                 `protobuf:"bytes,5,opt,name=operators"`
+	xxx_hidden_Replay      bool                   `protobuf:"varint,6,opt,name=replay"`
+	xxx_hidden_ReplayNotes string                 `protobuf:"bytes,7,opt,name=replay_notes,json=replayNotes"`
+	xxx_hidden_Sql         bool                   `protobuf:"varint,8,opt,name=sql"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4534,7 +4865,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4580,6 +4911,27 @@ func (x *RefusedChange) GetOperators() string {
 	return ""
 }
 
+func (x *RefusedChange) GetReplay() bool {
+	if x != nil {
+		return x.xxx_hidden_Replay
+	}
+	return false
+}
+
+func (x *RefusedChange) GetReplayNotes() string {
+	if x != nil {
+		return x.xxx_hidden_ReplayNotes
+	}
+	return ""
+}
+
+func (x *RefusedChange) GetSql() bool {
+	if x != nil {
+		return x.xxx_hidden_Sql
+	}
+	return false
+}
+
 func (x *RefusedChange) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -4600,6 +4952,18 @@ func (x *RefusedChange) SetOperators(v string) {
 	x.xxx_hidden_Operators = v
 }
 
+func (x *RefusedChange) SetReplay(v bool) {
+	x.xxx_hidden_Replay = v
+}
+
+func (x *RefusedChange) SetReplayNotes(v string) {
+	x.xxx_hidden_ReplayNotes = v
+}
+
+func (x *RefusedChange) SetSql(v bool) {
+	x.xxx_hidden_Sql = v
+}
+
 type RefusedChange_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4613,6 +4977,12 @@ type RefusedChange_builder struct {
 	Keep bool
 	// The operators that `state: empty` starts without state, for people.
 	Operators string
+	// `state: replay` is offered.
+	Replay bool
+	// What a replay starts empty, how far back its sources reach and what readers see meanwhile, for people. Empty: not known.
+	ReplayNotes string
+	// The program is SQL.
+	Sql bool
 }
 
 func (b0 RefusedChange_builder) Build() *RefusedChange {
@@ -4624,6 +4994,9 @@ func (b0 RefusedChange_builder) Build() *RefusedChange {
 	x.xxx_hidden_Empty = b.Empty
 	x.xxx_hidden_Keep = b.Keep
 	x.xxx_hidden_Operators = b.Operators
+	x.xxx_hidden_Replay = b.Replay
+	x.xxx_hidden_ReplayNotes = b.ReplayNotes
+	x.xxx_hidden_Sql = b.Sql
 	return m0
 }
 
@@ -4641,7 +5014,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4653,7 +5026,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4759,7 +5132,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4771,7 +5144,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4831,7 +5204,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4843,7 +5216,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4934,7 +5307,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4946,7 +5319,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5241,7 +5614,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5253,7 +5626,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5518,7 +5891,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5530,7 +5903,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5779,7 +6152,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5791,7 +6164,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5868,7 +6241,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5880,7 +6253,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5980,7 +6353,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5992,7 +6365,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6237,7 +6610,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6249,7 +6622,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6395,7 +6768,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6407,7 +6780,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6651,7 +7024,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6663,7 +7036,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6739,7 +7112,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6751,7 +7124,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6910,7 +7283,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6922,7 +7295,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7091,7 +7464,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7103,7 +7476,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7378,7 +7751,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7390,7 +7763,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7515,7 +7888,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7900,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7639,7 +8012,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7651,7 +8024,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7841,7 +8214,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7853,7 +8226,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8034,7 +8407,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8046,7 +8419,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8171,7 +8544,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8183,7 +8556,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8258,7 +8631,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8270,7 +8643,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8387,7 +8760,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8399,7 +8772,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8553,7 +8926,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8565,7 +8938,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8652,7 +9025,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8664,7 +9037,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8843,10 +9216,11 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1aA\n" +
 	"\x13SecretVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\"3\n" +
+	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\"I\n" +
 	"\vStateChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
-	"\x05state\x18\x02 \x01(\tR\x05state\"4\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\tR\x05since\"4\n" +
 	"\bFailover\x12\x12\n" +
 	"\x04mode\x18\x01 \x01(\tR\x04mode\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\"\xbb\x01\n" +
@@ -8943,7 +9317,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xef\x0e\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xaa\x0f\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -8986,7 +9360,22 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12B\n" +
 	"\vexplanation\x18$ \x01(\v2 .waterwheel.flink.v1.ExplanationR\vexplanation\x129\n" +
 	"\boutdated\x18% \x01(\v2\x1d.waterwheel.flink.v1.OutdatedR\boutdated\x12'\n" +
-	"\x0fsettled_restart\x18& \x01(\x05R\x0esettledRestart\"X\n" +
+	"\x0fsettled_restart\x18& \x01(\x05R\x0esettledRestart\x129\n" +
+	"\x06replay\x18' \x01(\v2!.waterwheel.flink.v1.ReplayStatusR\x06replay\"\xc3\x01\n" +
+	"\fReplayStatus\x12?\n" +
+	"\bprogress\x18\x01 \x01(\v2#.waterwheel.flink.v1.ReplayProgressR\bprogress\x12\x1e\n" +
+	"\vfrom_now_on\x18\x02 \x01(\tR\tfromNowOn\x12\x18\n" +
+	"\aoffered\x18\x03 \x01(\bR\aoffered\x12\x1a\n" +
+	"\bobstacle\x18\x04 \x01(\tR\bobstacle\x12\x1c\n" +
+	"\tabandoned\x18\x05 \x01(\bR\tabandoned\"\xf5\x01\n" +
+	"\x0eReplayProgress\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x125\n" +
+	"\bbegan_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\abeganAt\x12<\n" +
+	"\fcaught_up_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"caughtUpAt\x12\x18\n" +
+	"\arecords\x18\x04 \x01(\x01R\arecords\x12!\n" +
+	"\frecords_left\x18\x05 \x01(\x01R\vrecordsLeft\x12!\n" +
+	"\frecords_read\x18\x06 \x01(\x01R\vrecordsRead\"X\n" +
 	"\bOutdated\x12\x14\n" +
 	"\x05image\x18\x01 \x01(\tR\x05image\x12\x1a\n" +
 	"\blauncher\x18\x02 \x01(\bR\blauncher\x12\x1a\n" +
@@ -9010,7 +9399,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\texception\x18\x02 \x01(\tR\texception\x12\x12\n" +
 	"\x04text\x18\x03 \x01(\tR\x04text\x12\x12\n" +
 	"\x04task\x18\x04 \x01(\tR\x04task\x12\x1a\n" +
-	"\bwithheld\x18\x05 \x01(\bR\bwithheld\"\x87\x01\n" +
+	"\bwithheld\x18\x05 \x01(\bR\bwithheld\"\xd4\x01\n" +
 	"\rRefusedChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1e\n" +
 	"\n" +
@@ -9018,7 +9407,10 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"generation\x12\x14\n" +
 	"\x05empty\x18\x03 \x01(\bR\x05empty\x12\x12\n" +
 	"\x04keep\x18\x04 \x01(\bR\x04keep\x12\x1c\n" +
-	"\toperators\x18\x05 \x01(\tR\toperators\"\xb3\x01\n" +
+	"\toperators\x18\x05 \x01(\tR\toperators\x12\x16\n" +
+	"\x06replay\x18\x06 \x01(\bR\x06replay\x12!\n" +
+	"\freplay_notes\x18\a \x01(\tR\vreplayNotes\x12\x10\n" +
+	"\x03sql\x18\b \x01(\bR\x03sql\"\xb3\x01\n" +
 	"\x05Fence\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12'\n" +
@@ -9250,7 +9642,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 63)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -9278,73 +9670,75 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*Outdated)(nil),              // 26: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 27: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 28: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 29: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 30: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 31: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 32: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 33: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 34: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 35: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 36: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 37: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 38: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 39: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 40: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 41: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 42: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 43: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 44: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 45: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 46: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 47: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 48: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 49: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 50: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 51: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 52: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 53: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 54: waterwheel.flink.v1.Nack
-	nil,                           // 55: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 56: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 57: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 58: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 59: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 60: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 61: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 62: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 63: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 64: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 65: google.protobuf.Duration
+	(*ReplayStatus)(nil),          // 26: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 27: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 28: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 29: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 30: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 31: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 32: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 33: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 34: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 35: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 36: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 37: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 38: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 39: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 40: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 41: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 42: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 43: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 44: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 45: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 46: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 47: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 48: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 49: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 50: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 51: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 52: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 53: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 54: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 55: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 56: waterwheel.flink.v1.Nack
+	nil,                           // 57: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 58: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 59: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 60: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 61: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 62: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 63: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 64: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 65: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 66: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 67: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	55,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	63,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	63,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	56,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	57,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	65,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	65,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	58,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	57,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	59,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	58,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	64,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	60,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	66,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	59,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	61,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -9355,81 +9749,85 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	60,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	62,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	61,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	62,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	63,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	64,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	48,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	49,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	50,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	63,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	51,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	52,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	53,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	54,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	43,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	42,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	65,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	40,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	40,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	39,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	40,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	38,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	35,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	37,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	63,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	33,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	30,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	32,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	29,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	27,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	26,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	28,  // 65: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	34,  // 66: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	63,  // 67: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	63,  // 68: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	31,  // 69: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	63,  // 70: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	34,  // 71: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	28,  // 72: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 73: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	63,  // 74: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	36,  // 75: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	63,  // 76: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	63,  // 77: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	63,  // 78: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	63,  // 79: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	65,  // 80: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	63,  // 81: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	63,  // 82: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	65,  // 83: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	41,  // 84: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	63,  // 85: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	63,  // 86: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	29,  // 87: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	63,  // 88: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	47,  // 89: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	46,  // 90: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	44,  // 91: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	65,  // 92: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	65,  // 93: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	65,  // 94: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	45,  // 95: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	65,  // 96: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	65,  // 97: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	65,  // 98: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	63,  // 99: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	63,  // 100: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	63,  // 101: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	63,  // 102: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	63,  // 103: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	63,  // 104: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	105, // [105:105] is the sub-list for method output_type
-	105, // [105:105] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	50,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	51,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	52,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	65,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	53,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	54,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	55,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	56,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	45,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	44,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	67,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	42,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	42,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	41,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	42,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	40,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	37,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	39,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	65,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	35,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	32,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	34,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	31,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	29,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	28,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	26,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	27,  // 66: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	65,  // 67: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	65,  // 68: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	30,  // 69: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	36,  // 70: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	65,  // 71: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	65,  // 72: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	33,  // 73: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	65,  // 74: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	36,  // 75: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	30,  // 76: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 77: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	65,  // 78: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	38,  // 79: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	65,  // 80: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	65,  // 81: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	65,  // 82: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	65,  // 83: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	67,  // 84: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	65,  // 85: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	65,  // 86: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	67,  // 87: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	43,  // 88: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	65,  // 89: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	65,  // 90: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	31,  // 91: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	65,  // 92: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	49,  // 93: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	48,  // 94: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	46,  // 95: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	67,  // 96: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	67,  // 97: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	67,  // 98: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	47,  // 99: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	67,  // 100: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	67,  // 101: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	67,  // 102: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	65,  // 103: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	65,  // 104: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	65,  // 105: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	65,  // 106: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	65,  // 107: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	65,  // 108: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	109, // [109:109] is the sub-list for method output_type
+	109, // [109:109] is the sub-list for method input_type
+	109, // [109:109] is the sub-list for extension type_name
+	109, // [109:109] is the sub-list for extension extendee
+	0,   // [0:109] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -9443,7 +9841,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   63,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

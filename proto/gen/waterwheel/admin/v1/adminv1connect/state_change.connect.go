@@ -42,7 +42,8 @@ var (
 // StateChangeServiceClient is a client for the waterwheel.admin.v1.StateChangeService service.
 type StateChangeServiceClient interface {
 	// AllowStateChange applies the spec of status.refusedChange.generation with spec.stateChange. It fails unless the status
-	// refuses the change with that id now, and offers that state.
+	// refuses the change with that id now, and offers that state. With the state replay and no id it requests a replay of a job
+	// with SQL whose spec is not refused; the hub chooses the id.
 	AllowStateChange(context.Context, *v1.AllowStateChangeRequest) (*v1.AllowStateChangeResponse, error)
 }
 
@@ -56,7 +57,8 @@ func NewStateChangeServiceClient(client *connect.Client) StateChangeServiceClien
 // service.
 type StateChangeServiceHandler interface {
 	// AllowStateChange applies the spec of status.refusedChange.generation with spec.stateChange. It fails unless the status
-	// refuses the change with that id now, and offers that state.
+	// refuses the change with that id now, and offers that state. With the state replay and no id it requests a replay of a job
+	// with SQL whose spec is not refused; the hub chooses the id.
 	AllowStateChange(context.Context, *v1.AllowStateChangeRequest) (*v1.AllowStateChangeResponse, error)
 }
 

@@ -1,0 +1,104 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+const (
+	measureReplayEvery = 5 * time.Second
+	// For how long the sources of a replay must show no backlog until it has caught up.
+	withoutBacklogFor = measureReplayEvery
+	idleFor           = 20 * time.Second // a source that does not tell its backlog
+	silentKafkaFor    = 90 * time.Second // a Kafka source that has read nothing: by then it is known whether it has a broker
+
+	secondsInFlight = 2   // of records, which wait also for a source that keeps up
+	mostlyIdle      = 0.1 // of its time at work or blocked
+)
+
+// catchUp tells from the metrics of one run when the sources of a replay have caught up.
+type catchUp struct {
+	Run       flink.Run
+	Operators []string      `json:",omitempty"` // the names of the sources
+	NextAt    time.Time     `json:",omitzero"`  // of the next measurement
+	Last      flink.Counted `json:",omitzero"`
+	CalmSince time.Time     `json:",omitzero"` // since when no source has shown a backlog; zero: one has
+}
+
+// measure updates the progress from what a job's sources have counted. It reports whether they were seen to be behind.
+func (c *catchUp) measure(progress *flink.ReplayProgress, j flink.JobObserved, now time.Time) (isBehind bool) {
+	counted := j.Replay.Counted
+	c.NextAt = now.Add(measureReplayEvery)
+	if allFinished := len(counted.Vertices) == 0; allFinished {
+		c.finish(progress, now)
+		return false
+	}
+	progress.Read, progress.Left = readAndLeft(counted)
+	load, isComparable := counted.Since(c.Last)
+	if !isComparable || j.WithoutBroker != "" {
+		c.Last, c.CalmSince = counted, time.Time{}
+		return false
+	}
+	var wait time.Duration
+	for i, source := range load.Vertices {
+		if hasNoNewMetrics := source.Rate < 0 && source.Busy < 0; hasNoNewMetrics {
+			if counted.Vertices[i].Clock.Elapsed > 0 && c.Last.Vertices[i].Clock.Elapsed > 0 {
+				return false // the JobManager is slow to fetch them
+			}
+			c.Last, c.CalmSince = counted, time.Time{}
+			return false
+		}
+		isBehind = isBehind || hasBacklog(source)
+		wait = max(wait, calmNeeded(counted.Vertices[i], progress.Records))
+	}
+	c.Last = counted
+	switch {
+	case isBehind:
+		c.CalmSince = time.Time{}
+	case c.CalmSince.IsZero():
+		c.CalmSince = now
+	case now.Sub(c.CalmSince) >= wait:
+		c.finish(progress, c.CalmSince)
+	}
+	return isBehind
+}
+
+func (c *catchUp) finish(progress *flink.ReplayProgress, at time.Time) {
+	progress.CaughtUpAt, progress.Left = at.UTC(), 0
+	*c = catchUp{Run: c.Run}
+}
+
+// readAndLeft sums up the sources. left is -1 unless each of them tells its backlog.
+func readAndLeft(counted flink.Counted) (read, left int64) {
+	for _, source := range counted.Vertices {
+		read += int64(max(source.Records, 0))
+		if source.Lag < 0 || left < 0 {
+			left = -1
+		} else {
+			left += int64(source.Lag)
+		}
+	}
+	return read, left
+}
+
+func hasBacklog(source flink.VertexLoad) bool {
+	if source.Lag >= 0 {
+		keepsUp := !source.Saturated && source.Lag <= secondsInFlight*source.Rate
+		return source.Lag > 0 && !keepsUp
+	}
+	readsNothing := source.Rate == 0 && source.BackPressure < mostlyIdle
+	hasLittleToDo := source.Busy >= 0 && source.Busy+source.BackPressure < mostlyIdle
+	return !readsNothing && !hasLittleToDo
+}
+
+// calmNeeded is for how long a source must show no backlog. records is how many the replay had to read.
+func calmNeeded(source flink.VertexCounted, records int64) time.Duration {
+	switch mayLackBroker := source.Records <= 0 && records > 0; {
+	case source.Lag >= 0:
+		return withoutBacklogFor
+	case mayLackBroker:
+		return silentKafkaFor
+	}
+	return idleFor
+}

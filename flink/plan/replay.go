@@ -1,0 +1,123 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+const (
+	// inheritedReplayLasts is the age at which a replay that began in another cluster is taken to be over.
+	inheritedReplayLasts = 24 * time.Hour
+	// clocksDifferBy bounds how far the clock of a JobManager is behind the agent's.
+	clocksDifferBy = 5 * time.Minute
+)
+
+// ReplayRecord is what is known of the last replay of a job with SQL, and of what calls for another. It outlives runs.
+type ReplayRecord struct {
+	Status  flink.ReplayStatus `json:",omitzero"`
+	Program string             `json:",omitzero"` // digest of the statements that the notes in Status are about
+	// Inherited is set for a replay that began before this agent's first run of it, while the job was not seen to be behind.
+	// It may have caught up long ago, so it is not shown.
+	Inherited bool          `json:",omitzero"`
+	CatchUp   catchUp       `json:",omitzero"`
+	Consent   replayConsent `json:",omitzero"`
+}
+
+// RunReplay is what one run has to do with a replay.
+type RunReplay struct {
+	Expected bool `json:",omitzero"` // its start begins one, as far as that is known before it runs
+	Told     bool `json:",omitzero"` // its job has said which replay it has, if any
+}
+
+// ReplayQuestion is what to ask the JobManager of a run, and from when.
+type ReplayQuestion struct {
+	Run       flink.Run
+	NotBefore time.Time
+	Query     flink.ReplayQuery
+}
+
+func (r *ReplayRecord) status() flink.ReplayStatus {
+	s := r.Status
+	if r.Inherited {
+		s.Progress = flink.ReplayProgress{}
+	}
+	return s
+}
+
+// question is what to ask about the current run; nil: nothing.
+func (r *ReplayRecord) question(c *RunRecord) *ReplayQuestion {
+	switch {
+	case !live(c) || c.Spec.SQL == "":
+		return nil
+	case !c.Replay.Told:
+		return &ReplayQuestion{Run: c.Run, Query: flink.ReplayQuery{Start: true}}
+	case r.Status.Progress.UnderWay():
+		return &ReplayQuestion{Run: c.Run, NotBefore: r.CatchUp.NextAt, Query: flink.ReplayQuery{Operators: r.CatchUp.Operators}}
+	}
+	return nil
+}
+
+// noteSubmission takes what the check of a run has said, before its job is submitted. Notes end with the next edit of the SQL.
+// It reports whether the start is expected to begin a replay.
+func (r *ReplayRecord) noteSubmission(c *RunRecord) (replays bool) {
+	if c.Spec.SQL == "" {
+		*r = ReplayRecord{}
+		return false
+	}
+	if program := (flink.Spec{SQL: c.Spec.SQL}).ProgramDigest(); program != r.Program {
+		r.Program, r.Status = program, flink.ReplayStatus{Progress: r.Status.Progress}
+	}
+	g, consent := c.Graph, c.Spec.StateChange
+	hasNewConsent := consent.State == flink.StateReplay && consent.ID != r.Status.Progress.ID && !c.Good
+	replays = hasNewConsent && c.Intended != "" && (g == nil || g.Replay.Accepted)
+	if g != nil && (replays || g.FromNowOn != "") {
+		r.Status.FromNowOn, r.Status.Offered, r.Status.Obstacle = g.FromNowOn, g.Replay.Offered, g.Replay.Obstacle
+	}
+	return replays
+}
+
+// noteAnswers takes what REST says of the job of the current run. It reports whether that job has named its replay by now.
+func (r *ReplayRecord) noteAnswers(c *RunRecord, j flink.JobObserved, now time.Time) (told bool) {
+	switch progress := &r.Status.Progress; {
+	case j.Replay.Start != nil && !c.Replay.Told:
+		r.noteStart(c, *j.Replay.Start, now)
+		return true
+	case c.Replay.Expected && !c.Replay.Told && r.CatchUp.Run != c.Run:
+		// Its tasks can write rows and fail between two looks.
+		*progress = flink.ReplayProgress{ID: c.Spec.StateChange.ID, BeganAt: now.UTC(), Records: -1, Left: -1}
+		r.Inherited, r.CatchUp = false, catchUp{Run: c.Run}
+	case c.Replay.Told && progress.UnderWay() && !j.Replay.Counted.At.IsZero():
+		if isBehind := r.CatchUp.measure(progress, j, now); isBehind {
+			r.Inherited = false
+		}
+	}
+	return c.Replay.Told
+}
+
+// noteStart takes a job's word on the last replay in the history of its state.
+func (r *ReplayRecord) noteStart(c *RunRecord, told flink.ReplayStart, now time.Time) {
+	known, isOfEarlierRun := r.status().Progress, r.CatchUp.Run != c.Run
+	r.CatchUp = catchUp{Run: c.Run, Operators: told.Operators}
+	if told.ID == r.Status.Progress.ID && told.BeganAt.Equal(r.Status.Progress.BeganAt) {
+		return // the run continues it, or there never was one
+	}
+	isKnown := told.ID != "" && told.ID == known.ID
+	beganHere := told.BeganAt.After(c.Since) || isKnown && told.BeganAt.After(known.BeganAt.Add(-clocksDifferBy))
+	r.Status.Progress = flink.ReplayProgress{ID: told.ID, BeganAt: told.BeganAt, Records: told.Records, Left: -1}
+	r.Inherited = !beganHere
+	if beganHere {
+		r.Status.Abandoned = false
+		if c.Spec.RequestsReplay() { // it covers all tables that were right only from an edit on
+			r.Status.FromNowOn, r.Status.Offered, r.Status.Obstacle = "", false, ""
+		}
+		return
+	}
+	lacksKnownReplay := known.ID != "" && !isKnown && isOfEarlierRun && c.Intended != ""
+	if lacksKnownReplay && (known.UnderWay() || c.Unasked) {
+		r.Status.Abandoned = true
+	}
+	if isOver := told.ID == "" || known.ID != "" || now.Sub(told.BeganAt) > inheritedReplayLasts; isOver {
+		r.Status.Progress.CaughtUpAt = now.UTC()
+	}
+}
