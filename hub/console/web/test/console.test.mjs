@@ -179,6 +179,34 @@ scenario("a change that is refused for its state is allowed after a confirmation
   await world.cli("wait job/backlog --for deleted");
 });
 
+scenario("a refused edit of SQL is replayed from a time, and then again on request", async (page) => {
+  const spec = (total) => ({ cluster: "eu-1", checkpointing: { interval: "1s" }, sql: `INSERT INTO sums SELECT ${total} FROM carts;` });
+  await world.apply("sums", spec("SUM(cents)"));
+  await world.cli("wait job/sums --for condition=Ready");
+  await world.cli("snapshot create sums");
+  await world.apply("sums", spec("MAX(cents)"));
+  await page.goto("/jobs/default/sums");
+  await page.locator(".verdict button.primary", { hasText: "Replay the sources" }).click();
+  const asked = page.locator("dialog");
+  await asked.getByText("Source carts reaches back to").waitFor();
+  await asked.getByLabel("Read Kafka since").fill("soon");
+  await asked.getByRole("button", { name: "Replay" }).click();
+  await asked.getByText("must be a time such as").waitFor();
+  await asked.getByLabel("Read Kafka since").fill("2020-01-01");
+  await accessible(page, "job-replay-confirm");
+  await asked.getByRole("button", { name: "Replay" }).click();
+  await page.locator(".verdict.good .headline", { hasText: "records are left" }).waitFor();
+  await page.getByRole("progressbar", { name: "Replayed" }).waitFor();
+  await accessible(page, "job-replay");
+
+  await page.getByRole("button", { name: "Replay", exact: true }).click();
+  await asked.getByRole("button", { name: "Replay" }).click();
+  await asked.waitFor({ state: "hidden" });
+  assert.match(await world.cli("audit"), /requests replay/);
+  await world.cli("delete job sums --policy cancel");
+  await world.cli("wait job/sums --for deleted");
+});
+
 scenario("an edit that fails is on the Overview and on its page, with its cause", async (page) => {
   const spec = { cluster: "eu-1", rollback: "never", checkpointing: { interval: "2s" }, settle: "10s" };
   await world.apply("scores", spec);

@@ -3,7 +3,7 @@ import { api, may, messageOf } from "../api";
 import { bytes, caller, unknown, words } from "../format";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
-import { ask, RestartFrom, RollBack } from "../parts/actions";
+import { ask, Replay, RestartFrom, RollBack } from "../parts/actions";
 import { Ago, Badge, Button, Card, Empty, Head, Labels, Show, Table } from "../parts/basics";
 import { act, dialog, tell } from "../parts/dialog";
 import { Changes } from "../parts/preview";
@@ -120,6 +120,7 @@ function Buttons({ job }: { job: Job }) {
               {verb}
             </Button>
           ))}
+          {job.spec?.sql && !suspended && <Button onClick={() => dialog.set(<Replay id={id} />)}>Replay</Button>}
           <a class="button primary" href={jobPath(id, "change")}>
             Change
           </a>

@@ -151,6 +151,26 @@ export function RestartFrom({ id, path }: { id: JobId; path: string }) {
   );
 }
 
+const replayWarning =
+  "The job restarts, and the sources of its SQL read again: those of the statements that are right only since an edit, or else all. " +
+  "Until the job has caught up, readers see earlier values.";
+
+/** Without the id of a refused change it is a replay on request. */
+export function Replay({ id, change, warning }: { id: JobId; change?: string; warning?: string }) {
+  const [since, setSince] = useState("");
+  const run = async () => {
+    await api.stateChanges.allowStateChange({ ...id, stateChange: { id: change, state: "replay", since: since.trim() } });
+    return "Replay requested.";
+  };
+  return (
+    <Ask title={`Replay the sources: ${id.name}`} verb="Replay" danger run={run}>
+      <p>{warning || replayWarning}</p>
+      <Input label="Read Kafka since (optional)" hint="2026-12-20 or 2026-12-20T10:00:00Z" value={since} set={setSince} optional />
+      <p class="muted">Without a time, Kafka sources read from their oldest record. With one, results cover only the records since then.</p>
+    </Ask>
+  );
+}
+
 function clickOf(job: Job, r: Remedy): () => unknown {
   const id = idOf(job);
   const cluster = job.status?.cluster ?? "";
@@ -171,6 +191,7 @@ function clickOf(job: Job, r: Remedy): () => unknown {
     case "rollback":
       return () => (r.input ? go(jobPath(id, "versions")) : dialog.set(<RollBack id={id} generation={r.generation || undefined} />));
     case "allow-change":
+      if (r.stateChange?.state === "replay") return () => dialog.set(<Replay id={id} change={r.stateChange?.id} warning={r.warning} />);
       return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
     case "resume":
       return () => ask("Resume", [job]);

@@ -16,6 +16,7 @@ export function JobSummary({ job }: { job: Job }) {
         </p>
         <Freshness job={job} />
       </div>
+      <ReplayBar job={job} />
       <CauseBlock of={summary?.cause} />
       <div class="row">
         <Remedies job={job} />
@@ -31,6 +32,15 @@ export function JobSummary({ job }: { job: Job }) {
       </details>
     </section>
   );
+}
+
+/** The headline has the numbers. */
+function ReplayBar({ job }: { job: Job }) {
+  const replay = job.status?.replay?.progress;
+  if (!replay || replay.caughtUpAt || job.status?.state !== "Running") return null;
+  const isMeasured = replay.records > 0 && replay.recordsLeft >= 0;
+  if (!isMeasured) return <progress aria-label="Replayed" />;
+  return <progress aria-label="Replayed" value={Math.max(replay.records - replay.recordsLeft, 0)} max={replay.records} />;
 }
 
 export function Referral({ job }: { job: Job }) {
