@@ -1,15 +1,22 @@
 package dev.waterwheel.oracle;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.client.JobExecutionException;
 import org.apache.flink.runtime.execution.ExecutionState;
+import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
+import org.apache.flink.runtime.executiongraph.AccessExecutionJobVertex;
 import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
 import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.apache.flink.runtime.jobmaster.JobResult;
 import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
@@ -38,45 +45,100 @@ final class Flink implements AutoCloseable {
 
     /** Runs a job through the first half of its input, and returns the savepoint of its stop. */
     String runUntilTheEdit(StreamGraph graph, Path savepoints) throws Exception {
-        InputSource.edited = false;
-        InputSource.WAITING.set(0);
-        JobID job = submit(graph);
-        CompletableFuture<JobResult> end = cluster.requestJobResult(job);
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
-        while (InputSource.WAITING.get() < graph.getSourceIDs().size() || !allTasksRun(job)) {
-            try {
-                end.get(100, TimeUnit.MILLISECONDS)
-                        .toJobExecutionResult(getClass().getClassLoader());
-                throw new IllegalStateException("The job has ended before the edit");
-            } catch (TimeoutException e) {
-                if (System.nanoTime() > deadline) {
-                    throw e;
-                }
-            }
+        Progress.edit = new CompletableFuture<>();
+        JobGraph job = submit(graph);
+        try {
+            awaitFirstHalf(job);
+            String savepoint = cluster.stopWithSavepoint(
+                            job.getJobID(), savepoints.toUri().toString(), false, SavepointFormatType.CANONICAL)
+                    .get(MINUTES, TimeUnit.MINUTES);
+            awaitEnd(job);
+            return savepoint;
+        } finally {
+            Progress.running = false;
         }
-        return cluster.stopWithSavepoint(job, savepoints.toUri().toString(), false, SavepointFormatType.CANONICAL)
-                .get(MINUTES, TimeUnit.MINUTES);
     }
 
-    void runToTheEnd(StreamGraph graph) throws Exception {
-        InputSource.edited = true;
-        cluster.requestJobResult(submit(graph))
-                .get(MINUTES, TimeUnit.MINUTES)
-                .toJobExecutionResult(getClass().getClassLoader());
+    void runFromTheEdit(StreamGraph graph) throws Exception {
+        Progress.edit = CompletableFuture.completedFuture(null);
+        awaitEnd(submit(graph));
+    }
+
+    /** Runs a job through all its input, and returns the tables as they were between the halves. */
+    Map<String, Table> runWithoutStop(StreamGraph graph) throws Exception {
+        Progress.edit = new CompletableFuture<>();
+        JobGraph job = submit(graph);
+        awaitFirstHalf(job);
+        try {
+            // Its barrier follows the rows of the first half through each operator.
+            cluster.triggerCheckpoint(job.getJobID()).get(MINUTES, TimeUnit.MINUTES);
+        } catch (ExecutionException e) {
+            Progress.edit.complete(null);
+            awaitEnd(job); // names the task, if one has failed
+            throw e;
+        }
+        Map<String, Table> tables = Table.copies(Table.ALL);
+        Progress.edit.complete(null);
+        awaitEnd(job);
+        return tables;
+    }
+
+    private void awaitFirstHalf(JobGraph job) throws Exception {
+        CompletableFuture<JobResult> end = cluster.requestJobResult(job.getJobID());
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
+        while (!allTasksRun(job.getJobID()) || Progress.READING.get() > 0) {
+            if (end.isDone()) {
+                awaitEnd(job);
+                throw new IllegalStateException("The job has ended before the edit");
+            } else if (System.nanoTime() > deadline) {
+                throw new TimeoutException("The job has not read the first half of its input");
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    private void awaitEnd(JobGraph job) throws Exception {
+        try {
+            cluster.requestJobResult(job.getJobID())
+                    .get(MINUTES, TimeUnit.MINUTES)
+                    .toJobExecutionResult(getClass().getClassLoader());
+        } catch (JobExecutionException e) {
+            throw new Failure(sourceOfFailedTask(job), e);
+        } finally {
+            Progress.running = false;
+        }
+    }
+
+    private String sourceOfFailedTask(JobGraph job) throws Exception {
+        for (AccessExecutionJobVertex vertex :
+                cluster.getArchivedExecutionGraph(job.getJobID()).get().getVerticesTopologically()) {
+            if (vertex.getAggregateState() == ExecutionState.FAILED) {
+                JobVertex source = job.findVertexByID(vertex.getJobVertexId());
+                while (!source.getInputs().isEmpty()) {
+                    source = source.getInputs().get(0).getSource().getProducer();
+                }
+                return source.getName();
+            }
+        }
+        return "";
     }
 
     private boolean allTasksRun(JobID job) throws Exception {
-        for (AccessExecutionVertex task : cluster.getExecutionGraph(job).get().getAllExecutionVertices()) {
+        AccessExecutionGraph graph = cluster.getExecutionGraph(job).get();
+        for (AccessExecutionVertex task : graph.getAllExecutionVertices()) {
             if (task.getExecutionState() != ExecutionState.RUNNING) {
                 return false;
             }
         }
-        return true;
+        return graph.getState() == JobStatus.RUNNING;
     }
 
-    private JobID submit(StreamGraph graph) throws Exception {
+    private JobGraph submit(StreamGraph graph) throws Exception {
         JobGraph job = graph.getJobGraph(getClass().getClassLoader(), new JobID());
-        return cluster.submitJob(job).get(MINUTES, TimeUnit.MINUTES).getJobID();
+        Progress.READING.set(0);
+        Progress.running = true;
+        cluster.submitJob(job).get(MINUTES, TimeUnit.MINUTES);
+        return job;
     }
 
     @Override

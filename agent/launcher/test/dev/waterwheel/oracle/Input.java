@@ -2,41 +2,28 @@ package dev.waterwheel.oracle;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Random;
 import org.apache.flink.table.connector.ChangelogMode;
-import org.apache.flink.table.data.GenericRowData;
-import org.apache.flink.table.data.RowData;
+import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 
-/** The kinds of input, and their rows for a seed. The first half is read before the edit. */
+/** The kinds of input, and their records. The first half is read before the edit. */
 enum Input {
     APPENDED,
     CHANGELOG,
     UPSERTS;
 
-    static final int ROWS = 120;
-    static final int BEFORE_THE_EDIT = ROWS / 2;
+    /** Of each record, in their order. The coupon can be NULL. */
+    static final List<String> FIELDS = List.of("id", "firm", "shop", "status", "cents", "seconds", "coupon", "region");
 
-    /** 1 January 2026, 10:00 UTC. With a row each 20 minutes, the edit falls into a day that has begun in each time zone. */
-    private static final long FIRST_SECOND = 1_767_261_600;
+    static final List<String> REGIONS = List.of("de", "fr", "us", "eu");
+    static final int CHANGES = 80;
+    static final int BEFORE_THE_EDIT = CHANGES / 2;
+
+    /** 1 January 2026, 16:10 UTC. With a row each 20 minutes, the edit falls into a day that has begun in each time zone. */
+    private static final long FIRST_SECOND = 1_767_283_800;
 
     private static final long SECONDS_APART = 1200;
-
-    String table(String name, long seed, String moreOptions) {
-        String more = this == APPENDED
-                ? ", p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(seconds, 0), WATERMARK FOR ts AS ts - INTERVAL '1' SECOND"
-                : ", PRIMARY KEY (id) NOT ENFORCED";
-        return String.format(
-                Locale.ROOT,
-                "CREATE TABLE %s (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT, phase BIGINT, "
-                        + "seconds BIGINT%s) WITH ('connector' = 'oracle', 'input' = '%s', 'seed' = '%d'%s)",
-                name,
-                more,
-                this,
-                seed,
-                moreOptions);
-    }
+    private static final int SHOPS = 4;
 
     ChangelogMode changes() {
         return this == APPENDED
@@ -44,40 +31,57 @@ enum Input {
                 : this == CHANGELOG ? ChangelogMode.all() : ChangelogMode.upsert();
     }
 
-    /** Each element is one change. An update in a changelog has two rows. */
-    List<List<RowData>> rows(long seed) {
-        Random random = new Random(seed);
-        List<List<RowData>> changes = new ArrayList<>();
-        List<Long[]> alive = new ArrayList<>();
-        for (long n = 0; n < ROWS; n++) {
-            Long[] row = {
-                n,
-                1L + random.nextInt(2),
-                1L + random.nextInt(4),
-                1L + random.nextInt(3),
-                (long) random.nextInt(100),
-                n < BEFORE_THE_EDIT ? 1L : 2L,
-                FIRST_SECOND + n * SECONDS_APART
-            };
-            if (this == APPENDED || alive.size() < 20 || random.nextInt(3) == 0) {
-                changes.add(List.of(row(this == UPSERTS ? RowKind.UPDATE_AFTER : RowKind.INSERT, row)));
+    /** Each element is one change. An update in a changelog has two rows. Data whose name starts with "late" has late rows. */
+    List<List<Row>> changes(String data, long seed) {
+        Chance chance = new Chance(seed * 31 + data.hashCode());
+        List<List<Row>> changes = new ArrayList<>();
+        List<Row> alive = new ArrayList<>();
+        for (int n = 0; n < CHANGES; n++) {
+            // Flink forgets its watermark at each restart. The first row after the edit is on time, and brings it back.
+            boolean late = data.startsWith("late") && n != BEFORE_THE_EDIT && chance.oneIn(3);
+            Row row = record(n + 1, late ? n - 1 - chance.below(15) : n, chance);
+            row.setKind(this == UPSERTS ? RowKind.UPDATE_AFTER : RowKind.INSERT);
+            if (this == APPENDED || alive.size() < 15 || chance.oneIn(3)) {
+                changes.add(List.of(row));
                 alive.add(row);
                 continue;
             }
-            Long[] old = alive.remove(random.nextInt(alive.size()));
-            if (random.nextInt(3) == 0) {
-                changes.add(List.of(row(RowKind.DELETE, old)));
+            Row old = Row.copy(alive.remove(chance.below(alive.size())));
+            if (chance.oneIn(3)) {
+                old.setKind(RowKind.DELETE);
+                changes.add(List.of(old));
                 continue;
             }
-            row[0] = old[0];
+            old.setKind(RowKind.UPDATE_BEFORE);
+            row.setKind(RowKind.UPDATE_AFTER);
+            row.setField(0, old.getField(0));
             alive.add(row);
-            RowData after = row(RowKind.UPDATE_AFTER, row);
-            changes.add(this == UPSERTS ? List.of(after) : List.of(row(RowKind.UPDATE_BEFORE, old), after));
+            changes.add(this == UPSERTS ? List.of(row) : List.of(old, row));
         }
         return changes;
     }
 
-    private static RowData row(RowKind kind, Long[] values) {
-        return GenericRowData.ofKind(kind, (Object[]) values);
+    /** The records of a lookup table: one for each shop but the last. */
+    static List<Row> shops(String data, long seed) {
+        Chance chance = new Chance(seed * 31 + data.hashCode());
+        List<Row> rows = new ArrayList<>();
+        for (long shop = 1; shop < SHOPS; shop++) {
+            Row row = record(shop, 0, chance);
+            row.setField(FIELDS.indexOf("shop"), shop);
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    private static Row record(long id, int step, Chance chance) {
+        return Row.of(
+                id,
+                1L + chance.below(2),
+                1L + chance.below(SHOPS),
+                1L + chance.below(3),
+                1L + chance.below(40),
+                FIRST_SECOND + step * SECONDS_APART + id,
+                chance.oneIn(4) ? null : (Long) (1L + chance.below(12)),
+                REGIONS.get(chance.below(3)));
     }
 }

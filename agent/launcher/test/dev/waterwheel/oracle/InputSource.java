@@ -3,7 +3,10 @@ package dev.waterwheel.oracle;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.flink.api.common.eventtime.WatermarkGenerator;
+import org.apache.flink.api.common.eventtime.WatermarkGeneratorSupplier;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.ReaderOutput;
 import org.apache.flink.api.connector.source.Source;
@@ -14,24 +17,46 @@ import org.apache.flink.api.connector.source.SplitEnumerator;
 import org.apache.flink.api.connector.source.SplitEnumeratorContext;
 import org.apache.flink.core.io.InputStatus;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
+import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.types.Row;
+import org.apache.flink.util.clock.RelativeClock;
+import org.apache.flink.util.clock.SystemClock;
 
 /** Reads an {@link Input}, and has its position in Flink's state. */
 final class InputSource implements Source<RowData, InputSource.Position, InputSource.Position> {
-    /** The readers that wait for the edit. */
-    static final AtomicInteger WAITING = new AtomicInteger();
-
-    /** False: readers wait after the first half. True: they read on, and end. */
-    static volatile boolean edited;
+    /** When the first half of the input is read. */
+    enum FirstHalf {
+        BEFORE_THE_EDIT,
+        AFTER_THE_EDIT,
+        NEVER
+    }
 
     private static final long serialVersionUID = 1;
 
     private final Input input;
+    private final String data;
     private final long seed;
 
-    InputSource(Input input, long seed) {
+    /** For each half of the input. */
+    private final List<Decoder> decoders;
+
+    private final FirstHalf firstHalf;
+    private final WatermarkStrategy<RowData> watermarks;
+
+    InputSource(
+            Input input,
+            String data,
+            long seed,
+            List<Decoder> decoders,
+            FirstHalf firstHalf,
+            WatermarkStrategy<RowData> watermarks) {
         this.input = input;
+        this.data = data;
         this.seed = seed;
+        this.decoders = decoders;
+        this.firstHalf = firstHalf;
+        this.watermarks = watermarks;
     }
 
     static final class Position implements SourceSplit {
@@ -54,7 +79,7 @@ final class InputSource implements Source<RowData, InputSource.Position, InputSo
 
     @Override
     public SourceReader<RowData, Position> createReader(SourceReaderContext context) {
-        return new Reader(input.rows(seed));
+        return new Reader(context);
     }
 
     @Override
@@ -78,31 +103,56 @@ final class InputSource implements Source<RowData, InputSource.Position, InputSo
         return new Serializer();
     }
 
-    private static final class Reader implements SourceReader<RowData, Position> {
-        private final List<List<RowData>> changes;
-        private int next;
+    private final class Reader implements SourceReader<RowData, Position>, WatermarkGeneratorSupplier.Context {
+        private final List<List<Row>> changes = input.changes(data, seed);
+        private final SourceReaderContext context;
+        private final WatermarkGenerator<RowData> generator;
+        private int next = firstHalf == FirstHalf.NEVER ? Input.BEFORE_THE_EDIT : 0;
         private boolean waiting;
 
-        Reader(List<List<RowData>> changes) {
-            this.changes = changes;
+        Reader(SourceReaderContext context) {
+            this.context = context;
+            generator = watermarks.createWatermarkGenerator(this);
+            Progress.READING.incrementAndGet();
         }
 
         @Override
-        public InputStatus pollNext(ReaderOutput<RowData> output) {
-            if (next < (edited ? Input.ROWS : Input.BEFORE_THE_EDIT)) {
-                changes.get(next++).forEach(output::collect);
-                return InputStatus.MORE_AVAILABLE;
+        public InputStatus pollNext(ReaderOutput<RowData> output) throws InterruptedException {
+            int half = Progress.half();
+            if (half == 1 && (next >= Input.BEFORE_THE_EDIT || firstHalf == FirstHalf.AFTER_THE_EDIT)) {
+                if (!waiting) {
+                    waiting = true;
+                    Progress.READING.decrementAndGet();
+                }
+                return InputStatus.NOTHING_AVAILABLE;
+            } else if (next == Input.CHANGES) {
+                return InputStatus.END_OF_INPUT;
             }
-            if (!edited && !waiting) {
-                waiting = true;
-                WAITING.incrementAndGet();
+            if (Progress.uneven && ThreadLocalRandom.current().nextInt(8) == 0) {
+                Thread.sleep(ThreadLocalRandom.current().nextInt(200));
             }
-            return edited ? InputStatus.END_OF_INPUT : InputStatus.NOTHING_AVAILABLE;
+            for (Row record : changes.get(next++)) {
+                RowData row = decoders.get(half - 1).decode(record);
+                output.collect(row);
+                generator.onEvent(row, Long.MIN_VALUE, output);
+                generator.onPeriodicEmit(output);
+            }
+            return InputStatus.MORE_AVAILABLE;
         }
 
         @Override
         public CompletableFuture<Void> isAvailable() {
-            return waiting ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+            return waiting ? Progress.edit : CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public MetricGroup getMetricGroup() {
+            return context.metricGroup();
+        }
+
+        @Override
+        public RelativeClock getInputActivityClock() {
+            return SystemClock.getInstance();
         }
 
         @Override

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.client.program.StreamPlanEnvironment;
@@ -23,13 +25,23 @@ final class Runner {
     static final ObjectMapper JSON = new ObjectMapper();
     static final Runner CURRENT = new Runner(Runner.class.getClassLoader());
 
+    private static final Map<String, Runner> RELEASED = new HashMap<>();
+
     private final ClassLoader classes;
 
     private Runner(ClassLoader classes) {
         this.classes = classes;
     }
 
+    /** Loading and warming up a runner takes longer than a job. */
     static Runner released(String commit) throws IOException {
+        if (!RELEASED.containsKey(commit)) {
+            RELEASED.put(commit, load(commit));
+        }
+        return RELEASED.get(commit);
+    }
+
+    private static Runner load(String commit) throws IOException {
         URL jar = Path.of("../../e2e/suite/testdata/sql-" + commit + ".jar")
                 .toRealPath()
                 .toUri()
@@ -73,9 +85,7 @@ final class Runner {
         } catch (InvocationTargetException e) {
             Matcher line = Pattern.compile("line (\\d+)")
                     .matcher(String.valueOf(e.getCause().getMessage()));
-            throw new IllegalStateException(
-                    "The runner fails: " + (line.find() ? statements.get(Integer.parseInt(line.group(1)) - 1) : ""),
-                    e.getCause());
+            throw new Failure(line.find() ? statements.get(Integer.parseInt(line.group(1)) - 1) : "", e.getCause());
         } finally {
             Context.set(null);
         }

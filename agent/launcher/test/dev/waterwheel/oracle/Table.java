@@ -1,50 +1,64 @@
 package dev.waterwheel.oracle;
 
 import java.io.Serializable;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
-/** The rows that a sink has left in its table. */
+/** The table that a reader builds from what sinks have written. */
 final class Table implements Serializable {
     /** By their names. Flink runs in this process. */
     static final Map<String, Table> ALL = new ConcurrentHashMap<>();
 
-    private static final long serialVersionUID = 1;
+    private static final long serialVersionUID = 2;
 
-    private final List<List<Long>> beforeTheEdit = new ArrayList<>();
-    private final List<List<Long>> afterTheEdit = new ArrayList<>();
+    final Map<String, String> byKey = new TreeMap<>();
+
+    /** How often it has each row without a key. */
+    final Map<String, Integer> counts = new TreeMap<>();
 
     /** Rows that it was told to take back, and did not have. */
-    private final List<List<Long>> unknown = new ArrayList<>();
+    final Set<String> unknown = new TreeSet<>();
+
+    /** Flink has planned neither updates nor deletions for it. */
+    boolean appended;
 
     static Table named(String name) {
         return ALL.computeIfAbsent(name, key -> new Table());
     }
 
-    /** The first columns are the key, by which a row replaces another. With none, a row is taken back by all its values. */
-    synchronized void write(List<Long> row, boolean adds, int keys) {
-        if (keys > 0) {
-            beforeTheEdit.removeIf(other -> other.subList(0, keys).equals(row.subList(0, keys)));
-            afterTheEdit.removeIf(other -> other.subList(0, keys).equals(row.subList(0, keys)));
-        } else if (!adds && !afterTheEdit.remove(row) && !beforeTheEdit.remove(row)) {
+    static HashMap<String, Table> copies(Map<String, Table> tables) {
+        HashMap<String, Table> copies = new HashMap<>();
+        tables.forEach((name, table) -> copies.put(name, table.copy()));
+        return copies;
+    }
+
+    private synchronized Table copy() {
+        Table copy = new Table();
+        copy.byKey.putAll(byKey);
+        copy.counts.putAll(counts);
+        copy.unknown.addAll(unknown);
+        copy.appended = appended;
+        return copy;
+    }
+
+    /** Null deletes the row. */
+    synchronized void upsert(String key, String row) {
+        byKey.compute(key, (same, old) -> row);
+    }
+
+    synchronized void count(String row, boolean adds) {
+        if (adds || counts.containsKey(row)) {
+            counts.merge(row, adds ? 1 : -1, (old, change) -> old + change == 0 ? null : old + change);
+        } else {
             unknown.add(row);
-        }
-        if (adds) {
-            (InputSource.edited ? afterTheEdit : beforeTheEdit).add(row);
         }
     }
 
-    /** Sorted. Takes how the new statement would have written a row from before the edit. */
-    synchronized List<String> rows(UnaryOperator<List<Long>> rewritten) {
-        List<String> rows = afterTheEdit.stream().map(String::valueOf).collect(Collectors.toList());
-        beforeTheEdit.forEach(row -> rows.add(String.valueOf(rewritten.apply(row))));
-        unknown.forEach(row -> rows.add("taken back but never written: " + row));
-        rows.sort(Comparator.naturalOrder());
-        return rows;
+    int count(String row) {
+        return counts.getOrDefault(row, 0);
     }
 }
