@@ -178,7 +178,7 @@ long-postgres:
 long-packages: test-unshortened
 long-explore: explore
 # The last run continues from the savepoints of the first.
-ORACLE := -Dtest=OracleTest -Doracle.triples=300 -Doracle.seed=$(or $(SEED),1)
+ORACLE := -Dtest=OracleTest -Doracle.harmless -Doracle.triples=300 -Doracle.seed=$(or $(SEED),1)
 long-oracle:
 	@dir=$$(mktemp -d); trap 'rm -r "$$dir"' EXIT; first=$(firstword $(LONG_VERSIONS))
 	for v in $(LONG_VERSIONS); do $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$v"; done

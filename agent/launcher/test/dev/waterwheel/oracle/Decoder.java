@@ -1,6 +1,8 @@
 package dev.waterwheel.oracle;
 
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.RowType;
@@ -11,17 +13,19 @@ final class Decoder implements Serializable {
     private static final long serialVersionUID = 1;
 
     private final RowType columns;
-    private final boolean byName;
+    
+    /** The names of the columns that get the fields of a record, in their order. */
+    private final List<String> fields;
 
-    Decoder(RowType columns, boolean byName) {
+    Decoder(RowType columns, List<String> fields) {
         this.columns = columns;
-        this.byName = byName;
+        this.fields = new ArrayList<>(fields);
     }
 
     GenericRowData decode(Row record) {
         GenericRowData row = new GenericRowData(record.getKind(), columns.getFieldCount());
         for (int i = 0; i < row.getArity(); i++) {
-            int field = byName ? Input.FIELDS.indexOf(columns.getFieldNames().get(i)) : i;
+            int field = fields.indexOf(columns.getFieldNames().get(i));
             row.setField(i, field < 0 || field >= record.getArity() ? null : convert(record.getField(field), i));
             if (row.isNullAt(i) && !columns.getTypeAt(i).isNullable()) {
                 throw new IllegalArgumentException(

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Changes a script by its grammar alone. It knows neither what the script means nor what the check looks at, and Flink rejects many results. */
 final class Mutation {
@@ -15,7 +16,8 @@ final class Mutation {
             Mutation::changeName,
             Mutation::rename,
             Mutation::exchangeNames,
-            Mutation::changeKeyword,
+            mutation -> mutation.changeWord(Mutation.OPERATORS),
+mutation -> mutation.changeWord(Mutation.KEYWORDS),
             Mutation::changeLiteral,
             Mutation::changeOption,
             Mutation::exchangeTokens,
@@ -29,13 +31,15 @@ final class Mutation {
             Mutation::changeStatements);
 
     /** Each word can stand for the others of its row. */
-    private static final List<List<String>> KEYWORDS = List.of(
+    private static final List<List<String>> OPERATORS = List.of(
             List.of("=", "<>", "IS NOT DISTINCT FROM", "IS DISTINCT FROM", "<", "<=", ">", ">="),
             List.of("+", "-", "*"),
             List.of("AND", "OR"),
             List.of("IN", "NOT IN"),
             List.of("EXISTS", "NOT EXISTS"),
-            List.of("IS NULL", "IS NOT NULL"),
+            List.of("IS NULL", "IS NOT NULL"));
+
+private static final List<List<String>> KEYWORDS = List.of(
             List.of("SUM", "MIN", "MAX", "COUNT", "AVG"),
             List.of("JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"),
             List.of("UNION ALL", "UNION"),
@@ -95,8 +99,8 @@ final class Mutation {
         return script.renamed(scope, name -> name.equals(one) ? other : name.equals(other) ? one : name);
     }
 
-    private Script changeKeyword() {
-        List<String> row = chance.anyOf(KEYWORDS, words -> words.stream().anyMatch(script.all::has));
+    private Script changeWord(List<List<String>> rows) {
+List<String> row = chance.anyOf(rows, words -> words.stream().anyMatch(script.all::has));
         return script.with(anyToken(script.all, row::contains), chance.anyOf(row));
     }
 
@@ -263,7 +267,7 @@ final class Mutation {
         } else if (token.startsWith("'")) {
             return token.split("=")[0];
         }
-        return KEYWORDS.stream()
+        return Stream.concat(OPERATORS.stream(), KEYWORDS.stream())
                 .filter(row -> row.contains(token))
                 .map(Object::toString)
                 .findFirst()

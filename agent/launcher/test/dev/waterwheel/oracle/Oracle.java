@@ -77,12 +77,12 @@ public final class Oracle {
     }
 
     /**
-     * A mutant can have a result that depends on the order of its inputs, or that Flink changes at any restart. So a wrong edit counts
+     * A mutant can have a result that depends on the order of its inputs. So a wrong edit of several inputs counts
      * only if its new script is right without an edit, three times, with readers that pause by chance.
      */
     private void setAsideUnstable(List<Triple> drawn, Batch failed) throws Exception {
         List<Triple> suspects = drawn.stream()
-                .filter(triple -> triple.isWrong() && triple.verdict != null)
+                .filter(triple -> triple.isWrong() && triple.verdict != null && mergesRows(triple.after))
                 .collect(Collectors.toList());
         List<Triple> controls = new ArrayList<>();
         for (int i = 0; i < 3 * suspects.size(); i++) {
@@ -110,6 +110,11 @@ public final class Oracle {
                 suspects.get(i / 3).setAside = "differs also without an edit";
             }
         }
+    }
+
+    private static boolean mergesRows(Script script) {
+        return script.statements("INSERT INTO").size() > 1 || script.all.has("UNION") || script.all.has("UNION ALL")
+            || Select.allIn(script.all).stream().anyMatch(select -> select.inputs().size() > 1 || select.clauses("WHERE").stream().anyMatch(where -> where.has("FROM")));
     }
 
     private void report(Triple triple) {

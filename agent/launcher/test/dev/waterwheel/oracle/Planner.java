@@ -33,7 +33,7 @@ final class Planner {
             }
             inserts.attachAsDataStream();
             return true;
-        } catch (RuntimeException | AssertionError e) { // Calcite throws both
+        } catch (Exception | AssertionError e) { // the planner also throws checked exceptions that it does not declare
             return false;
         }
     }

@@ -18,7 +18,7 @@ class Reading implements ScanTableSource {
     // Options that only a Reference sets.
     static final String FIRST_HALF = "reference.first-half";
     static final String EARLIER_DATA = "reference.earlier-data";
-    static final String EARLIER_BY_NAME = "reference.earlier-by-name";
+    static final String EARLIER_FIELDS = "reference.earlier-fields";
 
     final Map<String, String> options;
     final RowType columns;
@@ -54,13 +54,13 @@ class Reading implements ScanTableSource {
 
     @Override
     public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
-        boolean byName = readsByName(options);
-        boolean earlierByName = Boolean.parseBoolean(options.getOrDefault(EARLIER_BY_NAME, String.valueOf(byName)));
+        List<String> fields = readsByName(options) ? Input.FIELDS : columns.getFieldNames();
+List<String> earlierFields = options.containsKey(EARLIER_FIELDS) ? List.of(options.get(EARLIER_FIELDS).split(",")) : fields;
         return SourceProvider.of(new InputSource(
                 input(),
                 dataOf(options),
                 seed(),
-                List.of(new Decoder(columns, earlierByName), new Decoder(columns, byName)),
+                List.of(new Decoder(columns, earlierFields), new Decoder(columns, fields)),
                 InputSource.FirstHalf.valueOf(options.getOrDefault(FIRST_HALF, "BEFORE_THE_EDIT")),
                 watermarks));
     }
@@ -103,7 +103,7 @@ class Reading implements ScanTableSource {
         public LookupRuntimeProvider getLookupRuntimeProvider(LookupContext context) {
             List<String> data = List.of(options.getOrDefault(EARLIER_DATA, dataOf(options)), dataOf(options));
             return LookupFunctionProvider.of(
-                    new ShopLookup(data, seed(), new Decoder(columns, true), context.getKeys()));
+                    new ShopLookup(data, seed(), new Decoder(columns, Input.FIELDS), context.getKeys()));
         }
 
         @Override

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes what "from now on" means as a script that runs over the whole input, without any saved state. It is the new script, in
@@ -133,7 +134,7 @@ final class Reference {
             return;
         }
         if (Reading.readsByName(options) != Reading.readsByName(Script.options(now))) {
-            addOption(now, Reading.EARLIER_BY_NAME, Reading.readsByName(options));
+            addOption(now, Reading.EARLIER_FIELDS, String.join(",", Reading.readsByName(options) ? Input.FIELDS : storedColumns(old)));
         }
         for (Span was : watermark(old)) {
             for (Span is : watermark(now)) {
@@ -144,10 +145,18 @@ final class Reference {
         }
     }
 
+    private static List<String> storedColumns(Span table) {
+        return elements(table).filter(element -> element.size() == 2).map(column -> column.token(0)).collect(Collectors.toList());
+    }
+
+    private static Stream<Span> elements(Span table) {
+        Span columns = table.cutBefore(Set.of("WITH")).get(0);
+        return columns.part(3, columns.size() - 1).split(",").stream();
+    }
+
     /** Its expression, if the table has one. */
     private static List<Span> watermark(Span table) {
-        return table.groups().stream()
-                .flatMap(group -> group.split(",").stream())
+        return elements(table)
                 .filter(element -> element.token(0).equals("WATERMARK FOR"))
                 .map(element -> element.part(3, element.size()))
                 .collect(Collectors.toList());

@@ -215,8 +215,10 @@ CREATE TABLE results (id BIGINT, total BIGINT{|, PRIMARY KEY (id) NOT ENFORCED})
 INSERT INTO results SELECT id, SUM(cents) OVER (PARTITION BY shop ORDER BY p) FROM timed;
 
 -- # self-join
-CREATE VIEW clicks AS SELECT id, shop FROM orders WHERE status = 1;
-CREATE VIEW buys AS SELECT id, shop FROM orders WHERE status = 2;
+CREATE TABLE actions (id BIGINT, shop BIGINT, status BIGINT)
+  WITH ('connector' = 'oracle-cdc', 'table-name' = 'actions', 'input' = '{APPENDED|APPENDED|CHANGELOG}', 'format' = 'json');
+CREATE VIEW clicks AS SELECT id, shop FROM actions WHERE status = 1;
+CREATE VIEW buys AS SELECT id, shop FROM actions WHERE status = 2;
 CREATE TABLE results (click BIGINT, buy BIGINT{|, PRIMARY KEY (click, buy) NOT ENFORCED})
   WITH ('connector' = 'oracle', 'table-name' = 'results');
 INSERT INTO results SELECT c.id, b.id FROM clicks c JOIN buys b ON c.shop = b.shop;
@@ -251,10 +253,12 @@ INSERT INTO results SELECT r.status, COUNT(*), SUM(l.cents) FROM bills l JOIN sh
   GROUP BY r.status;
 
 -- # signs
+CREATE TABLE transfers (shop BIGINT, status BIGINT, cents BIGINT)
+  WITH ('connector' = 'oracle-cdc', 'table-name' = 'transfers', 'input' = '{APPENDED|CHANGELOG}', 'format' = 'json');
 CREATE TABLE results (account BIGINT, total BIGINT{|, PRIMARY KEY (account) NOT ENFORCED})
   WITH ('connector' = 'oracle', 'table-name' = 'results');
-INSERT INTO results SELECT account, SUM(cents) FROM (SELECT shop AS account, cents AS cents FROM orders UNION ALL SELECT status AS
-  account, -cents AS cents FROM orders) GROUP BY account;
+INSERT INTO results SELECT account, SUM(cents) FROM (SELECT shop AS account, cents AS cents FROM transfers UNION ALL SELECT status
+  AS account, -cents AS cents FROM transfers) GROUP BY account;
 
 -- # filtered branches
 CREATE TABLE results (shop BIGINT, total BIGINT{|, PRIMARY KEY (shop) NOT ENFORCED})
@@ -291,12 +295,26 @@ CREATE TABLE results (firm BIGINT, total BIGINT{|, PRIMARY KEY (firm) NOT ENFORC
 INSERT INTO results SELECT firm, SUM(n) FROM (SELECT firm, COUNT(*) AS n FROM TABLE(TUMBLE(TABLE visits, DESCRIPTOR(ts), INTERVAL
   '2' HOUR)) GROUP BY firm, window_start, window_end) {|WHERE n > 1} GROUP BY firm;
 
--- # formats
+-- # format json
 CREATE TABLE tills (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT)
-  WITH ('connector' = 'oracle-cdc', 'table-name' = 'tills', 'input' = 'APPENDED', 'format' = '{json|csv|avro}');
-CREATE TABLE results (shop BIGINT, total BIGINT{|, PRIMARY KEY (shop) NOT ENFORCED})
-  WITH ('connector' = 'oracle', 'table-name' = 'results');
-INSERT INTO results SELECT shop, SUM(cents) FROM tills GROUP BY shop;
+  WITH ('connector' = 'oracle-cdc', 'table-name' = 'tills', 'input' = 'APPENDED', 'format' = 'json');
+CREATE TABLE results (firm BIGINT, total BIGINT, PRIMARY KEY (firm) NOT ENFORCED)
+  WITH ('connector' = 'oracle', 'table-name' = 'results', 'key.format' = 'json', 'value.format' = 'json');
+INSERT INTO results SELECT firm, SUM(cents) FROM tills GROUP BY firm;
+
+-- # format csv
+CREATE TABLE tills (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT)
+  WITH ('connector' = 'oracle-cdc', 'table-name' = 'tills', 'input' = 'APPENDED', 'format' = 'csv');
+CREATE TABLE results (firm BIGINT, total BIGINT, PRIMARY KEY (firm) NOT ENFORCED)
+  WITH ('connector' = 'oracle', 'table-name' = 'results', 'key.format' = 'json', 'value.format' = 'json');
+INSERT INTO results SELECT firm, SUM(cents) FROM tills GROUP BY firm;
+
+-- # format avro
+CREATE TABLE tills (id BIGINT, firm BIGINT, shop BIGINT, status BIGINT, cents BIGINT)
+  WITH ('connector' = 'oracle-cdc', 'table-name' = 'tills', 'input' = 'APPENDED', 'format' = 'avro');
+CREATE TABLE results (firm BIGINT, total BIGINT, PRIMARY KEY (firm) NOT ENFORCED)
+  WITH ('connector' = 'oracle', 'table-name' = 'results', 'key.format' = 'json', 'value.format' = 'json');
+INSERT INTO results SELECT firm, SUM(cents) FROM tills GROUP BY firm;
 
 -- # routes
 CREATE TABLE results (firm BIGINT, shop BIGINT, n BIGINT, PRIMARY KEY (firm, shop) NOT ENFORCED)
