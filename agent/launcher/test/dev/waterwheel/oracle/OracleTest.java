@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,5 +39,26 @@ class OracleTest {
         assertTrue(
                 oracle.count(Triple::isKept) >= oracle.triples.size() / 10,
                 "a check that refuses everything is never wrong");
+    }
+
+    /** Both checks get the same savepoint, with the plan of the released runner. */
+    @Test
+    void findsWhatTheReleasedCheckLetsThrough() throws Exception {
+        assertEquals(List.of(), found(Runner.released("6bb4da7f"), triple -> !triple.isKept() || !triple.isWrong()));
+        assertEquals(List.of(), found(Runner.CURRENT, triple -> triple.isWrong() || triple.setAside != null));
+    }
+
+    private List<Triple> found(Runner checker, Predicate<Triple> wanted) throws Exception {
+        List<Triple> triples = new ArrayList<>();
+        BaseScripts.sections("found.sql").forEach((heading, text) -> triples.add(new Triple(
+                heading,
+                Script.of(text.replaceAll("(?m)^(\\+.*|-)", "")),
+                Script.of(text.replaceAll("(?m)^(-.*|\\+)", "")),
+                Long.parseLong(heading.replaceFirst(".*, ", "")))));
+        Batch batch = new Batch(flink, directory, triples);
+        batch.writer = Runner.released("6bb4da7f");
+        batch.checker = checker;
+        batch.run();
+        return triples.stream().filter(wanted).collect(Collectors.toList());
     }
 }
