@@ -29,7 +29,7 @@ func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
 		for _, table := range changed {
 			others = append(others, "INSERT INTO "+table+": "+verdict)
 		}
-		return append(others, "INSERT INTO small: keeps its state\n")
+		return append(others, "INSERT INTO small: keeps its state")
 	}
 	job := sqlJob(env, "queries", variant("$1")).Start(t)
 	before := job.WaitCheckpoint(t)
@@ -37,7 +37,8 @@ func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
 	job.Spec.SQL = variant("$3")
 	checkEdit(t, env, job, verdicts("state would be lost", "exit status 2")...)
 	job.Spec.SQL, job.Spec.Parallelism = variant("$2"), 2
-	checkEdit(t, env, job, verdicts("keeps its state\n", "INSERT INTO added: starts empty", "exit status 1")...)
+	checkEdit(t, env, job, verdicts("keeps its state", "INSERT INTO added: starts empty", "INSERT INTO merged: keeps its state, as if the new SQL had always run\n",
+		`INSERT INTO by_key: keeps its state; from now on: the filter on orders gets "b > 0"`, "exit status 1")...)
 	job.CheckUndisturbed(t, before, 0)
 
 	job.Upgrade(t)

@@ -94,9 +94,9 @@ func TestSQLEditsThatWouldGiveWrongResultsAreRefused(t *testing.T) {
 
 	job.Spec.SQL = script("America/New_York", "'new', 'held'", "forge")
 	id := refusedChange(t, env, job,
-		"line 10, INSERT INTO backlog: cannot keep its state: GroupAggregate, whose filter on changing rows differs",
-		"line 11, INSERT INTO letters: cannot keep its state: Join, whose state belongs to an earlier condition on firm",
-		"line 12, INSERT INTO daily: cannot keep its state: GlobalWindowAggregate, whose state was computed in another time zone",
+		`line 10, INSERT INTO backlog: cannot keep its state: the filter on orders "status = 'new'" becomes `,
+		`line 11, INSERT INTO letters: cannot keep its state: the filter on people "people.firm = 'mill'" becomes "people.firm = 'forge'", but Flink has moved`,
+		"line 12, INSERT INTO daily: cannot keep its state: the setting table.local-time-zone differs",
 		"line 13, INSERT INTO paid: keeps its state")
 	job.CheckUndisturbed(t, before, 0)
 
@@ -150,7 +150,7 @@ func TestKafkaPositionStaysOnlyInTheSameData(t *testing.T) {
 	withBrokers(second.Plain)
 	refusedChange(t, env, job, "INSERT INTO booked: cannot keep its state: source payments, whose position belongs to another Kafka", "INSERT INTO seen: keeps its state")
 	job.Spec.SQL = script("$(BROKERS)", first.Plain, "live-.*")
-	id := refusedChange(t, env, job, "INSERT INTO seen: cannot keep its state: source clicks", "'topic-pattern' differs")
+	id := refusedChange(t, env, job, "INSERT INTO seen: cannot keep its state: the option 'topic-pattern' of table clicks differs")
 
 	job.Spec.Extra += fmt.Sprintf("  stateChange: {id: %q, state: empty}", id)
 	job.Upgrade(t)

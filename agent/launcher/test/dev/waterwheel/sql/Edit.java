@@ -69,7 +69,7 @@ final class Edit {
                 .filter(name ->
                         script.matches("(?s).*\\b" + name + "\\b.*") && !script.contains("CREATE TABLE " + name))
                 .forEach(name -> all.add("CREATE TABLE " + name + " " + TABLES.get(name)));
-        Matcher statement = Pattern.compile("\\s*((?:'[^']*'|[^;'])+)").matcher(script);
+        Matcher statement = Pattern.compile("\\s*((?:'[^']*'|[^;'])++)").matcher(script);
         statement
                 .results()
                 .map(found -> found.group(1).trim())

@@ -8,9 +8,10 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.configuration.Configuration;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** plan-3fdd00e9.json is what the released runner saved for these statements. It has no steps. */
+/** The files plan-RELEASE.json are what released runners saved for these statements. They have no tree. */
 class RebuiltPlanTest {
     static final String[] WRITER = {
         "CREATE TABLE sales (firm STRING, cents BIGINT) WITH ('connector' = 'datagen')",
@@ -20,14 +21,14 @@ class RebuiltPlanTest {
 
     private static final String SCRIPT = String.join(";", WRITER);
 
-    private static Plan released() throws IOException {
-        try (InputStream in = RebuiltPlanTest.class.getResourceAsStream("plan-3fdd00e9.json")) {
+    private static Plan released(String release) throws IOException {
+        try (InputStream in = RebuiltPlanTest.class.getResourceAsStream("plan-" + release + ".json")) {
             return Plan.read(in);
         }
     }
 
-    private static Plan withSteps(Map<String, String> writerSettings) throws IOException {
-        Plan plan = released();
+    private static Plan renewed(String release, Map<String, String> writerSettings) throws IOException {
+        Plan plan = released(release);
         Start start = new Start();
         start.writer = Scripts.steps(WRITER);
         start.writerSettings = writerSettings;
@@ -35,29 +36,32 @@ class RebuiltPlanTest {
         return plan;
     }
 
-    @Test
-    void unchangedStatementsKeepTheirState() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"3fdd00e9", "6bb4da7f"})
+    void unchangedStatementsKeepTheirState(String release) throws IOException {
         Verdict verdict =
-                new Verdict(new Edit(released(), SCRIPT).matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT);
+                new Verdict(new Edit(released(release), SCRIPT).matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT);
 
         assertTrue(verdict.isProven());
         assertEquals(List.of("GroupAggregate", "source sales"), Edit.kept(verdict));
     }
 
-    @Test
-    void editsAreJudgedByTheStatementsThatWroteIt() throws IOException {
-        assertEquals("", new Edit(withSteps(null), SCRIPT.replace("> 1", "> 2")).refusal());
-        assertTrue(new Edit(withSteps(null), SCRIPT.replace("> 5", "> 6"))
+    @ParameterizedTest
+    @ValueSource(strings = {"3fdd00e9", "6bb4da7f"})
+    void editsAreJudgedByTheStatementsThatWroteIt(String release) throws IOException {
+        assertEquals("", new Edit(renewed(release, null), SCRIPT.replace("> 1", "> 2")).refusal());
+        assertTrue(new Edit(renewed(release, null), SCRIPT.replace("> 5", "> 6"))
                 .refusal()
                 .contains("these rows can change"));
-        assertTrue(new Edit(withSteps(Map.of("table.exec.legacy-cast-behaviour", "enabled")), SCRIPT)
+        assertTrue(new Edit(renewed(release, Map.of("table.exec.legacy-cast-behaviour", "enabled")), SCRIPT)
                 .refusal()
                 .contains("legacy-cast-behaviour"));
     }
 
-    @Test
-    void withoutThemNoEditIsProven() throws IOException {
-        assertTrue(new Edit(released(), SCRIPT.replace("> 1", "> 2"))
+    @ParameterizedTest
+    @ValueSource(strings = {"3fdd00e9", "6bb4da7f"})
+    void withoutThemNoEditIsProven(String release) throws IOException {
+        assertTrue(new Edit(released(release), SCRIPT.replace("> 1", "> 2"))
                 .refusal()
                 .matches(".*an older agent.*ways: empty, keep]"));
     }

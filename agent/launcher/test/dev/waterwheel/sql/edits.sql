@@ -272,3 +272,29 @@ CREATE VIEW days AS SELECT id, window_start AS starts, window_end AS ends, COUNT
   FROM TABLE(TUMBLE(TABLE some_orders, DESCRIPTOR(ts), INTERVAL '1' DAY)) GROUP BY id, window_start, window_end;
 INSERT INTO printed SELECT 'most', d.id FROM days d JOIN (SELECT starts, ends, MAX(n) AS n FROM days GROUP BY starts, ends) m
   ON d.starts = m.starts AND d.ends = m.ends AND d.n >= m.n
+
+-- refused: a table and the column of its key get other names, and its rows stay where they are: PRIMARY KEY of table customers
+CREATE TABLE {mirror|customers} ({id|customer} BIGINT, firm STRING, PRIMARY KEY ({id|customer}) NOT ENFORCED) WITH ('connector' = 'oracle', 'table-name' = 'mirror');
+INSERT INTO {mirror|customers} SELECT id, firm FROM stock
+
+-- refused: another way of Kafka's client to find the partition of a key: gets the option 'properties.partitioner.class'
+CREATE TABLE mirror (id BIGINT, firm STRING, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'oracle', 'table-name' = 'mirror'{|, 'properties.partitioner.class' = 'own'});
+INSERT INTO mirror SELECT id, firm FROM stock
+
+-- from now on: one of two INSERTs into a table is removed
+INSERT INTO printed SELECT firm, cents FROM orders {; INSERT INTO printed SELECT status, id FROM orders|}
+
+-- from now on: both filters of a join of a table with itself change, and each side keeps what tells it apart
+INSERT INTO printed SELECT a.firm, b.id FROM orders a JOIN orders b ON a.firm = b.firm
+  WHERE a.status = 'click' AND a.cents > {1|2} AND b.status = 'buy' AND b.cents > {3|4}
+
+-- refused: another limit in a key: "CASE WHEN cents > 1 THEN 'large' ELSE 'small' END" becomes
+INSERT INTO printed SELECT kind, COUNT(*) FROM (SELECT CASE WHEN cents > {1|2} THEN 'large' ELSE 'small' END AS kind FROM orders) GROUP BY kind
+
+-- from now on: another lookup table for appended rows
+CREATE TABLE shops (firm STRING, region STRING) WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'lookup.cache' = 'NONE', 'table-name' = '{old|new}');
+INSERT INTO printed SELECT s.region, COUNT(*) FROM orders o JOIN shops FOR SYSTEM_TIME AS OF o.p s ON o.firm = s.firm GROUP BY s.region
+
+-- refused: another lookup table for changing rows: taken back with another answer
+CREATE TABLE shops (firm STRING, region STRING) WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'lookup.cache' = 'NONE', 'table-name' = '{old|new}');
+INSERT INTO printed SELECT s.region, COUNT(*) FROM (SELECT *, PROCTIME() AS p FROM changes) o JOIN shops FOR SYSTEM_TIME AS OF o.p s ON o.firm = s.firm GROUP BY s.region

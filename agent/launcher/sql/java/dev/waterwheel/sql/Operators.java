@@ -115,6 +115,7 @@ final class Operators {
             insert.changing = sinks.stream().anyMatch(Flow::readsChanges);
             insert.materialized = sinks.stream().anyMatch(sink -> sink.holdsState);
             insert.key = sinks.stream().map(Steps::keyOf).distinct().count() == 1 ? Steps.keyOf(sinks.get(0)) : null;
+            insert.destination = plan.inserts.get(insert.table).destination;
             insert.optimized.standIn = plan.inserts.get(insert.table).standIn;
             insert.optimized.results.addAll(
                     sinks.size() == 1 ? sinks.get(0).inputs.get(0).reads.columns : List.of());

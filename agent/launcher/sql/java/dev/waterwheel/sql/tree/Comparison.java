@@ -46,9 +46,14 @@ public final class Comparison {
         pair(sameTable, edit -> means(edit, Meaning.AS_IF));
         pair(sameTable, edit -> means(edit, Meaning.AS_IF, Meaning.FROM_NOW_ON, Meaning.NOT_KNOWN));
         pair(sameTable, edit -> true);
+        // Under another name, a table has the rows of the old one if it is in the same place.
+        pair((old, now) -> !now.destination.isEmpty() && now.destination.equals(old.destination), edit -> true);
         pair((old, now) -> now.optimized.takesFrom.contains(old.table), edit -> true);
         for (Tree.Insert now : after.inserts) {
             Edit edit = edits.computeIfAbsent(now, insert -> new Edit(this, null, insert));
+            if (free.removeIf(old -> old.table.equals(now.table))) {
+                edit.add(Kind.REMOVED_STATEMENT, edit.oldSink, edit.sink, "another INSERT into the table is gone");
+            }
             addEarlierFilters(edit, earlier);
             differences.addAll(edit.differences);
         }
@@ -87,8 +92,8 @@ public final class Comparison {
         refiltered.computeIfAbsent(edit.now.table, table -> new TreeSet<>()).addAll(columns);
         if (!means(edit, Meaning.AS_IF)) {
             for (String column : columns) {
-                String text =
-                        "an earlier edit has changed the filter on " + column.substring(column.lastIndexOf('.') + 1);
+                String text = "an earlier edit has changed the filter on "
+                        + (column.contains(".") ? column.substring(column.lastIndexOf('.') + 1) : "a computed column");
                 edit.add(Kind.EARLIER_FILTER, edit.oldSink, edit.sink, text).name = column;
             }
         }

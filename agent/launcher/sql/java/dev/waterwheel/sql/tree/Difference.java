@@ -17,6 +17,8 @@ public final class Difference {
 
     enum Kind {
         NEW_STATEMENT,
+        /** Of several that write one table. */
+        REMOVED_STATEMENT,
         /** Another operation, or another table in its place. */
         STRUCTURE,
         /** A field or an expression of an operation. */
@@ -76,7 +78,8 @@ public final class Difference {
         if (kind == Kind.SINK && name.equals(Option.CHANGES)) {
             return 3;
         }
-        return kind == Kind.RESULT ? 2 : kind == Kind.HELD || name.equals(Option.COLUMNS) ? 1 : 0;
+        boolean follows = kind == Kind.HELD || name.equals(Option.COLUMNS) || text.endsWith(Wording.LOOKS_THE_SAME);
+        return kind == Kind.RESULT ? 2 : follows ? 1 : 0;
     }
 
     /** Whether it can make the position of a source point into other data. */

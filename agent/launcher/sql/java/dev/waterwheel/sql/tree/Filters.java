@@ -133,11 +133,18 @@ final class Filters {
             List<Value> conditions = place.filters.keySet().stream()
                     .filter(condition -> count(column, condition.columns) > 0)
                     .collect(Collectors.toList());
-            boolean isRange =
-                    conditions.size() == 1 && RANGES.contains(conditions.get(0).function());
+            boolean isRange = conditions.size() == 1 && isRange(conditions.get(0));
             return conditions.isEmpty()
                     || !isTestedAfterState(column, place) && (isRange || isStillRead(column, sink, optimized));
         });
+    }
+
+    /** The optimizer can reduce a comparison of conditions to an equality. */
+    private static boolean isRange(Value condition) {
+        return RANGES.contains(condition.function())
+                && condition.operands.stream()
+                        .allMatch(operand ->
+                                operand.tested.isEmpty() && !operand.type().startsWith("BOOLEAN"));
     }
 
     private static boolean isTestedAfterState(String column, Operation place) {

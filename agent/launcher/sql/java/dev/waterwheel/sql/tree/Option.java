@@ -28,8 +28,10 @@ public final class Option {
             "(.*[.-])?(user|username|password|secret|token|credentials?|access[.-]key|auth|ssl|keystore|truststore)([.-].*)?"
                     + "|(.*[.-])?(timeout|retries|retry|backoff|size|parallelism|threads|cache)([.-].*)?"
                     + "|(.*[.-])?(heartbeat|discovery|flush|poll|check|rollover|commit)[.-]interval([.-]ms)?"
-                    + "|(connect|connection|jdbc\\.properties|chunk-meta|lookup)\\..*|rows-per-second|server-id|driver"
-                    + "|properties\\.(?!bootstrap\\.servers$).*");
+                    + "|(connect|connection|chunk-meta|lookup)\\..*|jdbc\\.properties\\.\\w*(?i:ssl|timeout|publickey)\\w*"
+                    + "|rows-per-second|server-id|driver"
+                    + "|properties\\.((sasl|security|client|group|compression|buffer|connections|metadata|metrics?|reconnect)\\..*"
+                    + "|acks|linger\\.ms|enable\\.idempotence|max\\.(block|in\\.flight)\\..*|auto\\.offset\\.reset)");
 
     /** When and how safely a sink writes. None of them decides where it finds a row. */
     static final Pattern OF_WRITING = Pattern.compile(
@@ -37,15 +39,17 @@ public final class Option {
                     + "|rolling-policy\\..*|partition-commit\\..*)|auto-compaction|(compaction|commit|history|manifest)[.-].*"
                     + "|snapshot\\.(num|time)-retained.*");
 
-    /** When a source looks for rows, and how it reports them. */
+    /** When a source looks for rows, how it reports them, and what only a sink of the same table looks at. */
     static final Pattern OF_READING = Pattern.compile(
             "scan\\.(auto-commit|watermark\\..*|incremental\\.close-idle-reader\\.enabled|lsn-commit\\..*)"
-                    + "|source\\.report-statistics|monitor-interval|consumer[.-].*");
+                    + "|source\\.report-statistics|monitor-interval|consumer[.-].*|sink\\..*"
+                    + "|properties\\.(fetch|max|enable|auto|allow|check|receive|send)\\..*");
 
     /** Where a source begins when it has no position, where it ends, and which rows it makes up or skips. */
     static final Pattern OF_LATER_ROWS =
             Pattern.compile("scan\\.(startup\\..*|bounded\\..*|mode|timestamp(-millis)?|snapshot-id)|number-of-rows"
-                    + "|fields\\..*\\.(min|max|length|null-rate|max-past|var-len)|(.*\\.)?ignore-parse-errors");
+                    + "|fields\\..*\\.(min|max|length|null-rate|max-past|var-len)|(.*\\.)?ignore-parse-errors"
+                    + "|properties\\.isolation\\.level");
 
     /** Which table or topic a sink writes, and on which server. */
     static final Pattern DESTINATION = Pattern.compile(

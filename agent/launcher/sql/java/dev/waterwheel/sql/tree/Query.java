@@ -123,7 +123,15 @@ final class Query {
     }
 
     private static Value made(Value by, int position) {
-        return Value.of(Value.MADE, Map.of(), List.of(by), position);
+        return named(Value.MADE, by, null, position);
+    }
+
+    /** People know the value by the name of a column, if that is not null and Flink has not made its name up. */
+    private static Value named(String kind, Value value, Node column, int position) {
+        String name = column == null || column.field("name").contains("$") ? "" : column.field("name");
+        Value named = new Value(kind, Map.of(), Map.of("operands", List.of(value)), name);
+        named.position = position;
+        return named;
     }
 
     /** All of its input counts, column by column. */
@@ -174,7 +182,7 @@ final class Query {
         Value time = input.columns.get(position);
         input.operation.uses.put(Operation.WATERMARK, List.of(time, value(node.part("watermarkExpr"), input.columns)));
         List<Value> columns = new ArrayList<>(input.columns);
-        columns.set(position, Value.of(Value.EVENT_TIME, Map.of(), List.of(time), position));
+        columns.set(position, named(Value.EVENT_TIME, time, node.all("columns").get(position), position));
         return new Rows(input.operation, columns);
     }
 
@@ -194,7 +202,14 @@ final class Query {
             over.uses.put(Operation.OVER, values(calls, rows.columns));
             for (int i = 0; i < calls.size(); i++) {
                 Value call = over.uses.get(Operation.OVER).get(i);
-                known.put(calls.get(i), made(call, rows.columns.size() + i));
+                int alias = node.all("exps").indexOf(calls.get(i));
+                known.put(
+                        calls.get(i),
+                        named(
+                                Value.MADE,
+                                call,
+                                alias < 0 ? null : node.all("columns").get(alias),
+                                rows.columns.size() + i));
                 over.keys.addAll(call.all("window").get(0).all("partitionKeys"));
                 over.keys.addAll(call.all("window").get(0).all("orderKeys"));
             }

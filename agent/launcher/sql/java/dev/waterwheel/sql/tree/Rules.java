@@ -6,6 +6,7 @@ import static dev.waterwheel.sql.tree.Difference.Kind.FILTER;
 import static dev.waterwheel.sql.tree.Difference.Kind.HINT;
 import static dev.waterwheel.sql.tree.Difference.Kind.LOOKUP;
 import static dev.waterwheel.sql.tree.Difference.Kind.NEW_STATEMENT;
+import static dev.waterwheel.sql.tree.Difference.Kind.REMOVED_STATEMENT;
 import static dev.waterwheel.sql.tree.Difference.Kind.RESULT;
 import static dev.waterwheel.sql.tree.Difference.Kind.SETTING;
 import static dev.waterwheel.sql.tree.Difference.Kind.SINK;
@@ -77,10 +78,11 @@ final class Rules {
                 new Rule("login and speed", AS_IF, SOURCE, LOOKUP, SINK)
                         .when(d -> d.isOption(Option.LOGIN_OR_SPEED)
                                 || d.isOption(Option.OF_WRITING)
-                                || d.isOption(Option.OF_READING)),
+                                || d.kind != SINK && d.isOption(Option.OF_READING)),
                 new Rule("a new INSERT over sources of its own", AS_IF, NEW_STATEMENT)
                         .when(d -> Collections.disjoint(d.sources(), d.insert().optimized.continuing)),
-                new Rule("a new INSERT", FROM_NOW_ON, NEW_STATEMENT));
+                new Rule("a new INSERT", FROM_NOW_ON, NEW_STATEMENT),
+                new Rule("one INSERT less", FROM_NOW_ON, REMOVED_STATEMENT));
     }
 
     private static List<Rule> ofSources() {
@@ -123,7 +125,8 @@ final class Rules {
         return List.of(
                 new Rule("a sink that is checked at the start", AS_IF, SINK).when(d -> d.insert().optimized.standIn),
                 new Rule("an option of a sink that changes no row", AS_IF, SINK)
-                        .when(d -> d.isOption("scan\\..*|(.*\\.)?ignore-parse-errors|print-identifier|standard-error")
+                        .when(d -> d.isOption(
+                                        "scan\\..*|source\\..*|properties\\.isolation\\.level|(.*\\.)?ignore-parse-errors|print-identifier|standard-error")
                                 || !d.edit.comparison.edited
                                         && !Option.keyOf(d.name).isEmpty()),
                 new Rule("the sink of appended rows", FROM_NOW_ON, SINK, RESULT).when(d -> d.edit.appends()),
@@ -162,7 +165,7 @@ final class Rules {
                                 Rules::staysAboveTotals,
                                 "Flink moves it before the state, whose totals would then be partial")
                         .needs(
-                                Rules::changesAllReadsAlike,
+                                Rules::tellsItsReadsApart,
                                 "the job reads these rows more than once, so old rows could end on the wrong side")
                         .needs(d -> columnsOf(d).stream().allMatch(column -> onlyDropRows(column, d)), FOLDED),
                 new Rule("a filter that only drops rows", AS_IF, EARLIER_FILTER)
@@ -295,13 +298,24 @@ final class Rules {
                 && d.added.stream().allMatch(condition -> Filters.staysAboveTotals(condition, d.now));
     }
 
-    /** Two reads of one table differ only by their filters. If these change in two ways, the reads can have changed places. */
-    private static boolean changesAllReadsAlike(Difference d) {
+    /** Two reads of one table differ only by their filters. If both change, the reads can have changed places. */
+    private static boolean tellsItsReadsApart(Difference d) {
         return d.edit.comparison
                 .around(d.edit)
                 .filter(other -> other.kind == FILTER && other.now.outline().equals(d.now.outline()))
-                .allMatch(other -> Set.copyOf(other.gone).equals(Set.copyOf(d.gone))
-                        && Set.copyOf(other.added).equals(Set.copyOf(d.added)));
+                .allMatch(other -> changeAlike(d, other)
+                        || keepsAConditionOfItsOwn(d, other) && keepsAConditionOfItsOwn(other, d));
+    }
+
+    private static boolean changeAlike(Difference one, Difference other) {
+        return Set.copyOf(one.gone).equals(Set.copyOf(other.gone))
+                && Set.copyOf(one.added).equals(Set.copyOf(other.added));
+    }
+
+    private static boolean keepsAConditionOfItsOwn(Difference one, Difference other) {
+        return one.old.filters.keySet().stream()
+                .filter(one.now.filters::containsKey)
+                .anyMatch(kept -> !other.old.filters.containsKey(kept) && !other.now.filters.containsKey(kept));
     }
 
     private static boolean onlyDropRows(String column, Difference d) {

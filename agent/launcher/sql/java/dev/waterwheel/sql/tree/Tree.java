@@ -35,6 +35,9 @@ public final class Tree {
         /** The identity of the table that it writes. */
         public String table;
 
+        /** Digest of the topic, path or table in the other system; empty: not known. */
+        public String destination = "";
+
         public Node query;
         /** Its hints, by their names. */
         public Node hints;

@@ -265,14 +265,18 @@ public final class TreeReader {
             ((ScanTableSource) source).getChangelogMode().getContainedKinds().forEach(kind -> kinds.add(kind.name()));
             node.fields.put(Option.CHANGES, String.join(", ", kinds));
         }
-        Map<String, String> catalog =
-                script.optionsOfCatalog(table.getIdentifier().getCatalogName());
+        Map<String, String> catalog = table.isTemporary()
+                ? null
+                : script.optionsOfCatalog(table.getIdentifier().getCatalogName());
         definition.getOptions().forEach((key, value) -> {
             boolean ofCatalog = catalog != null && !script.says("'" + key + "'");
             Option.put(node, ofCatalog ? Option.PROPERTY : Option.OPTION, key, value);
         });
         if (catalog != null) {
             catalog.forEach((key, value) -> Option.put(node, Option.CATALOG, key, value));
+        }
+        if (catalog != null
+                || Option.valueIn(node, "connector").equals("iceberg")) { // which finds its table by this name
             node.fields.put(Option.PLACE, table.getIdentifier().toObjectPath().getFullName());
         }
         return keep(node);

@@ -95,7 +95,7 @@ final class Value {
             outputs.add(this);
         }
         if (kind.equals(COLUMN) || kind.equals(MADE)) {
-            columns.put(kind.equals(COLUMN) ? field("table") + "." + field("path") : sql, 1L);
+            columns.put(kind.equals(COLUMN) ? field("table") + "." + field("path") : digest, 1L);
         }
         if (function().isEmpty()) {
             return;
@@ -116,10 +116,17 @@ final class Value {
                 && operands.stream().anyMatch(operand -> operand.type().matches("INTERVAL (HOUR|MINUTE|SECOND).*"));
         if (function().endsWith("CAST")) {
             return fromInstant != isInstant();
-        } else if (shifts || IN_EACH_ZONE_THE_SAME.contains(function())) {
+        } else if (shifts
+                || IN_EACH_ZONE_THE_SAME.contains(function())
+                        && !fromText
+                        && operands.stream().noneMatch(Value::isLocalTime)) {
             return false;
         }
         return fromInstant || isInstant() && fromText || LOCAL_FUNCTIONS.contains(function());
+    }
+
+    private boolean isLocalTime() {
+        return type().matches("(TIME|DATE).*") && !isInstant();
     }
 
     private boolean isInstant() {

@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 
 /** Writes values and their differences as SQL, for people. No decision reads it. */
 final class Wording {
+    /** Ends the text of a difference that lies further below. */
+    static final String LOOKS_THE_SAME = " has another type, source or side";
+
     private static final int LONGEST = 160;
 
     private Wording() {}
@@ -43,6 +46,13 @@ final class Wording {
         boolean between = value.field("syntax").equals("BINARY") || name.matches("\\W+|LIKE");
         if (name.endsWith("CAST")) {
             return name + "(" + operands + " AS " + plainType(value.type()) + ")";
+        } else if (name.equals("CASE")) {
+            StringBuilder text = new StringBuilder("CASE");
+            for (int i = 0; i < value.operands.size(); i++) {
+                text.append(i % 2 == 1 ? " THEN " : i == value.operands.size() - 1 ? " ELSE " : " WHEN ")
+                        .append(value.operands.get(i).sql);
+            }
+            return text + " END";
         } else if (name.equals("SEARCH")) {
             return inner.get(0) + " IN " + inner.get(1).replaceFirst("^Sarg\\[(.*)]$", "($1)");
         } else if (between && inner.size() > 1) {
@@ -88,9 +98,7 @@ final class Wording {
         }
         String was = quoted(gone.isEmpty() ? old : gone, separator);
         String is = quoted(added.isEmpty() ? now : added, separator);
-        return was.equals(is)
-                ? what + " " + is + " has another type, source or side"
-                : what + " " + was + " becomes " + is;
+        return was.equals(is) ? what + " " + is + LOOKS_THE_SAME : what + " " + was + " becomes " + is;
     }
 
     /** It names a field of a table, and gives its values only if these are no digests. */
