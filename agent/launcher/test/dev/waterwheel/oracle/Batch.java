@@ -19,6 +19,10 @@ import org.apache.flink.util.InstantiationUtil;
 final class Batch {
     Settings settingsBefore = Settings.NONE;
     Settings settingsAfter = Settings.NONE;
+
+    /** Null: those after the edit. */
+    Settings settingsOfReference;
+
     Runner writer = Runner.CURRENT;
     Runner checker = Runner.CURRENT;
 
@@ -46,7 +50,7 @@ final class Batch {
     void run() throws Exception {
         runUntilTheEdit();
         Failure.isolate(triples, this::askForVerdicts, (triple, failure) -> blame(triple, "the check", failure));
-        judge = new Judge(flink, settingsAfter, tablesAtTheEdit);
+        judge = new Judge(flink, settingsOfReference == null ? settingsAfter : settingsOfReference, tablesAtTheEdit);
         judge.runReferences(select(triple -> !ways(triple).isEmpty()), this::ways);
 
         Failure.isolate(

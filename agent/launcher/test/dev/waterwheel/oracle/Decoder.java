@@ -13,7 +13,7 @@ final class Decoder implements Serializable {
     private static final long serialVersionUID = 1;
 
     private final RowType columns;
-    
+
     /** The names of the columns that get the fields of a record, in their order. */
     private final List<String> fields;
 

@@ -17,7 +17,7 @@ final class Mutation {
             Mutation::rename,
             Mutation::exchangeNames,
             mutation -> mutation.changeWord(Mutation.OPERATORS),
-mutation -> mutation.changeWord(Mutation.KEYWORDS),
+            mutation -> mutation.changeWord(Mutation.KEYWORDS),
             Mutation::changeLiteral,
             Mutation::changeOption,
             Mutation::exchangeTokens,
@@ -39,7 +39,7 @@ mutation -> mutation.changeWord(Mutation.KEYWORDS),
             List.of("EXISTS", "NOT EXISTS"),
             List.of("IS NULL", "IS NOT NULL"));
 
-private static final List<List<String>> KEYWORDS = List.of(
+    private static final List<List<String>> KEYWORDS = List.of(
             List.of("SUM", "MIN", "MAX", "COUNT", "AVG"),
             List.of("JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"),
             List.of("UNION ALL", "UNION"),
@@ -100,7 +100,7 @@ private static final List<List<String>> KEYWORDS = List.of(
     }
 
     private Script changeWord(List<List<String>> rows) {
-List<String> row = chance.anyOf(rows, words -> words.stream().anyMatch(script.all::has));
+        List<String> row = chance.anyOf(rows, words -> words.stream().anyMatch(script.all::has));
         return script.with(anyToken(script.all, row::contains), chance.anyOf(row));
     }
 

@@ -77,17 +77,18 @@ public final class Oracle {
     }
 
     /**
-     * A mutant can have a result that depends on the order of its inputs. So a wrong edit of several inputs counts
-     * only if its new script is right without an edit, three times, with readers that pause by chance.
+     * The result of a mutant can depend on the order of its rows, for example if the key of its sink is not unique. Several inputs and
+     * mini-batches change that order. There, a wrong edit counts only if its new script is right without an edit for three inputs.
      */
     private void setAsideUnstable(List<Triple> drawn, Batch failed) throws Exception {
         List<Triple> suspects = drawn.stream()
-                .filter(triple -> triple.isWrong() && triple.verdict != null && mergesRows(triple.after))
+                .filter(triple -> triple.isWrong() && triple.verdict != null)
+                .filter(triple -> mergesRows(triple.after) || failed.settingsAfter.hasMiniBatch())
                 .collect(Collectors.toList());
         List<Triple> controls = new ArrayList<>();
         for (int i = 0; i < 3 * suspects.size(); i++) {
             Triple suspect = suspects.get(i / 3);
-            controls.add(new Triple(suspect.title, suspect.after, suspect.after, suspect.seed));
+            controls.add(new Triple(suspect.title, suspect.after, suspect.after, suspect.seed + i % 3));
         }
         Progress.uneven = true;
         try {
@@ -97,6 +98,7 @@ public final class Oracle {
                         Batch batch = new Batch(flink, Files.createTempDirectory(temporary, "control"), some);
                         batch.settingsBefore = failed.settingsAfter;
                         batch.settingsAfter = failed.settingsAfter;
+                        batch.settingsOfReference = failed.settingsAfter.withoutMiniBatch();
                         batch.writer = failed.checker;
                         batch.checker = failed.checker;
                         batch.run();
@@ -113,8 +115,12 @@ public final class Oracle {
     }
 
     private static boolean mergesRows(Script script) {
-        return script.statements("INSERT INTO").size() > 1 || script.all.has("UNION") || script.all.has("UNION ALL")
-            || Select.allIn(script.all).stream().anyMatch(select -> select.inputs().size() > 1 || select.clauses("WHERE").stream().anyMatch(where -> where.has("FROM")));
+        return script.statements("INSERT INTO").size() > 1
+                || script.all.has("UNION")
+                || script.all.has("UNION ALL")
+                || Select.allIn(script.all).stream()
+                        .anyMatch(select -> select.inputs().size() > 1
+                                || select.clauses("WHERE").stream().anyMatch(where -> where.has("FROM")));
     }
 
     private void report(Triple triple) {

@@ -50,11 +50,12 @@ class OracleTest {
 
     private List<Triple> found(Runner checker, Predicate<Triple> wanted) throws Exception {
         List<Triple> triples = new ArrayList<>();
-        BaseScripts.sections("found.sql").forEach((heading, text) -> triples.add(new Triple(
-                heading,
-                Script.of(text.replaceAll("(?m)^(\\+.*|-)", "")),
-                Script.of(text.replaceAll("(?m)^(-.*|\\+)", "")),
-                Long.parseLong(heading.replaceFirst(".*, ", "")))));
+        BaseScripts.sections("found.sql")
+                .forEach((heading, text) -> triples.add(new Triple(
+                        heading,
+                        Script.of(text.replaceAll("(?m)^(\\+.*|-)", "")),
+                        Script.of(text.replaceAll("(?m)^(-.*|\\+)", "")),
+                        Long.parseLong(heading.replaceFirst(".*, ", "")))));
         Batch batch = new Batch(flink, directory, triples);
         batch.writer = Runner.released("6bb4da7f");
         batch.checker = checker;

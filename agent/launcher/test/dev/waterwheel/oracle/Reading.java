@@ -55,7 +55,9 @@ class Reading implements ScanTableSource {
     @Override
     public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
         List<String> fields = readsByName(options) ? Input.FIELDS : columns.getFieldNames();
-List<String> earlierFields = options.containsKey(EARLIER_FIELDS) ? List.of(options.get(EARLIER_FIELDS).split(",")) : fields;
+        List<String> earlierFields = options.containsKey(EARLIER_FIELDS)
+                ? List.of(options.get(EARLIER_FIELDS).split(","))
+                : fields;
         return SourceProvider.of(new InputSource(
                 input(),
                 dataOf(options),

@@ -134,7 +134,10 @@ final class Reference {
             return;
         }
         if (Reading.readsByName(options) != Reading.readsByName(Script.options(now))) {
-            addOption(now, Reading.EARLIER_FIELDS, String.join(",", Reading.readsByName(options) ? Input.FIELDS : storedColumns(old)));
+            addOption(
+                    now,
+                    Reading.EARLIER_FIELDS,
+                    String.join(",", Reading.readsByName(options) ? Input.FIELDS : storedColumns(old)));
         }
         for (Span was : watermark(old)) {
             for (Span is : watermark(now)) {
@@ -146,7 +149,10 @@ final class Reference {
     }
 
     private static List<String> storedColumns(Span table) {
-        return elements(table).filter(element -> element.size() == 2).map(column -> column.token(0)).collect(Collectors.toList());
+        return elements(table)
+                .filter(element -> element.size() == 2)
+                .map(column -> column.token(0))
+                .collect(Collectors.toList());
     }
 
     private static Stream<Span> elements(Span table) {

@@ -54,6 +54,16 @@ final class Settings {
                 Stream.concat(options.stream(), others.options.stream()).toArray(String[]::new));
     }
 
+    boolean hasMiniBatch() {
+        return !withoutMiniBatch().options.equals(options);
+    }
+
+    Settings withoutMiniBatch() {
+        return new Settings(options.stream()
+                .filter(option -> !option.contains("mini-batch"))
+                .toArray(String[]::new));
+    }
+
     /** A script sets the options of tables itself. */
     List<String> statements() {
         return options.stream()
