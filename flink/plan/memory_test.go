@@ -6,7 +6,9 @@ import (
 	"path/filepath"
 	"reflect"
 	"testing"
+	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
@@ -44,6 +46,38 @@ func readWhole(t *testing.T, file string) {
 	}
 	if !reflect.DeepEqual(stored, kept) {
 		t.Errorf("read and written again it is\n%s\nwas\n%s", again, text)
+	}
+}
+
+// The planner of release 6bb4da7f saved this memory a minute into the story, after it had refused generation 2.
+func TestAReleasedRefusalOfSQLStands(t *testing.T) {
+	s := newScript()
+	order := &s.w.order
+	order.Spec.Jar, order.Spec.SQL = flink.Jar{}, "INSERT INTO sums SELECT SUM(cents) FROM carts;"
+	order.Spec.StateChange = flink.StateChange{ID: "0123456789ab", State: flink.StateKeep}
+	s.play(t, []string{"run 1m"})
+	text, err := os.ReadFile("testdata/memory_6bb4da7f_sql.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.w.mem = plan.Memory{}
+	if err := json.Unmarshal(text, &s.w.mem); err != nil {
+		t.Fatal(err)
+	}
+	if running := s.w.mem.Current.Spec; running.SQL != order.Spec.SQL || running.StateChange != order.Spec.StateChange {
+		t.Errorf("the run has the spec %+v", running)
+	}
+
+	order.Generation, order.Spec.SQL = 2, "INSERT INTO sums SELECT SUM(pieces) FROM carts;"
+	s.w.advance(s.w.now.Add(time.Second))
+	p := s.w.pass()
+	if p.Situation != plan.PreflightRefused || p.Status.State != flink.Running || p.Action != nil {
+		t.Errorf("%s, %s, with the action %v: %s", p.Situation, p.Status.State, p.Action, p.Status.Message)
+	}
+	const id = "7fbf16d7006d"
+	want := []flink.StateChange{{ID: id, State: flink.StateEmpty}, {ID: id, State: flink.StateKeep}}
+	if change := p.Status.RefusedChange; change.Generation != 2 || change.Operators != "count" || !reflect.DeepEqual(change.Ways(), want) {
+		t.Errorf("it offers %+v", change)
 	}
 }
 

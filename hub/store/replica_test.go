@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"reflect"
 	"runtime"
@@ -151,6 +152,26 @@ func TestPostgresConformsToTheStoreOnBbolt(t *testing.T) {
 		TestStatusesOfManyClustersComeAtOnce,
 	} {
 		t.Run(strings.TrimPrefix(filepath.Ext(runtime.FuncForPC(reflect.ValueOf(test).Pointer()).Name()), ".Test"), test)
+	}
+}
+
+// postgres.sql is a dump of the tables and the function that release 6bb4da7f created and then led with.
+func TestPostgresTablesOfAReleaseOpen(t *testing.T) {
+	at, err := emptySite(t.Context(), server.Start(t))
+	check(t, err)
+	defer at.db.Close()
+	dump, err := os.ReadFile(releasedFile(t, "postgres.sql"))
+	check(t, err)
+	at.sql(t, "SET check_function_bodies = off;"+string(dump)) // the function comes before its tables
+	standby := at.replica()
+	follow(t, standby)
+
+	s := lead(t, at.replica())
+	checkReleased(t, s)
+	s.write(t, func(txn *Txn) { txn.PutTenant(Tenant{Name: "new"}) })
+	s.stop(t)
+	if _, ok := follow(t, standby).Tenant("new"); !ok {
+		t.Error("a standby does not see a new tenant")
 	}
 }
 

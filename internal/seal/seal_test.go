@@ -2,7 +2,9 @@ package seal
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -52,6 +54,35 @@ func TestAValueOpensOnlyWithItsKeyTenantAndName(t *testing.T) {
 func TestASeedKeepsItsKey(t *testing.T) {
 	if id := KeyID(keyOf(t, "north").Public()); id != "eadc9d21bb40f5e3ceffd78b33a9db49" {
 		t.Errorf("the key is %s", id)
+	}
+}
+
+// Release 6bb4da7f sealed this value. The seed beside it is of no real cluster.
+func TestAReleasedSecretOpens(t *testing.T) {
+	text, err := os.ReadFile("testdata/secret-6bb4da7f.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var saved struct {
+		Seed, Tenant string
+		PublicKey    []byte
+		Value        flink.SealedValue
+	}
+	if err := json.Unmarshal(text, &saved); err != nil {
+		t.Fatal(err)
+	}
+	key, err := KeyFrom([]byte(saved.Seed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(key.Public(), saved.PublicKey) {
+		t.Errorf("the public key is %x, was %x", key.Public(), saved.PublicKey)
+	}
+	got, err := key.OpenAll(flink.Launch{Tenant: saved.Tenant, Spec: flink.Spec{
+		Env: []flink.Variable{{Name: "PW", Sealed: "kafka"}}, Files: []flink.File{{Sealed: "kafka"}}, Sealed: []flink.SealedValue{saved.Value},
+	}})
+	if err != nil || got.Variables["PW"] != "pässword" || string(got.Files["kafka"]) != "pässword\n" {
+		t.Errorf("it opens as %q: %v", got, err)
 	}
 }
 

@@ -63,6 +63,9 @@ class StorageContractTest {
     /** What the launcher of the release 3fdd00e9 wrote as run t2/r3, and as its witness of term 3. */
     private static final String RELEASED = "fence-3fdd00e9";
 
+    /** The same of the release 6bb4da7f, for a run that started empty and whose fence has a limit. */
+    private static final String RELEASED_WITH_PROGRESS = "fence-6bb4da7f";
+
     private final JobID id = new JobID();
     private final List<Heartbeat> heartbeats = new ArrayList<>();
     private Path job = TestedStorage.newJob();
@@ -283,20 +286,42 @@ class StorageContractTest {
     }
 
     @Test
-    void aRunObeysAReleasedWitness() throws Exception {
-        putReleasedFiles();
+    void aWitnessReadsTheProgressAndEmptyStartOfAReleasedRun() throws Exception {
+        putReleasedFiles(RELEASED_WITH_PROGRESS);
+        assertTrue(witness("watch").path("echo").asBoolean());
+
+        JsonNode look = witness("fence");
+
+        assertEquals("running", look.path("state").asText());
+        assertEquals(3, look.path("run").asInt());
+        assertEquals(2000, look.path("every").asInt());
+        assertEquals(3, look.path("lastRun").asInt());
+        assertEquals(Address.NOTHING, look.path("origin").asText());
+        assertTrue(look.path("stopping").asBoolean());
+        assertTrue(look.path("limited").asBoolean());
+        assertEquals("running", look.at("/progress/tasks").asText());
+        assertEquals(2209, look.at("/progress/tasksFor").asInt());
+        assertEquals(1202, look.at("/progress/sinceCheckpoint").asInt());
+        assertEquals(10_000, look.at("/progress/checkpointEvery").asInt());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASED, RELEASED_WITH_PROGRESS})
+    void aRunObeysAReleasedWitness(String release) throws Exception {
+        putReleasedFiles(release);
         Fence fence = fenceOfRun();
         assertEquals(List.of("t2.probe-3"), fence.setup.files().probes(fence.pass(LIMIT)));
 
-        put(at("fences/t2"), releasedFiles().get("fences/t1"));
+        put(at("fences/t2"), releasedFiles(release).get("fences/t1"));
 
         assertThrows(Fenced.class, () -> fence.pass(LIMIT));
     }
 
     /** The release judges markers, probes, stops and voids by their names alone, and reads the other records. */
-    @Test
-    void theReleaseFindsItsNamesAndFields() throws Exception {
-        Map<String, byte[]> released = releasedFiles();
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASED, RELEASED_WITH_PROGRESS})
+    void theReleaseFindsItsNamesAndFields(String release) throws Exception {
+        Map<String, byte[]> released = releasedFiles(release);
         tool(Witness.class, job, 1, 2, "fence");
         Fence fence = fenceOfRun();
         fence.nextNumber = () -> 9;
@@ -320,6 +345,10 @@ class StorageContractTest {
         for (String field : List.of("run", "state", "probes", "every")) {
             assertEquals(was.get(field), is.get(field), field);
         }
+        was.fieldNames().forEachRemaining(field -> assertTrue(is.has(field), field));
+        was.path("progress")
+                .fieldNames()
+                .forEachRemaining(field -> assertTrue(is.path("progress").has(field), field));
     }
 
     @Test
@@ -590,14 +619,18 @@ class StorageContractTest {
     }
 
     private void putReleasedFiles() throws Exception {
-        for (Map.Entry<String, byte[]> file : releasedFiles().entrySet()) {
+        putReleasedFiles(RELEASED);
+    }
+
+    private void putReleasedFiles(String release) throws Exception {
+        for (Map.Entry<String, byte[]> file : releasedFiles(release).entrySet()) {
             put(at(file.getKey()), file.getValue());
         }
     }
 
-    private static Map<String, byte[]> releasedFiles() throws Exception {
+    private static Map<String, byte[]> releasedFiles(String release) throws Exception {
         java.nio.file.Path root = java.nio.file.Path.of(
-                StorageContractTest.class.getResource(RELEASED).toURI());
+                StorageContractTest.class.getResource(release).toURI());
         Map<String, byte[]> files = new TreeMap<>();
         try (Stream<java.nio.file.Path> all = Files.walk(root)) {
             for (java.nio.file.Path file : all.filter(Files::isRegularFile).collect(Collectors.toList())) {
