@@ -94,6 +94,9 @@ func failure(s flink.Spec, needsMemory int64) (time.Duration, flink.Cause) {
 	if s.Base.Image == ImageThatCrashes {
 		s.Jar.EntryClass = CrashesLate
 	}
+	if strings.Contains(s.SQL, "/ 0") {
+		s.Jar.EntryClass = Crashes
+	}
 	switch s.Jar.EntryClass {
 	case Crashes:
 		return s.CheckpointInterval() * 3 / 10, bug

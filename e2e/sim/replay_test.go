@@ -89,6 +89,17 @@ var replays = map[string]func(*scenario){
 			s.t.Errorf("the removal of the request restarts the job: %s", s.job.GetStatus().GetMessage())
 		}
 	},
+	"it fails, and the version before is replayed": func(s *scenario) {
+		s.runsSQL("SUM(cents)")
+		s.apply(s.withSQL("MAX(cents / 0)"))
+		s.succeeds("allow-change clicks --state replay --id " + s.offers("replay", "rollback", "empty", "keep"))
+		s.wait(2 * settle)
+		s.exitsWith(0, "why clicks", "may have written earlier values", "`waterwheel allow-change clicks --state replay`", "The spec returns to")
+		s.succeeds("allow-change clicks --state replay --wait")
+		if strings.Contains(s.spec().SQL, "MAX") || s.job.GetStatus().GetReplay().GetAbandoned() {
+			s.t.Errorf("%s: %s", s.spec().SQL, s.job.GetStatus().GetMessage())
+		}
+	},
 	"bad input is refused": func(s *scenario) {
 		s.exitsWith(5, "allow-change clicks --state replay", "only SQL can be replayed")
 		s.exitsWith(2, "allow-change clicks --state replay --since 2999-01-01", "is in the future")
