@@ -19,7 +19,8 @@ import (
 //	4  the log is a journal, not a bbolt file
 //	5  one file and no log; rows carry their indexed fields
 //	6  more tables: deleted jobs, roles, secrets, rollouts, and the archive of the audit log
-const CurrentSchema = 6
+//	7  more fields in specs and statuses: replays
+const CurrentSchema = 7
 
 // Schema is the version that release 3fdd00e9 writes.
 //
