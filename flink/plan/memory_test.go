@@ -79,6 +79,9 @@ func TestAReleasedRefusalOfSQLStands(t *testing.T) {
 	if change := p.Status.RefusedChange; change.Generation != 2 || change.Operators != "count" || !reflect.DeepEqual(change.Ways(), want) {
 		t.Errorf("it offers %+v", change)
 	}
+	if !p.Status.RefusedChange.SQL {
+		t.Error("the offer of an empty start does not warn of the totals of SQL")
+	}
 }
 
 // TestRecordsAreMadeOfParts keeps each type of the memory small enough to be understood at once.

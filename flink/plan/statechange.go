@@ -40,7 +40,11 @@ func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedCha
 	if !waitsForPerson || !p.refused() {
 		return flink.RefusedChange{}
 	}
-	return p.m.Refused.Change
+	change := p.m.Refused.Change
+	if change.ID != "" && p.order.Spec.SQL != "" {
+		change.SQL = true // release 6bb4da7f did not record it
+	}
+	return change
 }
 
 // refuseStartForState ends a run whose start was refused because of the job's state. Another try would be refused too.
