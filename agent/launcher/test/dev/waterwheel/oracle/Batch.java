@@ -20,9 +20,6 @@ final class Batch {
     Settings settingsBefore = Settings.NONE;
     Settings settingsAfter = Settings.NONE;
 
-    /** Null: those after the edit. */
-    Settings settingsOfReference;
-
     Runner writer = Runner.CURRENT;
     Runner checker = Runner.CURRENT;
 
@@ -50,7 +47,8 @@ final class Batch {
     void run() throws Exception {
         runUntilTheEdit();
         Failure.isolate(triples, this::askForVerdicts, (triple, failure) -> blame(triple, "the check", failure));
-        judge = new Judge(flink, settingsOfReference == null ? settingsAfter : settingsOfReference, tablesAtTheEdit);
+        // With mini-batches Flink plans updates also for the first row of a key, although it never makes one.
+        judge = new Judge(flink, settingsAfter.withoutMiniBatch(), tablesAtTheEdit);
         judge.runReferences(select(triple -> !ways(triple).isEmpty()), this::ways);
 
         Failure.isolate(

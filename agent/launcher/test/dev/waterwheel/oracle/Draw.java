@@ -13,6 +13,7 @@ final class Draw {
     /** Mutants that Flink has rejected. */
     int rejected;
 
+    private int drawn;
     private final List<String> titles;
     private final Set<List<Script>> seen = new HashSet<>();
 
@@ -43,13 +44,24 @@ final class Draw {
         List<Triple> triples = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             String title = chance.anyOf(titles);
-            Script before = BaseScripts.draw(title, chance);
+            Script before = withRows(title, planner, chance);
             int seed = chance.below(1 << 30);
             Chance edits = new Chance(seed);
             Script after = mutant(before, planner, edits);
             triples.add(new Triple(title, before, edits.oneIn(5) ? mutant(after, planner, edits) : after, seed));
         }
         return triples;
+    }
+
+    /** The conditions that are drawn for a base script can exclude each other. */
+    private Script withRows(String title, Planner planner, Chance chance) {
+        for (int i = 0; i < TRIES_OF_A_KIND; i++) {
+            Script script = BaseScripts.draw(title, chance);
+            if (planner.accepts(script.ownedBy("b" + drawn++, 0))) {
+                return script;
+            }
+        }
+        throw new IllegalStateException("Flink accepts no draw of the base script " + title);
     }
 
     private Script mutant(Script script, Planner planner, Chance chance) {

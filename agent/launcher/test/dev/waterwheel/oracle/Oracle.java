@@ -98,7 +98,6 @@ public final class Oracle {
                         Batch batch = new Batch(flink, Files.createTempDirectory(temporary, "control"), some);
                         batch.settingsBefore = failed.settingsAfter;
                         batch.settingsAfter = failed.settingsAfter;
-                        batch.settingsOfReference = failed.settingsAfter.withoutMiniBatch();
                         batch.writer = failed.checker;
                         batch.checker = failed.checker;
                         batch.run();

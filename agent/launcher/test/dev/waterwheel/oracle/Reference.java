@@ -181,7 +181,12 @@ final class Reference {
             for (Span condition : onlyIn(old, now, keyword)) {
                 dropped.add("DURING(1, " + condition + ")");
             }
-            for (Span condition : onlyIn(now, old, keyword)) {
+            for (Select view : viewsOnlyIn(before, old, now)) {
+                onlyIn(view, now, keyword).forEach(condition -> dropped.add("DURING(1, " + condition + ")"));
+            }
+            List<Span> added = new ArrayList<>(onlyIn(now, old, keyword));
+            viewsOnlyIn(after, now, old).forEach(view -> added.addAll(onlyIn(view, old, keyword)));
+            for (Span condition : added) {
                 replacements.put(condition, "DURING(2, " + condition + ")");
             }
             if (!dropped.isEmpty()) {
@@ -189,6 +194,19 @@ final class Reference {
                 replacements.put(now.endOf(keyword), start + " " + String.join(" AND ", dropped));
             }
         }
+    }
+
+    /** The queries of the views that one SELECT reads, where the other reads the view's own input. */
+    private static List<Select> viewsOnlyIn(Script script, Select one, Select other) {
+        return script.statements("CREATE VIEW").stream()
+                .filter(view -> reads(one, view.token(1)) && !reads(other, view.token(1)))
+                .map(view -> Select.allIn(view).get(0))
+                .filter(query -> query.inputs().stream().allMatch(input -> reads(other, input.token(0))))
+                .collect(Collectors.toList());
+    }
+
+    private static boolean reads(Select select, String name) {
+        return select.inputs().stream().anyMatch(input -> input.has(name));
     }
 
     /** The conditions on appended rows that one SELECT has and the other lacks. */
