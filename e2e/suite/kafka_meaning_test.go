@@ -52,7 +52,7 @@ func TestKafkaEditsThatChangeWhatStateMeansAreRefused(t *testing.T) {
 		"CREATE TABLE customers ({id|customer} INT, shop STRING, PRIMARY KEY ({id|customer}) NOT ENFORCED) WITH (" + keyedSinkOf(broker, "customers") + ");\n" +
 		"CREATE TABLE mirror (id INT, {shop|store} STRING, PRIMARY KEY (id) NOT ENFORCED) WITH (" + keyedSinkOf(broker, "mirror") + ");\n" +
 		"CREATE VIEW clicks AS SELECT id, shop FROM events WHERE kind = 'click'; CREATE VIEW buys AS SELECT id, shop FROM events WHERE kind = 'buy';\n"
-	for _, table := range strings.Fields("credited matched changing appended balances takings chosen minutes windows") {
+	for table := range strings.FieldsSeq("credited matched changing appended balances takings chosen minutes windows") {
 		script += printedTable(table, "k STRING, n BIGINT")
 	}
 	script += `INSERT INTO credited SELECT CAST(c.id AS STRING), b.id FROM {clicks c JOIN buys b|buys b JOIN clicks c} ON c.shop = b.shop;

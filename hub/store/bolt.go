@@ -41,10 +41,10 @@ func (b *boltFile) load(ctx context.Context, each func(table string, key, value 
 	if err := retireOldLogs(ctx, filepath.Dir(b.path), b.step); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	if b.db, err = openBolt(f, bbolt.Open); err != nil || schema == CurrentSchema {
+	if b.db, err = openBolt(f, bbolt.Open); err != nil || schema == writtenSchema {
 		return err
 	}
-	if err := b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, CurrentSchema})}); err != nil {
+	if err := b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, writtenSchema})}); err != nil {
 		return errors.Join(fmt.Errorf("raise the schema of %s: %w", b.path, err), b.close())
 	}
 	return nil
@@ -97,7 +97,7 @@ func writeBoltFile(path string, fill func(backend) error) error {
 		return err
 	}
 	b := &boltFile{path: path, db: db}
-	err = b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, CurrentSchema})})
+	err = b.commit([]change{putKey(tableMeta, metaSchema, []byte{0, writtenSchema})})
 	if err == nil {
 		err = fill(b)
 	}

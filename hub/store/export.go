@@ -33,7 +33,7 @@ func CopyToDatabase(ctx context.Context, dir string, e Export) (info BackupInfo,
 		next, stop := iter.Pull(rowsOfFile(tx))
 		defer stop()
 		rows := 0
-		return e.To.Create(ctx, postgres.State{Keys: e.Keys, Schema: CurrentSchema}, func() (postgres.Row, error) {
+		return e.To.Create(ctx, postgres.State{Keys: e.Keys, Schema: writtenSchema}, func() (postgres.Row, error) {
 			if rows++; rows%100_000 == 0 && e.Progress != nil {
 				e.Progress(rows)
 			}

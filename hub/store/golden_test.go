@@ -20,9 +20,9 @@ var updateGolden = flag.Bool("update", false, "write the golden database of the 
 // The database of each released schema opens for ever. Made with -update once; after that its bytes are not ours to change.
 func TestDatabasesOfEachSchemaOpen(t *testing.T) {
 	if *updateGolden {
-		makeGolden(t, filepath.Join("testdata", fmt.Sprintf("schema%d", CurrentSchema)))
+		makeGolden(t, filepath.Join("testdata", fmt.Sprintf("schema%d", writtenSchema)))
 	}
-	for schema := 1; schema <= CurrentSchema; schema++ {
+	for schema := 1; schema <= writtenSchema; schema++ {
 		t.Run(fmt.Sprint(schema), func(t *testing.T) {
 			dir := t.TempDir()
 			unpackStore(t, schema, dir)
@@ -41,7 +41,7 @@ func golden(t *testing.T, dir string) {
 	defer s.stop(t)
 	for _, name := range []string{rowsFile, oldLogFile} {
 		if path := filepath.Join(dir, name); exists(path) && !hasCurrentSchema(t.Context(), path) {
-			t.Errorf("%s was not brought to schema %d", name, CurrentSchema)
+			t.Errorf("%s was not brought to schema %d", name, writtenSchema)
 		}
 	}
 	if exists(filepath.Join(dir, oldJournalFile)) {

@@ -42,7 +42,7 @@ func migrate(ctx context.Context, old *os.File, schema int, step func(string)) e
 	if err == nil || errors.Is(err, ErrDamaged) || errors.Is(err, ErrLocked) {
 		return err
 	}
-	return fmt.Errorf("migrate %s to schema %d: %w; %s", old.Name(), CurrentSchema, err, cmp.Or(Remedy(err), "start the hub again"))
+	return fmt.Errorf("migrate %s to schema %d: %w; %s", old.Name(), writtenSchema, err, cmp.Or(Remedy(err), "start the hub again"))
 }
 
 type migration struct {

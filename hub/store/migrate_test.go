@@ -98,7 +98,7 @@ func TestAMigratedStoreTellsOlderHubsItsSchema(t *testing.T) {
 		_ = mustOpen(t, Options{Dir: dir}).Close()
 		for _, name := range []string{rowsFile, oldLogFile} {
 			update(t, filepath.Join(dir, name), func(tx *bbolt.Tx) error {
-				if got := tx.Bucket([]byte("meta")).Get([]byte("schema")); !bytes.Equal(got, []byte{0, CurrentSchema}) {
+				if got := tx.Bucket([]byte("meta")).Get([]byte("schema")); !bytes.Equal(got, []byte{0, writtenSchema}) {
 					t.Errorf("from schema %d: %s has schema %v", schema, name, got)
 				}
 				if name == oldLogFile && tx.Bucket([]byte("log")) == nil {

@@ -142,5 +142,5 @@ func hasCurrentSchema(ctx context.Context, path string) bool {
 	}
 	defer f.Close()
 	schema, _ := inspectSchema(ctx, f)
-	return schema == CurrentSchema
+	return schema == writtenSchema
 }

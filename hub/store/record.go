@@ -34,7 +34,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 func frame(payload []byte) []byte {
 	b := make([]byte, 0, frameHead+len(payload)+frameTail)
 	b = append(b, 'w', 'w')
-	b = binary.BigEndian.AppendUint16(b, CurrentSchema)
+	b = binary.BigEndian.AppendUint16(b, writtenSchema)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(payload)))
 	b = append(b, payload...)
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
@@ -68,8 +68,8 @@ func schemaOf(b []byte) int {
 
 // readable refuses a schema that only a newer version knows.
 func readable(schema int) error {
-	if schema > CurrentSchema {
-		return fmt.Errorf("schema %d, written by a newer version; this one reads up to %d", schema, CurrentSchema)
+	if schema > writtenSchema {
+		return fmt.Errorf("schema %d, written by a newer version; this one reads up to %d", schema, writtenSchema)
 	}
 	return nil
 }

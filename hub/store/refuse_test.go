@@ -130,7 +130,7 @@ func TestOpenRefusesWhatItCannotTrustAndSaysWhatHelps(t *testing.T) {
 		"another format":    {func(dir string) { alter(t, rows(dir), otherFormat) }, "not a store's file"},
 		"bit in a row":      {func(dir string) { alter(t, rows(dir), flip(t, "j33 generation 1")) }, "checksum"},
 		"newer schema": {func(dir string) {
-			tamper(t, rows(dir), func(backend) []change { return []change{putKey(tableMeta, metaSchema, []byte{0, CurrentSchema + 1})} })
+			tamper(t, rows(dir), func(backend) []change { return []change{putKey(tableMeta, metaSchema, []byte{0, writtenSchema + 1})} })
 		}, "newer version"},
 		"a bit makes it the schema without a sum": {func(dir string) {
 			update(t, rows(dir), func(tx *bbolt.Tx) error { return tx.Bucket([]byte(tableMeta)).Put([]byte(metaSchema), []byte{0, 1}) })

@@ -54,8 +54,8 @@ func (r *Replica) Follow(ctx context.Context) (postgres.State, error) {
 		return state, err
 	case state.Keys != r.keys:
 		return state, fmt.Errorf("%s: %w", r.backend.db, ErrOtherHub)
-	case state.Schema > CurrentSchema:
-		return state, fmt.Errorf("%w: the database has schema %d, and this version reads up to %d", ErrNewerSchema, state.Schema, CurrentSchema)
+	case state.Schema > writtenSchema:
+		return state, fmt.Errorf("%w: the database has schema %d, and this version reads up to %d", ErrNewerSchema, state.Schema, writtenSchema)
 	case r.rows != nil && state.Position != r.backend.position():
 		if err := r.catchUp(ctx); err != nil {
 			return state, err
@@ -190,7 +190,7 @@ func (r *Replica) Lead(ctx context.Context, o Options, c Candidacy) (*Store, err
 	d, asked := r.backend, time.Now()
 	claim, cancel := context.WithTimeout(ctx, c.Lease)
 	defer cancel()
-	at, err := d.db.Claim(claim, d.position(), c.Addresses, CurrentSchema, c.Lease)
+	at, err := d.db.Claim(claim, d.position(), c.Addresses, writtenSchema, c.Lease)
 	if err != nil {
 		return nil, err
 	}

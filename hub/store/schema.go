@@ -9,7 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// CurrentSchema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
+// writtenSchema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
 // one stays in testdata. Forward only: a newer one is refused, and Open migrates an older one. Replicas of one schema lead
 // in turn, and a leader drops the fields it does not know: so a release that adds a field to a row raises it.
 //
@@ -20,11 +20,19 @@ import (
 //	5  one file and no log; rows carry their indexed fields
 //	6  more tables: deleted jobs, roles, secrets, rollouts, and the archive of the audit log
 //	7  more fields in specs and statuses: replays
-const CurrentSchema = 7
+const writtenSchema = 7
+
+// WrittenSchema is the version that this package writes. It is a function, since an exported constant must keep its value.
+func WrittenSchema() int { return writtenSchema }
+
+// CurrentSchema is the version that release 6bb4da7f writes.
+//
+// Deprecated: use WrittenSchema.
+const CurrentSchema = 6
 
 // Schema is the version that release 3fdd00e9 writes.
 //
-// Deprecated: use CurrentSchema.
+// Deprecated: use WrittenSchema.
 const Schema = 5
 
 // oneFile is the first schema that needs no conversion: a later one only raises its number.
@@ -127,7 +135,7 @@ var savedTables = map[string]map[string]indexer{
 }
 
 // indexed are the fields of a row that indexes read. They are saved beside the row's JSON, so that Open decodes none of it.
-// Saved rows keep the fields they were written with: to index another property of existing rows, raise CurrentSchema.
+// Saved rows keep the fields they were written with: to index another property of existing rows, raise writtenSchema.
 type indexed struct {
 	owner string // the tenant of a job; the cluster of a token, an assignment, an order or a status; the subject of a role
 	name  string
