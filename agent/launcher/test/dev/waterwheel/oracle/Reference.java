@@ -113,7 +113,10 @@ final class Reference {
         Set<String> come = Script.names(now);
         come.removeAll(Script.names(old));
         come.removeAll(Input.FIELDS);
-        if (gone.size() != 1 || come.size() != 1) {
+        boolean readsAnotherInput = before.declarations().keySet().containsAll(come)
+                && before.statements("CREATE VIEW").stream()
+                        .anyMatch(view -> gone.contains(view.token(1)) || come.contains(view.token(1)));
+        if (gone.size() != 1 || come.size() != 1 || readsAnotherInput) {
             return old;
         }
         return before.renamed(old, name -> gone.contains(name) ? come.iterator().next() : name)
