@@ -225,10 +225,12 @@ func (a *Agent) wire(p place) error {
 	a.guard = a.newGuard(deps)
 	inspector := a.newInspector(deps)
 	var measured <-chan struct{}
+	var withFindings func(string, flink.Status) flink.Status
 	if f, ok := deps.Flink.(figures.Flink); ok {
 		a.figures = figures.New(f, a.view.running, a.log)
 		a.tasks = append(a.tasks, run.Task{Name: "figures", Run: a.figures.Run})
-		measured = a.figures.Ready()
+		measured, withFindings = a.figures.Ready(), a.figures.WithFindings
+		a.figures.Changed = func(uid string) { a.reconcile.Wake(uid) }
 	}
 	_, fences := deps.Flink.(snapshots.Witness)
 	receiver, takesUploads := deps.Flink.(uploads.Flink)
@@ -273,6 +275,9 @@ func (a *Agent) wire(p place) error {
 		inspector.Forget(uid)
 		a.guard.Forget(uid)
 		courier.Forget(uid)
+		if a.figures != nil {
+			a.figures.Forget(uid)
+		}
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
 		k := snapshots.New(f, jobs{a.records}.orders, a.log)
@@ -294,7 +299,7 @@ func (a *Agent) wire(p place) error {
 			a.view.put(o, s)
 			return a.session.Report(ctx, o.UID, s)
 		},
-		Failed: a.reportFailures, WindowOpens: a.cfg.Jobs.window().Opens,
+		Failed: a.reportFailures, WithFindings: withFindings, WindowOpens: a.cfg.Jobs.window().Opens,
 		Show: p.shown, Left: left, StateRoot: p.stateRoot, Keeper: keeper, Tune: decides.Next, Metrics: metrics, Logger: a.log,
 	})
 	if p.tasks != nil {

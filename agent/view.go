@@ -25,21 +25,22 @@ type seenJob struct {
 	order  flink.Order
 	status flink.Status
 
-	rescales int32 // see figures.Running
+	rescales int32      // see figures.Running
+	runs     flink.Spec // of its current run
 }
 
 func (v *view) put(o flink.Order, s flink.Status) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.jobs[o.UID] = seenJob{o, s, v.jobs[o.UID].rescales}
+	v.jobs[o.UID] = seenJob{o, s, v.jobs[o.UID].rescales, v.jobs[o.UID].runs}
 }
 
-// countingRescales takes from each look at a job how many of its restarts were rescales.
+// countingRescales takes from each look at a job how many of its restarts were rescales, and the spec that runs.
 func (v *view) countingRescales(look observer) observer {
 	return func(ctx context.Context, o flink.Order, m plan.Memory) (flink.Observed, error) {
 		v.mu.Lock()
 		if j, ok := v.jobs[o.UID]; ok && m.Current != nil {
-			j.rescales = m.Current.Rescales.Restarts.Times
+			j.rescales, j.runs = m.Current.Rescales.Restarts.Times, m.Current.Spec
 			v.jobs[o.UID] = j
 		}
 		v.mu.Unlock()
@@ -75,6 +76,7 @@ func (v *view) running() []figures.Running {
 		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
 				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales,
+				Generation: s.ObservedGeneration, Spec: j.runs,
 				Scaled: s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})
 		}

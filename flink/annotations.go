@@ -40,6 +40,7 @@ func ValidateAnnotations(all map[string]string) []Fault {
 			f.add(fmt.Sprintf("%s[%q]", field, key), value, "must be UTF-8")
 		}
 	}
+	f.silence(all)
 	if total > MaxAnnotationBytes {
 		f.add(field, "", fmt.Sprintf("are %d bytes, must be at most %d together", total, MaxAnnotationBytes))
 	}

@@ -41,5 +41,6 @@ type Gauges []Gauge
 type Gauge struct {
 	Vertex     string
 	Names      []string // as Flink has them
+	OfRows     []string // the names that findings need
 	Partitions int32    // that it reads from Kafka; 0: none are known
 }

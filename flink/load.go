@@ -9,6 +9,15 @@ type Load struct {
 	Vertices []VertexLoad  // in the order of the job's graph, sources first
 	Heap     float64       // of the fullest TaskManager: 0 to 1; negative: not known
 	CPU      float64       // of the busiest TaskManager: 0 to 1 of its machine; negative: not known
+
+	EventTime EventTime
+}
+
+// EventTime is what the autoscaler must know of the watermarks of a job.
+type EventTime struct {
+	MostTasks int32 // see TaskLimit; 0: no limit is known
+	Awaited   bool  // rows have come, and no watermark yet
+	Stands    bool  // it is a finding
 }
 
 // VertexLoad is what one vertex did. A negative number is not known.

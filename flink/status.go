@@ -106,6 +106,8 @@ type Status struct {
 	// RefusedChange is set while the order is refused because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
 	Replay        ReplayStatus  `json:",omitzero"`
+	Findings      []Finding     `json:",omitzero"` // at most MaxFindings
+	TaskLimit     TaskLimit     `json:",omitzero"`
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
@@ -165,7 +167,7 @@ func (s Status) Equal(o Status) bool {
 		!slices.Equal(s.Links.Logs, o.Links.Logs) {
 		return false
 	}
-	if !s.Explanation.Equal(o.Explanation) || s.Replay != o.Replay {
+	if !s.Explanation.Equal(o.Explanation) || s.Replay != o.Replay || !slices.Equal(s.Findings, o.Findings) || s.TaskLimit != o.TaskLimit {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -30,6 +30,9 @@ type Running struct {
 	Term                 int32
 	Scaled               bool  // its load is wanted too
 	Rescales             int32 // restarts of its tasks that were no failures
+
+	Generation int32
+	Spec       flink.Spec
 }
 
 // Flink is what a JobManager tells of a job.
@@ -41,13 +44,17 @@ type Flink interface {
 
 // Sampler measures jobs. Run it once; Take may be called from any goroutine.
 type Sampler struct {
+	// Changed is called when WithFindings has something new for a job. Set it before Run; it may be nil.
+	Changed func(uid string)
+
 	flink   Flink
 	running func() []Running
 	log     *slog.Logger
 	ready   chan struct{}
 
-	mu   sync.Mutex // guards jobs
-	jobs map[string]*job
+	mu      sync.Mutex // guards jobs and watches
+	jobs    map[string]*job
+	watches map[string]watched
 }
 
 type job struct {
@@ -62,7 +69,7 @@ type job struct {
 
 // New makes a Sampler of the jobs that running lists.
 func New(f Flink, running func() []Running, log *slog.Logger) *Sampler {
-	return &Sampler{flink: f, running: running, log: log, ready: make(chan struct{}, 1), jobs: map[string]*job{}}
+	return &Sampler{flink: f, running: running, log: log, ready: make(chan struct{}, 1), jobs: map[string]*job{}, watches: map[string]watched{}}
 }
 
 // Run measures until ctx ends.
@@ -120,6 +127,7 @@ func (s *Sampler) look(ctx context.Context, r Running) error {
 	j := s.jobs[r.UID]
 	s.mu.Unlock()
 	f, load, err := s.measure(ctx, r, j) // only this goroutine looks at the job now
+	s.diagnose(ctx, r, j.gauges, &load)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {

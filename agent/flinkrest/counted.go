@@ -11,8 +11,9 @@ type countsAnswer struct {
 	Vertices []vertexCounts `json:"vertices"`
 	Plan     struct {
 		Nodes []struct {
-			ID     string        `json:"id"`
-			Inputs []vertexInput `json:"inputs"`
+			ID          string        `json:"id"`
+			Inputs      []vertexInput `json:"inputs"`
+			Description string        `json:"description"` // HTML
 		} `json:"nodes"`
 	} `json:"plan"`
 }

@@ -37,7 +37,7 @@ var (
 	taskMetrics   = []string{busyLately, blockedLately, idleLately, busyTotal, blockedTotal, idleTotal, readTotal}
 	sourceMetrics = []string{emittedLately, emittedTotal, pending, ageAtEmit, ageAtFetch}
 	// KafkaSource and FlinkKafkaConsumer have one such metric for each partition, also for an empty one.
-	partitionMetric = regexp.MustCompile(`\.topic\.[^.]+\.partition\.\d+\.currentOffsets?$`)
+	partitionMetric = regexp.MustCompile(`\.topic\.([^.]+)\.partition\.(\d+)\.currentOffsets?$`)
 )
 
 // Gauges asks a job which metrics it has: Flink answers with nothing if one name of a request is missing. A vertex whose
@@ -53,7 +53,10 @@ func (c *Client) Gauges(ctx context.Context, endpoint, jobID string) (flink.Gaug
 		if v.finished() || i >= maxMeasured && (!v.source() || len(all) >= maxMeasuredSources) {
 			continue
 		}
-		all = append(all, gaugeOf(v.ID, c.aggregates(ctx, endpoint, metricsOf(jobID, v.ID))))
+		offered := c.aggregates(ctx, endpoint, metricsOf(jobID, v.ID))
+		g := gaugeOf(v.ID, offered)
+		g.OfRows = rowMetrics(v, offered)
+		all = append(all, g)
 	}
 	return all, wrap("list metrics", ctx.Err())
 }

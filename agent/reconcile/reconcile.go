@@ -53,6 +53,8 @@ type Config struct {
 	StateRoot func(tenant string) string
 	// Keeper looks after the snapshots of jobs that run; nil: nobody does.
 	Keeper Keeper
+	// WithFindings adds to a status what is wrong with the rows of its run; nil: nothing is measured.
+	WithFindings func(uid string, s flink.Status) flink.Status
 	// WindowOpens is when the cluster's owner next allows what can wait; zero, or nil: now.
 	WindowOpens func(now time.Time) time.Time
 	// Tune decides what the agent changes of a job by itself; nil: nothing.
@@ -270,6 +272,9 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	if r.cfg.Keeper != nil {
 		p.Status.Inventory = r.cfg.Keeper.Inventory(j.uid)
+	}
+	if r.cfg.WithFindings != nil {
+		p.Status = r.cfg.WithFindings(j.uid, p.Status)
 	}
 	p.Status.RecordedRestart = j.restart
 	p.Memory.FailureLog = j.countObservedFailures(order, memory, excused)

@@ -27,6 +27,7 @@ var verbatim = fields{
 	"FailureGroup":  "origin process_id",
 	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id", "ReplayProgress": "id",
+	"Finding": "kind cause vertex",
 }
 
 // headed are the texts that begin with the agent's own words.

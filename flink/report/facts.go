@@ -28,6 +28,7 @@ type Job struct {
 	Generation, Restart int32
 	CreatedAt           time.Time
 	Suspended, Deleting bool
+	IsSQL               bool
 	HasOtherVersion     bool // one that ran differs from the spec
 	// LeftState is the last snapshot of a deleted job of its name, which this job did not start from; empty: none.
 	LeftState string

@@ -154,7 +154,7 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 		a.Warning = f.requestWarning()
 	}
 	if r.Kind != flink.RemedyAllowChange {
-		return a
+		return f.cured(a)
 	}
 	refused, spec := f.Status.RefusedChange, "the spec"
 	if refused.Generation != f.Job.Generation {

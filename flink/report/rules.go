@@ -11,7 +11,7 @@ import (
 )
 
 // The reasons for which a job needs a person. Four more are the types of conditions: FailoverWaits, PossibleLoss, AgentRefused and
-// AutoFailoverRefused.
+// AutoFailoverRefused. The kinds of findings that harm the output are reasons too.
 const (
 	MoveBlocked    = "MoveBlocked"
 	ClusterRemoved = "ClusterRemoved"
@@ -40,6 +40,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	clusterIsSilent,
 	storageShowsSign,
 	failoverIsRefused,
+	rowsDoNotFlow,
 	replayProgresses,
 	replayWasAbandoned,
 	tablesAreRightFromNowOn,

@@ -37,6 +37,9 @@ func (f facts) useless(p pace, tasks int32) (rule, why string) {
 		return FewPartitions, v.partitionWords()
 	case f.doubtful(p):
 		return NoGain, vainWords
+	case f.limits.eventTime:
+		return FewPartitions, fmt.Sprintf("A Kafka source has only %d partitions, and a task without one would stop event time. "+
+			"Add partitions, or give the source an idle timeout", f.limits.high)
 	case f.limits.program:
 		return AtLimit, fmt.Sprintf("The job has %d tasks, and its state or program allows none that help", f.tasks)
 	}

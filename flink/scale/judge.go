@@ -43,6 +43,12 @@ const gained = 1.07
 const loadFell = "The load fell before the added tasks showed a gain"
 
 func (f facts) judgeMore(d flink.Decision, late bool) (flink.Outcome, string) {
+	switch eventTime := f.eventTime(); {
+	case eventTime.Stands:
+		return flink.Undone, "Event time stands with more tasks"
+	case eventTime.Awaited && !late:
+		return flink.Trying, ""
+	}
 	now := f.paceOf(last(f.steady, 3))
 	keepsUp := !f.overloaded(3) && now.behind() < f.Spec.Autoscale.Behind()
 	rate, then, load := now.read, d.Pace.Read, now.load()

@@ -12,6 +12,8 @@ import (
 type limits struct {
 	low, high int32
 	program   bool // high is what the job's state or program allows, not what its spec does
+	// eventTime: high is the number of partitions, beyond which event time would stand.
+	eventTime bool
 }
 
 func (f facts) findLimits() limits {
@@ -19,9 +21,19 @@ func (f facts) findLimits() limits {
 	if most := max(f.Most, f.tasks); f.Most > 0 && most < l.high { // what runs already is possible
 		l.high, l.program = most, true
 	}
+	if most := f.eventTime().MostTasks; most > 0 && max(most, f.tasks) < l.high {
+		l.high, l.program, l.eventTime = max(most, f.tasks), false, true
+	}
 	l.high = max(l.high, 1)
 	l.low = min(l.low, l.high)
 	return l
+}
+
+func (f facts) eventTime() flink.EventTime {
+	if len(f.Window) == 0 {
+		return flink.EventTime{}
+	}
+	return f.Window[len(f.Window)-1].EventTime
 }
 
 // vain is the highest parallelism that may be tried: more tasks than that did not help lately. If the job reads more than it

@@ -68,6 +68,31 @@ func TestPartitionsLimitTheScale(t *testing.T) {
 	}
 }
 
+func TestNoStepStopsEventTime(t *testing.T) {
+	withEventTime := func(tasks, partitions int32, eventTime flink.EventTime) scale.Case {
+		c := slowKafka(tasks, partitions, func(source, window *flink.VertexLoad) {
+			source.Busy, source.MostBusy, source.BackPressure, window.Busy, window.MostBusy = 0.05, 0.05, 0.95, 1, 1
+		})
+		c.Window[len(c.Window)-1].EventTime = eventTime
+		return c
+	}
+	if got := scale.Decide(withEventTime(2, 3, flink.EventTime{MostTasks: 3})); len(got.Changes) == 0 || got.Changes[0].After != "3" {
+		t.Errorf("with three partitions: %+v", got)
+	}
+	if got := scale.Decide(withEventTime(2, 2, flink.EventTime{MostTasks: 2})); len(got.Changes) > 0 || !strings.Contains(got.Holds, "event time") {
+		t.Errorf("with a task for each partition: %+v", got)
+	}
+	for eventTime, want := range map[flink.EventTime]flink.Outcome{
+		{}: flink.Proven, {Awaited: true}: flink.Trying, {Awaited: true, Stands: true}: flink.Undone,
+	} {
+		c := withEventTime(4, 2, eventTime)
+		step := flink.Decision{At: c.Runs.Add(-time.Minute), Rule: scale.MoreTasks, Pace: flink.Pace{Read: 5}}
+		if got, why := scale.Judge(c, step); got != want {
+			t.Errorf("a step with %+v is %s: %s", eventTime, got, why)
+		}
+	}
+}
+
 func TestAddedPartitionsAreUsed(t *testing.T) {
 	a := scale.Decide(slowKafka(2, 2))
 	said := flink.Decision{At: start, By: flink.ByAutoscale, Rule: a.Rule, Why: a.Holds, Pace: a.Pace, Outcome: flink.Advised}

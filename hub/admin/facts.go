@@ -58,6 +58,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	if st := known.row.Status; st.State != "" {
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
+		st.Findings = flink.WithSilence(st.Findings, job.Annotations)
 		known.Status = fallback.Shown(job.Job, st)
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
@@ -92,7 +93,7 @@ func isWayBack(v *flink.Version, job store.Job, s flink.Status) bool {
 func factsOfJob(job store.Job) report.Job {
 	return report.Job{
 		Name: job.Name, Tenant: job.Tenant, Generation: job.Generation, Restart: job.Restart, CreatedAt: job.CreatedAt,
-		Suspended: job.Spec.State == flink.StateSuspended, Deleting: job.Deleting,
+		Suspended: job.Spec.State == flink.StateSuspended, Deleting: job.Deleting, IsSQL: job.Spec.SQL != "",
 	}
 }
 

@@ -3,6 +3,7 @@ package figures
 import (
 	"iter"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -32,6 +33,7 @@ var (
 	jobStalled     = describe("stalled", "1 if the job's condition Stalled is True.")
 	jobNeedsPerson = describe("needs_person", "1 while the job needs a person, with the reason and severity of its summary.", "reason", "severity")
 	jobStopped     = describe("stopped", "1 while healing keeps the job stopped, with the rule that decided it.", "rule")
+	jobFinding     = describe("finding", "1 for each kind of finding that the job has, unless it is silenced.", "kind", "harms_output")
 	jobFailedAt    = describe("last_failure_timestamp_seconds", "When the job last began to fail, in any run.")
 	jobMaxLag      = describe("max_lag_seconds", "How far the job may fall behind: spec.autoscale.maxLag.")
 	connected      = prometheus.NewDesc("waterwheel_cluster_connected", "1 if the agent of a cluster that has joined is connected.", []string{"cluster"}, nil)
@@ -39,7 +41,7 @@ var (
 
 // Describe implements prometheus.Collector.
 func (Health) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFailedAt, jobMaxLag, connected} {
+	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFinding, jobFailedAt, jobMaxLag, connected} {
 		to <- d
 	}
 }
@@ -52,7 +54,7 @@ func (h Health) Collect(to chan<- prometheus.Metric) {
 	}
 	count, inNeed := map[bool]int{}, map[string]int{}
 	for j := range h.Jobs {
-		unhealthy := j.down() || j.stalled()
+		unhealthy := j.down() || j.stalled() || len(j.Status.Findings) > 0
 		if count[unhealthy]++; count[unhealthy] <= MaxExported {
 			j.collect(to)
 		}
@@ -73,6 +75,13 @@ func (j Job) collect(to chan<- prometheus.Metric) {
 	to <- j.gauge(jobStalled, oneIf(j.stalled()))
 	if rule := j.stoppedBy(); rule != "" {
 		to <- j.gauge(jobStopped, 1, rule)
+	}
+	told := map[flink.FindingKind]bool{}
+	for _, f := range j.Status.Findings {
+		if f.Kind.IsKnown() && !f.Silenced && !told[f.Kind] {
+			told[f.Kind] = true
+			to <- j.gauge(jobFinding, 1, string(f.Kind), strconv.FormatBool(f.Kind.HarmsOutput()))
+		}
 	}
 	if at := j.failedAt(); !at.IsZero() {
 		to <- j.gauge(jobFailedAt, float64(at.Unix()))

@@ -138,6 +138,9 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 		}
 		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
 	}
+	if isOfSpec := c.heard.ObservedGeneration == have.Generation; o.exists && isOfSpec {
+		place = append(place, c.heard.TaskLimit.Refuses(have.Spec, c.want.Spec)...)
+	}
 	foreign := s.border(t, c.want.Tenant, o.home.UID).Spec(c.want.Spec, have.Spec)
 	if faults := slices.Concat(c.faults, place, foreign, unfitForAuto(have, c), s.unsupplied(t, o, c, len(place) == 0)); len(faults) > 0 {
 		return &Invalid{Faults: faults}

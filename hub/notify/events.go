@@ -22,6 +22,7 @@ const (
 	failoverCompleted = "failover.completed"
 	jobRolledBack     = "job.rolledback"
 	jobStopped        = "job.stopped"
+	jobFinding        = "job.finding"
 	clusterLost       = "cluster.lost"
 	clusterBack       = "cluster.back"
 	testEvent         = "test"
@@ -29,8 +30,8 @@ const (
 
 // eventTypes are those that a webhook can choose from.
 var eventTypes = []string{
-	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, clusterLost, clusterBack,
-	rolloutStarted, rolloutHalted, rolloutFinished,
+	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, clusterLost,
+	clusterBack, rolloutStarted, rolloutHalted, rolloutFinished,
 }
 
 // lostAfter is how long a cluster must be silent. A healthy agent can need that long to reconnect, also after the hub's start.
@@ -67,7 +68,8 @@ type jobFacts struct {
 
 // jobEvents returns what a tenant has not been told about a job, and its notice after that.
 func jobEvents(told store.Notice, j jobFacts, at moment) (store.Notice, []store.Event) {
-	events := slices.Concat(failoverEvents(&told, j, at), rollbackEvents(&told, j, at.now), stopEvents(&told, j, at.now))
+	events := slices.Concat(failoverEvents(&told, j, at), rollbackEvents(&told, j, at.now), stopEvents(&told, j, at.now),
+		findingEvents(&told, j, at.now))
 	for i := range events {
 		e := &events[i]
 		e.ID, e.Job, e.Cluster = digest(j.UID, e.Type, e.By, e.At.UnixNano()), j.Name, cmp.Or(e.Cluster, j.cluster)
@@ -152,6 +154,20 @@ func stopEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event {
 		}
 	case j.Works:
 		told.Stopped = 0
+	}
+
+	return nil
+}
+
+// findingEvents tells once of a finding that harms the output. A cluster that is cut off does not end it.
+func findingEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event {
+	switch harms := flink.FindingKind(j.Reason).HarmsOutput(); {
+	case harms && told.Finding != j.Reason:
+		told.Finding = j.Reason
+
+		return []store.Event{{Type: jobFinding, At: now, Reason: j.Reason, Message: j.Message}}
+	case !harms && j.Live:
+		told.Finding = ""
 	}
 
 	return nil

@@ -57,6 +57,18 @@ var (
 	unseen = Summary{Stale: true}
 )
 
+func TestAFindingIsToldOnceWhileItLasts(t *testing.T) {
+	s, stands := newStory(t), Summary{Live: true, Works: true, Reason: "EventTimeStands"}
+	s.sees(works)
+	if e := s.sees(stands, jobFinding)[0]; e.Reason != stands.Reason {
+		t.Errorf("%+v", e)
+	}
+	s.sees(unseen)
+	s.sees(stands)
+	s.sees(works)
+	s.sees(stands, jobFinding)
+}
+
 func TestEachStepOfAFailoverIsToldOnce(t *testing.T) {
 	s, blocked := newStory(t), Summary{Stale: true, Critical: true, Reason: "MoveBlocked"}
 	waits := Summary{Stale: true, Critical: true, Reason: "FailoverWaits", Message: "3 clusters went silent together"}

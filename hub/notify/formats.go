@@ -89,6 +89,8 @@ func title(tenant string, e store.Event) string {
 		return fmt.Sprintf("%s is rolled back to generation %d", job, e.Generation)
 	case jobStopped:
 		return fmt.Sprintf("%s needs a person: it has stopped in %s", job, e.Cluster)
+	case jobFinding:
+		return job + " needs a person: it runs, but loses rows or writes none"
 	case clusterLost:
 		return fmt.Sprintf("Cluster %s is lost", e.Cluster)
 	case clusterBack:

@@ -309,6 +309,11 @@ func trim(st *flink.Status) {
 		t := &st.Transitions[i]
 		shorten(&t.Situation, (*string)(&t.State), &t.Message, &t.Headline, &t.Node)
 	}
+	shorten(&st.TaskLimit.Table)
+	for i := range st.Findings {
+		f := &st.Findings[i]
+		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions)
+	}
 	trimExplanation(st.Explanation)
 	for i := range st.Links.Logs {
 		shorten(&st.Links.Logs[i])

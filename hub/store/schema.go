@@ -19,16 +19,8 @@ import (
 //	4  the log is a journal, not a bbolt file
 //	5  one file and no log; rows carry their indexed fields
 //	6  more tables: deleted jobs, roles, secrets, rollouts, and the archive of the audit log
-//	7  more fields in specs and statuses: replays
+//	7  more fields in specs, statuses and notices: replays and findings
 const writtenSchema = 7
-
-// WrittenSchema is the version that this package writes. It is a function, since an exported constant must keep its value.
-func WrittenSchema() int { return writtenSchema }
-
-// CurrentSchema is the version that release 6bb4da7f writes.
-//
-// Deprecated: use WrittenSchema.
-const CurrentSchema = 6
 
 // Schema is the version that release 3fdd00e9 writes.
 //

@@ -61,6 +61,7 @@ type Notice struct {
 	Rollback   Revision `json:",omitzero"` // of the last one by a person
 	RolledBack string   `json:",omitzero"` // hash of why the agent rolled the job back, while that stands
 	Stopped    int32    `json:",omitzero"` // 1 + generation + restart with which the job stopped, until it works again
+	Finding    string   `json:",omitzero"` // its kind, while the job needs a person for it
 	Lost       bool     `json:",omitzero"`
 	Rollout    string   `json:",omitzero"` // its state, and since when
 }

@@ -27,6 +27,12 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: {{ printf "Job %s is stalled; %s" $job $why | quote }}
+        - alert: WaterwheelJobOutputIsHarmed
+          # The agent has watched the job for minutes before it reports a finding.
+          expr: waterwheel_job_finding{harms_output="true"} == 1
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "Job %s runs, but loses rows or writes none; %s" $job $why | quote }}
         - alert: WaterwheelJobFallsBehind
           # For a slow job, the count of a Kafka source can fall while the backlog grows.
           expr: |-

@@ -17,6 +17,8 @@ tests:
       - {series: 'waterwheel_job_lag_seconds{job_name="keeps-up"}', values: 1x90}
       - {series: 'waterwheel_job_max_lag_seconds{job_name="keeps-up"}', values: 60x90}
       - {series: 'waterwheel_job_stopped{job_name="tried-again"}', values: 1x70 stale}
+      - {series: 'waterwheel_job_finding{job_name="no-windows",harms_output="true"}', values: 1x90}
+      - {series: 'waterwheel_job_finding{job_name="skewed",harms_output="false"}', values: 1x90}
       - {series: 'waterwheel_job_heap_ratio{job_name="full"}', values: 0.99x90}
       - {series: 'waterwheel_cluster_connected{cluster="lost"}', values: 1x50 0x40}
       - {series: 'waterwheel_cluster_connected{cluster="restarts"}', values: 1x76 0x4 1x9}
@@ -48,6 +50,7 @@ tests:
           - {labels: '{alertname="WaterwheelJobFallsBehind", job_name="slow-kafka"}', value: 1}
           - {labels: '{alertname="WaterwheelJobExceedsMaxLag", job_name="slow-kafka"}', value: 1}
           - {labels: '{alertname="WaterwheelJobStopped", job_name="tried-again"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobOutputIsHarmed", job_name="no-windows"}', value: 1}
           - {labels: '{alertname="WaterwheelJobHeapFull", job_name="full"}', value: 1}
           - {labels: '{alertname="WaterwheelClusterLost", cluster="lost"}', value: 1}
           - {labels: '{alertname="WaterwheelLostChanges", job_name="hub"}', value: 1}

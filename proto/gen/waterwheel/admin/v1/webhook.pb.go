@@ -459,7 +459,7 @@ type CreateWebhookRequest_builder struct {
 	// cloudevents or slack. Default cloudevents.
 	Format string
 	// None: all of failover.waiting, failover.started, failover.blocked, failover.completed, job.rolledback, job.stopped,
-	// cluster.lost and cluster.back.
+	// job.finding, cluster.lost and cluster.back.
 	Events []string
 }
 

@@ -3308,6 +3308,8 @@ type JobStatus struct {
 	xxx_hidden_Outdated             *Outdated              `protobuf:"bytes,37,opt,name=outdated"`
 	xxx_hidden_SettledRestart       int32                  `protobuf:"varint,38,opt,name=settled_restart,json=settledRestart"`
 	xxx_hidden_Replay               *ReplayStatus          `protobuf:"bytes,39,opt,name=replay"`
+	xxx_hidden_Findings             *[]*Finding            `protobuf:"bytes,40,rep,name=findings"`
+	xxx_hidden_TaskLimit            *TaskLimit             `protobuf:"bytes,41,opt,name=task_limit,json=taskLimit"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3622,6 +3624,22 @@ func (x *JobStatus) GetReplay() *ReplayStatus {
 	return nil
 }
 
+func (x *JobStatus) GetFindings() []*Finding {
+	if x != nil {
+		if x.xxx_hidden_Findings != nil {
+			return *x.xxx_hidden_Findings
+		}
+	}
+	return nil
+}
+
+func (x *JobStatus) GetTaskLimit() *TaskLimit {
+	if x != nil {
+		return x.xxx_hidden_TaskLimit
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3778,6 +3796,14 @@ func (x *JobStatus) SetReplay(v *ReplayStatus) {
 	x.xxx_hidden_Replay = v
 }
 
+func (x *JobStatus) SetFindings(v []*Finding) {
+	x.xxx_hidden_Findings = &v
+}
+
+func (x *JobStatus) SetTaskLimit(v *TaskLimit) {
+	x.xxx_hidden_TaskLimit = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3918,6 +3944,13 @@ func (x *JobStatus) HasReplay() bool {
 	return x.xxx_hidden_Replay != nil
 }
 
+func (x *JobStatus) HasTaskLimit() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_TaskLimit != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -3998,6 +4031,10 @@ func (x *JobStatus) ClearReplay() {
 	x.xxx_hidden_Replay = nil
 }
 
+func (x *JobStatus) ClearTaskLimit() {
+	x.xxx_hidden_TaskLimit = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4069,6 +4106,10 @@ type JobStatus_builder struct {
 	SettledRestart int32
 	// The last replay of a job with SQL, and what calls for another. Absent: there is nothing to tell.
 	Replay *ReplayStatus
+	// What is wrong with the rows of the job while it runs, the most harmful first: at most 5.
+	Findings []*Finding
+	// The most tasks with which the job's event time goes on. Absent: no limit is known.
+	TaskLimit *TaskLimit
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4114,6 +4155,328 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Outdated = b.Outdated
 	x.xxx_hidden_SettledRestart = b.SettledRestart
 	x.xxx_hidden_Replay = b.Replay
+	x.xxx_hidden_Findings = &b.Findings
+	x.xxx_hidden_TaskLimit = b.TaskLimit
+	return m0
+}
+
+// Finding is one thing that is wrong with the rows of a job.
+type Finding struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind       string                 `protobuf:"bytes,1,opt,name=kind"`
+	xxx_hidden_Cause      string                 `protobuf:"bytes,2,opt,name=cause"`
+	xxx_hidden_Since      *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=since"`
+	xxx_hidden_Vertex     string                 `protobuf:"bytes,4,opt,name=vertex"`
+	xxx_hidden_Operator   string                 `protobuf:"bytes,5,opt,name=operator"`
+	xxx_hidden_Table      string                 `protobuf:"bytes,6,opt,name=table"`
+	xxx_hidden_Line       int32                  `protobuf:"varint,7,opt,name=line"`
+	xxx_hidden_Partitions string                 `protobuf:"bytes,8,opt,name=partitions"`
+	xxx_hidden_Count      float64                `protobuf:"fixed64,9,opt,name=count"`
+	xxx_hidden_Of         float64                `protobuf:"fixed64,10,opt,name=of"`
+	xxx_hidden_Watermark  *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=watermark"`
+	xxx_hidden_Silenced   bool                   `protobuf:"varint,12,opt,name=silenced"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *Finding) Reset() {
+	*x = Finding{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Finding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Finding) ProtoMessage() {}
+
+func (x *Finding) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Finding) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *Finding) GetCause() string {
+	if x != nil {
+		return x.xxx_hidden_Cause
+	}
+	return ""
+}
+
+func (x *Finding) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_Since
+	}
+	return nil
+}
+
+func (x *Finding) GetVertex() string {
+	if x != nil {
+		return x.xxx_hidden_Vertex
+	}
+	return ""
+}
+
+func (x *Finding) GetOperator() string {
+	if x != nil {
+		return x.xxx_hidden_Operator
+	}
+	return ""
+}
+
+func (x *Finding) GetTable() string {
+	if x != nil {
+		return x.xxx_hidden_Table
+	}
+	return ""
+}
+
+func (x *Finding) GetLine() int32 {
+	if x != nil {
+		return x.xxx_hidden_Line
+	}
+	return 0
+}
+
+func (x *Finding) GetPartitions() string {
+	if x != nil {
+		return x.xxx_hidden_Partitions
+	}
+	return ""
+}
+
+func (x *Finding) GetCount() float64 {
+	if x != nil {
+		return x.xxx_hidden_Count
+	}
+	return 0
+}
+
+func (x *Finding) GetOf() float64 {
+	if x != nil {
+		return x.xxx_hidden_Of
+	}
+	return 0
+}
+
+func (x *Finding) GetWatermark() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_Watermark
+	}
+	return nil
+}
+
+func (x *Finding) GetSilenced() bool {
+	if x != nil {
+		return x.xxx_hidden_Silenced
+	}
+	return false
+}
+
+func (x *Finding) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *Finding) SetCause(v string) {
+	x.xxx_hidden_Cause = v
+}
+
+func (x *Finding) SetSince(v *timestamppb.Timestamp) {
+	x.xxx_hidden_Since = v
+}
+
+func (x *Finding) SetVertex(v string) {
+	x.xxx_hidden_Vertex = v
+}
+
+func (x *Finding) SetOperator(v string) {
+	x.xxx_hidden_Operator = v
+}
+
+func (x *Finding) SetTable(v string) {
+	x.xxx_hidden_Table = v
+}
+
+func (x *Finding) SetLine(v int32) {
+	x.xxx_hidden_Line = v
+}
+
+func (x *Finding) SetPartitions(v string) {
+	x.xxx_hidden_Partitions = v
+}
+
+func (x *Finding) SetCount(v float64) {
+	x.xxx_hidden_Count = v
+}
+
+func (x *Finding) SetOf(v float64) {
+	x.xxx_hidden_Of = v
+}
+
+func (x *Finding) SetWatermark(v *timestamppb.Timestamp) {
+	x.xxx_hidden_Watermark = v
+}
+
+func (x *Finding) SetSilenced(v bool) {
+	x.xxx_hidden_Silenced = v
+}
+
+func (x *Finding) HasSince() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Since != nil
+}
+
+func (x *Finding) HasWatermark() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Watermark != nil
+}
+
+func (x *Finding) ClearSince() {
+	x.xxx_hidden_Since = nil
+}
+
+func (x *Finding) ClearWatermark() {
+	x.xxx_hidden_Watermark = nil
+}
+
+type Finding_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput or CheckpointsStall, with which the job needs a person; SlowStep,
+	// Skew or StateGrows.
+	Kind string
+	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Empty: not known.
+	Cause string
+	Since *timestamppb.Timestamp
+	// The id of its vertex in Flink.
+	Vertex string
+	// The operator, or all operators of the vertex.
+	Operator string
+	// For SQL: the table that the operator reads, or that its rows go to.
+	Table string
+	// For SQL: the line of that table's CREATE TABLE or INSERT. 0: not known.
+	Line int32
+	// With SilentPartitions: their names.
+	Partitions string
+	// Rows that wait, are late or are dropped; failed checkpoints. SlowStep: records a second. Skew: the percentage of its time that
+	// the fullest task is busy. StateGrows: bytes an hour.
+	Count float64
+	// RowsAreLate: all records in that time. SlowStep: the backlog. Skew: the percentage of the other tasks. StateGrows: all bytes.
+	Of float64
+	// Of EventTimeStands and RowsAreLate. Absent: there is none.
+	Watermark *timestamppb.Timestamp
+	// The annotation findings.waterwheel.dev/silence of the job lists its kind, so the summary leaves it out.
+	Silenced bool
+}
+
+func (b0 Finding_builder) Build() *Finding {
+	m0 := &Finding{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Cause = b.Cause
+	x.xxx_hidden_Since = b.Since
+	x.xxx_hidden_Vertex = b.Vertex
+	x.xxx_hidden_Operator = b.Operator
+	x.xxx_hidden_Table = b.Table
+	x.xxx_hidden_Line = b.Line
+	x.xxx_hidden_Partitions = b.Partitions
+	x.xxx_hidden_Count = b.Count
+	x.xxx_hidden_Of = b.Of
+	x.xxx_hidden_Watermark = b.Watermark
+	x.xxx_hidden_Silenced = b.Silenced
+	return m0
+}
+
+// TaskLimit is the number of partitions of a Kafka source. A task without a partition would send no watermark.
+type TaskLimit struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tasks int32                  `protobuf:"varint,1,opt,name=tasks"`
+	xxx_hidden_Table string                 `protobuf:"bytes,2,opt,name=table"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *TaskLimit) Reset() {
+	*x = TaskLimit{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TaskLimit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TaskLimit) ProtoMessage() {}
+
+func (x *TaskLimit) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TaskLimit) GetTasks() int32 {
+	if x != nil {
+		return x.xxx_hidden_Tasks
+	}
+	return 0
+}
+
+func (x *TaskLimit) GetTable() string {
+	if x != nil {
+		return x.xxx_hidden_Table
+	}
+	return ""
+}
+
+func (x *TaskLimit) SetTasks(v int32) {
+	x.xxx_hidden_Tasks = v
+}
+
+func (x *TaskLimit) SetTable(v string) {
+	x.xxx_hidden_Table = v
+}
+
+type TaskLimit_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Tasks int32
+	// For SQL: the table of the source, which has no idle timeout.
+	Table string
+}
+
+func (b0 TaskLimit_builder) Build() *TaskLimit {
+	m0 := &TaskLimit{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tasks = b.Tasks
+	x.xxx_hidden_Table = b.Table
 	return m0
 }
 
@@ -4131,7 +4494,7 @@ type ReplayStatus struct {
 
 func (x *ReplayStatus) Reset() {
 	*x = ReplayStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4143,7 +4506,7 @@ func (x *ReplayStatus) String() string {
 func (*ReplayStatus) ProtoMessage() {}
 
 func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4262,7 +4625,7 @@ type ReplayProgress struct {
 
 func (x *ReplayProgress) Reset() {
 	*x = ReplayProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4274,7 +4637,7 @@ func (x *ReplayProgress) String() string {
 func (*ReplayProgress) ProtoMessage() {}
 
 func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4414,7 +4777,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4426,7 +4789,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4510,7 +4873,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4522,7 +4885,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4731,7 +5094,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4743,7 +5106,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4853,7 +5216,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4865,7 +5228,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5014,7 +5377,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5026,7 +5389,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5132,7 +5495,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5144,7 +5507,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5204,7 +5567,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5216,7 +5579,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5307,7 +5670,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5319,7 +5682,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5549,7 +5912,8 @@ type Summary_builder struct {
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
 	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
-	// Disconnected (a change waits for the cluster), ClusterLost, Lagging, FailoverWaits or AutoFailoverRefused.
+	// Disconnected (a change waits for the cluster), ClusterLost, Lagging, FailoverWaits, AutoFailoverRefused, or the kind of a
+	// finding.
 	Reason string
 	// With needs_person: since when. Absent: not known.
 	Since *timestamppb.Timestamp
@@ -5614,7 +5978,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5626,7 +5990,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5891,7 +6255,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5903,7 +6267,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6152,7 +6516,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6164,7 +6528,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6241,7 +6605,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6253,7 +6617,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6353,7 +6717,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6365,7 +6729,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6610,7 +6974,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6622,7 +6986,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6768,7 +7132,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6780,7 +7144,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7024,7 +7388,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7036,7 +7400,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7112,7 +7476,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7124,7 +7488,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7283,7 +7647,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7295,7 +7659,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7464,7 +7828,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7476,7 +7840,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7751,7 +8115,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7763,7 +8127,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7888,7 +8252,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7900,7 +8264,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8012,7 +8376,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8024,7 +8388,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8214,7 +8578,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8226,7 +8590,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8407,7 +8771,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8419,7 +8783,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8544,7 +8908,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8556,7 +8920,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8631,7 +8995,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8643,7 +9007,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8760,7 +9124,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8772,7 +9136,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8926,7 +9290,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8938,7 +9302,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9025,7 +9389,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9037,7 +9401,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9317,7 +9681,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xaa\x0f\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xa3\x10\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -9361,7 +9725,29 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vexplanation\x18$ \x01(\v2 .waterwheel.flink.v1.ExplanationR\vexplanation\x129\n" +
 	"\boutdated\x18% \x01(\v2\x1d.waterwheel.flink.v1.OutdatedR\boutdated\x12'\n" +
 	"\x0fsettled_restart\x18& \x01(\x05R\x0esettledRestart\x129\n" +
-	"\x06replay\x18' \x01(\v2!.waterwheel.flink.v1.ReplayStatusR\x06replay\"\xc3\x01\n" +
+	"\x06replay\x18' \x01(\v2!.waterwheel.flink.v1.ReplayStatusR\x06replay\x128\n" +
+	"\bfindings\x18( \x03(\v2\x1c.waterwheel.flink.v1.FindingR\bfindings\x12=\n" +
+	"\n" +
+	"task_limit\x18) \x01(\v2\x1e.waterwheel.flink.v1.TaskLimitR\ttaskLimit\"\xdf\x02\n" +
+	"\aFinding\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05cause\x18\x02 \x01(\tR\x05cause\x120\n" +
+	"\x05since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x16\n" +
+	"\x06vertex\x18\x04 \x01(\tR\x06vertex\x12\x1a\n" +
+	"\boperator\x18\x05 \x01(\tR\boperator\x12\x14\n" +
+	"\x05table\x18\x06 \x01(\tR\x05table\x12\x12\n" +
+	"\x04line\x18\a \x01(\x05R\x04line\x12\x1e\n" +
+	"\n" +
+	"partitions\x18\b \x01(\tR\n" +
+	"partitions\x12\x14\n" +
+	"\x05count\x18\t \x01(\x01R\x05count\x12\x0e\n" +
+	"\x02of\x18\n" +
+	" \x01(\x01R\x02of\x128\n" +
+	"\twatermark\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\twatermark\x12\x1a\n" +
+	"\bsilenced\x18\f \x01(\bR\bsilenced\"7\n" +
+	"\tTaskLimit\x12\x14\n" +
+	"\x05tasks\x18\x01 \x01(\x05R\x05tasks\x12\x14\n" +
+	"\x05table\x18\x02 \x01(\tR\x05table\"\xc3\x01\n" +
 	"\fReplayStatus\x12?\n" +
 	"\bprogress\x18\x01 \x01(\v2#.waterwheel.flink.v1.ReplayProgressR\bprogress\x12\x1e\n" +
 	"\vfrom_now_on\x18\x02 \x01(\tR\tfromNowOn\x12\x18\n" +
@@ -9642,7 +10028,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -9670,75 +10056,77 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*ReplayStatus)(nil),          // 26: waterwheel.flink.v1.ReplayStatus
-	(*ReplayProgress)(nil),        // 27: waterwheel.flink.v1.ReplayProgress
-	(*Outdated)(nil),              // 28: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 29: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 30: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 31: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 32: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 33: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 34: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 35: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 36: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 37: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 38: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 39: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 40: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 41: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 42: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 43: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 44: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 45: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 46: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 47: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 48: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 49: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 50: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 51: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 52: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 53: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 54: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 55: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 56: waterwheel.flink.v1.Nack
-	nil,                           // 57: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 58: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 59: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 60: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 61: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 62: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 63: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 64: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 65: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 66: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 67: google.protobuf.Duration
+	(*Finding)(nil),               // 26: waterwheel.flink.v1.Finding
+	(*TaskLimit)(nil),             // 27: waterwheel.flink.v1.TaskLimit
+	(*ReplayStatus)(nil),          // 28: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 29: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 30: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 31: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 32: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 33: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 34: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 35: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 36: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 37: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 38: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 39: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 40: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 41: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 42: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 43: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 44: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 45: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 46: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 47: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 48: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 49: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 50: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 51: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 52: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 53: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 54: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 55: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 56: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 57: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 58: waterwheel.flink.v1.Nack
+	nil,                           // 59: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 60: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 61: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 62: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 63: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 64: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 65: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 66: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 67: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 68: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 69: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	57,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	65,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	65,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	58,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	59,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	67,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	67,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	60,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	59,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	61,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	60,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	66,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	62,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	68,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	61,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	63,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -9749,85 +10137,89 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	62,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	64,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	63,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	64,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	65,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	66,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	50,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	51,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	52,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	65,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	53,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	54,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	55,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	56,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	45,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	44,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	67,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	42,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	42,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	41,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	42,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	40,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	37,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	39,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	65,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	35,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	32,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	34,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	31,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	29,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	28,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	26,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	27,  // 66: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	65,  // 67: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	65,  // 68: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	30,  // 69: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	36,  // 70: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	65,  // 71: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	65,  // 72: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	33,  // 73: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	65,  // 74: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	36,  // 75: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	30,  // 76: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 77: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	65,  // 78: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	38,  // 79: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	65,  // 80: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	65,  // 81: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	65,  // 82: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	65,  // 83: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	67,  // 84: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	65,  // 85: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	65,  // 86: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	67,  // 87: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	43,  // 88: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	65,  // 89: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	65,  // 90: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	31,  // 91: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	65,  // 92: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	49,  // 93: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	48,  // 94: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	46,  // 95: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	67,  // 96: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	67,  // 97: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	67,  // 98: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	47,  // 99: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	67,  // 100: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	67,  // 101: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	67,  // 102: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	65,  // 103: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	65,  // 104: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	65,  // 105: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	65,  // 106: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	65,  // 107: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	65,  // 108: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	109, // [109:109] is the sub-list for method output_type
-	109, // [109:109] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	52,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	53,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	54,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	67,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	55,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	56,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	57,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	58,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	47,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	46,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	69,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	44,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	44,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	43,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	44,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	42,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	39,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	41,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	67,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	37,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	34,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	36,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	33,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	31,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	30,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	28,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	26,  // 66: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	27,  // 67: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	67,  // 68: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	67,  // 69: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	29,  // 70: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	67,  // 71: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	67,  // 72: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	32,  // 73: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	38,  // 74: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	67,  // 75: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	67,  // 76: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	35,  // 77: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	67,  // 78: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	38,  // 79: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	32,  // 80: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 81: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	67,  // 82: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	40,  // 83: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	67,  // 84: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	67,  // 85: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	67,  // 86: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	67,  // 87: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	69,  // 88: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	67,  // 89: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	67,  // 90: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	69,  // 91: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	45,  // 92: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	67,  // 93: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	67,  // 94: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	33,  // 95: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	67,  // 96: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	51,  // 97: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	50,  // 98: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	48,  // 99: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	69,  // 100: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	69,  // 101: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	69,  // 102: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	49,  // 103: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	69,  // 104: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	69,  // 105: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	69,  // 106: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	67,  // 107: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	67,  // 108: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	67,  // 109: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	67,  // 110: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	67,  // 111: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	67,  // 112: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	113, // [113:113] is the sub-list for method output_type
+	113, // [113:113] is the sub-list for method input_type
+	113, // [113:113] is the sub-list for extension type_name
+	113, // [113:113] is the sub-list for extension extendee
+	0,   // [0:113] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -9841,7 +10233,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   65,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,83 @@
+package figures
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
+	"github.com/waterwheel-io/waterwheel/internal/telemetry"
+)
+
+const (
+	sampledEvery = time.Minute - every/2
+	// findingsLast is for how long findings stay that cannot be renewed.
+	findingsLast = 3 * time.Minute
+)
+
+// sampling is a Flink that also tells what a job does with its rows.
+type sampling interface {
+	Sample(ctx context.Context, endpoint, jobID string, g flink.Gauges) (diagnose.Sample, error)
+}
+
+// watched is what is known of the rows of a job. It outlasts a run, since a rule compares the output before and after an edit.
+type watched struct {
+	diagnose.Watch
+
+	jobID     string
+	sampledAt time.Time
+}
+
+// diagnose takes a sample of a job if one is due, and adds to its load what the autoscaler must know of event time.
+func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, load *flink.Load) {
+	from, can := s.flink.(sampling)
+	if !can || len(load.Vertices) == 0 {
+		return
+	}
+	s.mu.Lock()
+	w := s.watches[r.UID]
+	s.mu.Unlock()
+	if w.jobID != r.JobID || time.Since(w.sampledAt) >= sampledEvery {
+		sample, err := from.Sample(ctx, r.Endpoint, r.JobID, gauges)
+		if err != nil {
+			s.log.Debug("rows of the job not sampled", telemetry.KeyUID, r.UID, telemetry.Err(err))
+		} else {
+			sample.Load = *load
+			w = s.note(r, w, sample)
+		}
+	}
+	if w.jobID == r.JobID {
+		stands := slices.ContainsFunc(w.Findings, func(f flink.Finding) bool { return f.Kind == flink.EventTimeStands })
+		load.EventTime = flink.EventTime{MostTasks: w.Limit.Tasks, Awaited: w.AwaitsWatermark, Stands: stands}
+	}
+}
+
+func (s *Sampler) note(r Running, before watched, sample diagnose.Sample) watched {
+	w := watched{before.Next(diagnose.Job{Run: r.JobID, Generation: r.Generation, Spec: r.Spec}, sample), r.JobID, sample.At}
+	s.mu.Lock()
+	s.watches[r.UID] = w
+	s.mu.Unlock()
+	if changed := !slices.Equal(w.Findings, before.Findings) || w.Limit != before.Limit || w.jobID != before.jobID; changed && s.Changed != nil {
+		s.Changed(r.UID)
+	}
+	return w
+}
+
+// WithFindings is a status with what is known of the rows of its run.
+func (s *Sampler) WithFindings(uid string, st flink.Status) flink.Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	hasTasks := st.State == flink.Running || st.State == flink.Upgrading
+	if w := s.watches[uid]; hasTasks && w.jobID == st.Flink.JobID && time.Since(w.sampledAt) < findingsLast {
+		st.Findings, st.TaskLimit = w.Findings, w.Limit
+	}
+	return st
+}
+
+// Forget drops a job that is gone.
+func (s *Sampler) Forget(uid string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.watches, uid)
+}

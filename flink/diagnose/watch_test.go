@@ -1,0 +1,197 @@
+package diagnose_test
+
+import (
+	"fmt"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
+)
+
+var start = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+
+const statements = `CREATE TABLE beats (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'kafka');
+CREATE TABLE pulse (n BIGINT) WITH ('connector' = 'print');
+INSERT INTO pulse SELECT COUNT(*) FROM beats GROUP BY TUMBLE(ts, INTERVAL '1' MINUTE);`
+
+// minute is what a job with a source, a window and a sink has done after n minutes.
+type minute struct {
+	n              float64
+	source, window *diagnose.Vertex
+	read, counted  *diagnose.Operator
+	written        *diagnose.Operator
+	reading, busy  *flink.VertexLoad
+	checkpoints    *diagnose.Checkpoints
+}
+
+// sample is of a healthy job that reads 100 rows a minute from two partitions, and then has the changes.
+func sample(n int, changes ...func(minute)) diagnose.Sample {
+	at, rows := start.Add(time.Duration(n)*time.Minute), float64(100*(n+1))
+	s := diagnose.Sample{At: at, Checkpoints: diagnose.Checkpoints{Completed: float64(n + 1), Took: time.Second}}
+	s.Vertices = []diagnose.Vertex{{
+		ID: "s", Name: "Source: beats[1] -> Calc[2]", Description: "[1]:TableSourceScan(table=[[beats, watermark=[ts]]])", Parallelism: 2,
+		Measured: true, Watermark: at, Partitions: 2, Offsets: map[string]float64{"beats-0": rows / 2, "beats-1": rows / 2},
+		Operators: []diagnose.Operator{{Name: "Source: beats[1]", In: rows, Out: rows}},
+	}, {
+		ID: "w", Name: "GroupWindowAggregate[4] -> Sink: pulse[5]", Description: "[4]:GroupWindowAggregate(window=[TumblingGroupWindow])",
+		Inputs: []string{"s"}, Parallelism: 2, Measured: true, Watermark: at,
+		Operators: []diagnose.Operator{{Name: "GroupWindowAggregate[4]", In: rows}, {Name: "Sink: pulse[5]", In: float64(n)}},
+	}}
+	s.Load.Vertices = []flink.VertexLoad{{ID: "s", Parallelism: 2}, {ID: "w", Parallelism: 2, Busy: 0.2, MostBusy: 0.2}}
+	source, window := &s.Vertices[0], &s.Vertices[1]
+	for _, change := range changes {
+		change(minute{float64(n), source, window, &source.Operators[0], &window.Operators[0], &window.Operators[1], &s.Load.Vertices[0], &s.Load.Vertices[1], &s.Checkpoints})
+	}
+	return s
+}
+
+func watch(w diagnose.Watch, generation int32, minutes int, changes ...func(minute)) diagnose.Watch {
+	job := diagnose.Job{Run: fmt.Sprint(generation), Generation: generation, Spec: flink.Spec{SQL: statements, Parallelism: 2}}
+	for n := range minutes + 1 {
+		w = w.Next(job, sample(n, changes...))
+	}
+	return w
+}
+
+func told(w diagnose.Watch) (all []string) {
+	for _, f := range w.Findings {
+		all = append(all, fmt.Sprintf("%s/%s line %d %s %s", f.Kind, f.Cause, f.Line, f.Table, f.Partitions))
+	}
+	return all
+}
+
+func noWatermark(m minute) {
+	m.source.Watermark, m.window.Watermark, m.written.In = time.Time{}, time.Time{}, 0
+}
+
+func watermarkAt(at time.Time) func(minute) {
+	return func(m minute) { m.source.Watermark, m.window.Watermark, m.written.In = at, at, 1 }
+}
+
+func onlyFirstRows(rows float64) func(minute) {
+	return func(m minute) { m.read.In, m.read.Out, m.counted.In = rows, rows, rows }
+}
+
+func noWindow(m minute) { m.window.Description, m.counted.In = "[4]:GroupAggregate(groupBy=[k])", 0 }
+
+func allFull(m minute) { m.busy.Busy, m.busy.MostBusy = 1, 1 }
+
+func oneFull(m minute) { m.busy.Busy, m.busy.MostBusy = 0.55, 1 }
+
+func backfill(m minute) { m.reading.Lag = 1e6 - 100*m.n }
+
+func TestEachFaultIsNamedAfterThreeMinutes(t *testing.T) {
+	for want, fault := range map[string][]func(minute){
+		"EventTimeStands/IdleTasks line 1 beats ":               {noWatermark, onlyFirstRows(3), func(m minute) { m.source.Partitions = 1 }},
+		"EventTimeStands/SilentPartitions line 1 beats beats-1": {watermarkAt(start), func(m minute) { m.source.Offsets["beats-1"] = 7 }},
+		"EventTimeStands/ line 1 beats ":                        {watermarkAt(start)},
+		"RowsAreLate/ line 3 pulse ":                            {func(m minute) { m.counted.Late = 5 * m.n }},
+		"RowsAreLate/FutureRow line 3 pulse ":                   {watermarkAt(start.AddDate(36, 0, 0)), func(m minute) { m.counted.Late = max(m.n-2, 0) }},
+		"SourcePassesNothing/ line 1 beats ":                    {noWatermark, func(m minute) { m.read.Out = 0 }},
+		"CheckpointsStall/ line 3 pulse ":                       {func(m minute) { *m.checkpoints = diagnose.Checkpoints{Completed: 1, InProgress: 1, WaitsFor: "w"} }},
+		"SlowStep/ line 3 pulse ":                               {allFull, func(m minute) { m.reading.Lag = 500 * (m.n + 1) }},
+		"Skew/ line 3 pulse ":                                   {oneFull, func(m minute) { m.reading.Lag = 500 * (m.n + 1) }},
+	} {
+		if early := told(watch(diagnose.Watch{}, 1, 2, fault...)); early != nil {
+			t.Errorf("%s: found %q after two minutes", want, early)
+		}
+		unwell := watch(diagnose.Watch{}, 1, 3, fault...)
+		if got := told(unwell); !reflect.DeepEqual(got, []string{want}) {
+			t.Errorf("found %q, want %q", got, want)
+			continue
+		}
+		if later := watch(diagnose.Watch{}, 1, 10, fault...); len(later.Findings) != 1 || later.Findings[0].Since != unwell.Findings[0].Since {
+			t.Errorf("%s: later it is %+v", want, later.Findings)
+		}
+		if got := told(watch(unwell, 2, 0)); got != nil {
+			t.Errorf("%s: found %q after the remedy", want, got)
+		}
+	}
+}
+
+func TestAHealthyJobHasNoFinding(t *testing.T) {
+	for name, changes := range map[string][]func(minute){
+		"steady":                       nil,
+		"an empty topic":               {noWatermark, onlyFirstRows(0)},
+		"a topic that has gone idle":   {watermarkAt(start), onlyFirstRows(50)},
+		"a backfill":                   {allFull, backfill},
+		"a backfill with a hot key":    {oneFull, backfill},
+		"a backfill of one day's rows": {watermarkAt(start), backfill},
+		"a window of a day":            {func(m minute) { m.written.In = 0 }},
+		"no event time":                {noWatermark, noWindow},
+		"windows by processing time":   {noWatermark, func(m minute) { m.source.Description += " Calc(select=[PROCTIME() AS p])" }},
+		"watermarks wait in buffers":   {func(m minute) { m.window.Watermark = start }},
+		"a few late rows":              {func(m minute) { m.counted.Late = min(m.n, 1) * 20 }},
+		"change capture's heartbeats":  {noWindow, func(m minute) { m.source.Partitions, m.read.Out = 0, 0 }},
+		"a checkpoint each hour":       {func(m minute) { m.checkpoints.Completed = 1 }},
+	} {
+		for minutes := range 16 {
+			if got := told(watch(diagnose.Watch{}, 1, minutes, changes...)); got != nil {
+				t.Errorf("%s: found %q after %d minutes", name, got, minutes)
+				break
+			}
+		}
+	}
+}
+
+func TestASinkThatAnEditLeavesWithoutRowsIsNamed(t *testing.T) {
+	unwritten := func(m minute) { m.written.In = 0 }
+	before := watch(diagnose.Watch{}, 1, 2, noWindow)
+	if got := told(watch(before, 2, 3, noWindow, unwritten)); !reflect.DeepEqual(got, []string{"NoOutput/ line 3 pulse "}) {
+		t.Errorf("found %q", got)
+	}
+	if got := told(watch(before, 2, 15, unwritten)); got != nil {
+		t.Errorf("found %q while a new window fills", got)
+	}
+	seldom := watch(diagnose.Watch{}, 1, 9, noWindow, func(m minute) { m.written.In = min(m.n, 7) })
+	if got := told(watch(seldom, 2, 15, noWindow, unwritten)); got != nil {
+		t.Errorf("found %q for a sink that seldom got rows", got)
+	}
+}
+
+func TestStateGrowsOnlyIfItsLowsRiseForHours(t *testing.T) {
+	const mebibyte = 1 << 20
+	growing := func(m minute) { m.window.StateBytes = (m.n + 1) * mebibyte }
+	sawtooth := func(m minute) { m.window.StateBytes = float64(int(m.n)%40+1) * 100 * mebibyte }
+	if w := watch(diagnose.Watch{}, 1, 245, noWindow, growing); len(w.Findings) != 1 || w.Findings[0].Count != 60*mebibyte {
+		t.Errorf("found %+v", w.Findings)
+	}
+	if got := append(told(watch(diagnose.Watch{}, 1, 245, noWindow, sawtooth)), told(watch(diagnose.Watch{}, 1, 245, growing))...); got != nil {
+		t.Errorf("found %q for compaction or a window", got)
+	}
+}
+
+func TestPartitionsLimitTheTasksOnlyWhereEventTimeWouldStand(t *testing.T) {
+	limit := watch(diagnose.Watch{}, 1, 0).Limit
+	if limit != (flink.TaskLimit{Tasks: 2, Table: "beats"}) {
+		t.Fatalf("the limit is %+v", limit)
+	}
+	for name, change := range map[string]func(minute){
+		"no window":       noWindow,
+		"an idle timeout": func(m minute) { m.source.Description += ", idletimeout=[60000]" },
+		"no Kafka":        func(m minute) { m.source.Partitions = 0 },
+	} {
+		if got := watch(diagnose.Watch{}, 1, 0, change).Limit; got.Tasks != 0 {
+			t.Errorf("%s: the limit is %+v", name, got)
+		}
+	}
+
+	before := flink.Spec{SQL: statements, Parallelism: 1}
+	for _, edit := range []struct {
+		sql       string
+		tasks     int32
+		isRefused bool
+	}{
+		{statements, 2, false},
+		{statements, 3, true},
+		{"-- more tasks\n" + statements, 3, true},
+		{"SET 'table.exec.source.idle-timeout' = '1 min';\n" + statements, 3, false},
+		{"CREATE TABLE beats (ts TIMESTAMP(3)) WITH ('connector' = 'datagen');", 3, false},
+	} {
+		if faults := limit.Refuses(before, flink.Spec{SQL: edit.sql, Parallelism: edit.tasks}); len(faults) > 0 != edit.isRefused {
+			t.Errorf("%d tasks for %q: %v", edit.tasks, edit.sql, faults)
+		}
+	}
+}

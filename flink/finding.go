@@ -1,0 +1,93 @@
+package flink
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// FindingKind names something that is wrong with the rows of a job that runs.
+type FindingKind string
+
+// The kinds of findings.
+const (
+	EventTimeStands     FindingKind = "EventTimeStands"
+	RowsAreLate         FindingKind = "RowsAreLate"
+	SourcePassesNothing FindingKind = "SourcePassesNothing"
+	NoOutput            FindingKind = "NoOutput"
+	CheckpointsStall    FindingKind = "CheckpointsStall"
+	SlowStep            FindingKind = "SlowStep"
+	Skew                FindingKind = "Skew"
+	StateGrows          FindingKind = "StateGrows"
+)
+
+var (
+	harmfulFindings = []FindingKind{EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall}
+	findingKinds    = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows)
+)
+
+// HarmsOutput reports whether a finding of this kind stops or loses output, so that the job needs a person.
+func (k FindingKind) HarmsOutput() bool { return slices.Contains(harmfulFindings, k) }
+
+// IsKnown is false for a kind of a later agent.
+func (k FindingKind) IsKnown() bool { return slices.Contains(findingKinds, k) }
+
+// Values of Finding.Cause.
+const (
+	CauseIdleTasks        = "IdleTasks"        // tasks of a source have no partition
+	CauseSilentPartitions = "SilentPartitions" // some partitions of a source have no records
+	CauseSilentSource     = "SilentSource"     // one of several sources has no rows
+	CauseFutureRow        = "FutureRow"        // a row has moved the watermark far ahead of the clock
+)
+
+// Bounds of the findings in a status, which keep them below 2 KiB.
+const (
+	MaxFindings    = 5
+	MaxFindingText = 80 // bytes of each text
+)
+
+// Finding is one thing that is wrong with the rows of a job. The API describes its figures for each kind.
+type Finding struct {
+	Kind       FindingKind
+	Cause      string `json:",omitempty"` // empty: not known
+	Since      time.Time
+	Vertex     string    `json:",omitempty"` // its id
+	Operator   string    `json:",omitempty"`
+	Table      string    `json:",omitempty"` // of SQL: that the operator reads, or that its rows go to
+	Line       int32     `json:",omitzero"`  // of that table's CREATE TABLE or INSERT
+	Partitions string    `json:",omitempty"` // with CauseSilentPartitions
+	Count      float64   `json:",omitzero"`
+	Of         float64   `json:",omitzero"`
+	Watermark  time.Time `json:",omitzero"`
+	Silenced   bool      `json:"-"` // by the job's owner; the hub sets it
+}
+
+// SilenceAnnotation lists the kinds of findings that a job's owner does not want to hear of, with commas.
+const SilenceAnnotation = "findings.waterwheel.dev/silence"
+
+func silencedKinds(annotations map[string]string) []FindingKind {
+	var kinds []FindingKind
+	for word := range strings.FieldsSeq(strings.ReplaceAll(annotations[SilenceAnnotation], ",", " ")) {
+		kinds = append(kinds, FindingKind(word))
+	}
+	return kinds
+}
+
+// WithSilence marks the findings that the annotations of their job silence.
+func WithSilence(findings []Finding, annotations map[string]string) []Finding {
+	marked := slices.Clone(findings)
+	for i := range marked {
+		marked[i].Silenced = slices.Contains(silencedKinds(annotations), marked[i].Kind)
+	}
+	return marked
+}
+
+func (f *faults) silence(annotations map[string]string) {
+	for _, kind := range silencedKinds(annotations) {
+		if !kind.IsKnown() {
+			known := strings.ReplaceAll(strings.Trim(fmt.Sprint(findingKinds), "[]"), " ", ", ")
+			f.add(fmt.Sprintf("metadata.annotations[%q]", SilenceAnnotation), string(kind), "must list kinds of findings: "+known)
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// rowsDoNotFlow tells the findings of a job's agent. Names of operators and tables are the job's text, so they stand in the quote.
+func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
+	if f.Cluster.Freshness != Live || f.Job.Deleting {
+		return finding{}, false
+	}
+	var found finding
+	var places []string
+	for i, one := range f.Status.Findings {
+		if one.Silenced || !one.Kind.IsKnown() {
+			continue
+		}
+		if found.reason == "" && one.Kind.HarmsOutput() {
+			found.reason, found.since, found.place = string(one.Kind), one.Since, beforeReport
+		}
+		places = append(places, placeOf(one)+": "+figuresOf(one))
+		if !slices.ContainsFunc(f.Status.Findings[:i], func(other flink.Finding) bool { return other.Kind == one.Kind }) {
+			found.says = sentences(found.says, meaningOf[one.Kind])
+			found.remedies = append(found.remedies, flink.Remedy{Kind: flink.RemedyEdit, Target: cureFor(one)})
+		}
+	}
+	found.quote.Text, found.remedies = strings.Join(places, "\n"), f.allowed(found.remedies)
+	found.detail = sentences(found.says, withoutCommands(sentences(places...)))
+	return found, len(places) > 0
+}
+
+var meaningOf = map[flink.FindingKind]string{
+	flink.EventTimeStands:     "Event time stands, so no window closes",
+	flink.RowsAreLate:         "Rows are dropped as late",
+	flink.SourcePassesNothing: "A source reads records and passes none on",
+	flink.NoOutput:            "A sink has got no row since the last edit",
+	flink.CheckpointsStall:    "Checkpoints do not complete, so sinks with transactions commit nothing",
+	flink.SlowStep:            "One step is too slow for the job's input",
+	flink.Skew:                "One task has most of the work of its step",
+	flink.StateGrows:          "The job's state keeps growing",
+}
+
+func placeOf(f flink.Finding) string {
+	var parts []string
+	if f.Line > 0 {
+		parts = append(parts, fmt.Sprintf("line %d", f.Line))
+	}
+	if f.Table != "" {
+		parts = append(parts, "table "+f.Table)
+	}
+	return strings.Join(append(parts, cmp.Or(f.Operator, "the job")), ", ")
+}
+
+func figuresOf(f flink.Finding) string {
+	since := " since " + moment(f.Since)
+	switch f.Kind {
+	case flink.EventTimeStands:
+		mark := "there is no watermark"
+		if !f.Watermark.IsZero() {
+			mark = "the watermark stays at " + moment(f.Watermark)
+		}
+		why := map[string]string{
+			flink.CauseIdleTasks:        "the source has more tasks than partitions",
+			flink.CauseSilentPartitions: "no record comes from " + f.Partitions,
+			flink.CauseSilentSource:     "the source gets no rows",
+		}[f.Cause]
+		return fmt.Sprintf("%s, as %s. Rows that wait%s: %.0f", mark, cmp.Or(why, "a task gets no rows, or their time does not advance"), since, f.Count)
+	case flink.RowsAreLate:
+		if f.Cause == flink.CauseFutureRow {
+			return fmt.Sprintf("a row has moved the watermark to %s. Late: %.0f of %.0f records", moment(f.Watermark), f.Count, f.Of)
+		}
+		return fmt.Sprintf("%.0f of %.0f records were late in the last three minutes", f.Count, f.Of)
+	case flink.SourcePassesNothing:
+		return fmt.Sprintf("records read and dropped%s: %.0f", since, f.Count)
+	case flink.NoOutput:
+		return fmt.Sprintf("its sources have read %.0f rows%s", f.Count, since)
+	case flink.CheckpointsStall:
+		return fmt.Sprintf("no checkpoint has passed it%s. Failed so far: %.0f", since, f.Count)
+	case flink.SlowStep:
+		return fmt.Sprintf("it is full at %.0f records a second, and at least %.0f wait in front of its sources", f.Count, f.Of)
+	case flink.Skew:
+		return fmt.Sprintf("one task is %.0f %% busy, and the others %.0f %%", f.Count, f.Of)
+	default:
+		return fmt.Sprintf("it has %s of state, and gets %s more each hour", flink.SizeText(int64(f.Of)), flink.SizeText(int64(f.Count)))
+	}
+}
+
+// cureFor is the key of cures.
+func cureFor(f flink.Finding) string {
+	if f.Cause == flink.CauseFutureRow {
+		return f.Cause
+	}
+	return string(f.Kind)
+}
+
+// cure is an edit that ends a finding.
+type cure struct{ title, inSQL, inProgram, warning string }
+
+var cures = map[string]cure{
+	string(flink.EventTimeStands): {
+		"Let idle inputs time out", "Add SET 'table.exec.source.idle-timeout' = '1 min' to the SQL.", "Add withIdleness to the source's WatermarkStrategy.",
+		"Rows of an input that wakes up again can be late.",
+	},
+	string(flink.RowsAreLate): {
+		"Wait longer for rows", "Raise the delay in the WATERMARK clause.", "Raise the delay of the source's WatermarkStrategy.",
+		"Windows close that much later. Rows that were dropped stay missing.",
+	},
+	flink.CauseFutureRow: {
+		"Keep wrong times out of the watermark",
+		"Write the clause as WATERMARK FOR ts AS CASE WHEN ts < CURRENT_TIMESTAMP + INTERVAL '1' DAY THEN ts END, with your column and delay. " +
+			"Then replay the sources, since the windows' state has the wrong time.",
+		"Filter such rows out before the WatermarkStrategy.", "",
+	},
+	string(flink.SourcePassesNothing): {
+		"Correct the source's format", "Remove 'ignore-parse-errors' to see why records cannot be read, and correct the table's format.",
+		"Correct the source's deserializer.", "Records that were dropped stay missing until the source reads them again.",
+	},
+	string(flink.NoOutput): {"Correct the last edit", "Check its filters and joins, or roll it back.", "Check its filters and joins, or roll it back.", ""},
+	string(flink.CheckpointsStall): {
+		"Let checkpoints pass", unblockCheckpoints, unblockCheckpoints, "",
+	},
+	string(flink.SlowStep): {"Give the step more tasks", moreTasks, moreTasks, ""},
+	string(flink.Skew): {
+		"Spread the work", "For an aggregation, switch on table.exec.mini-batch. Otherwise spread the records over more keys or partitions.",
+		"Aggregate before the shuffle, or spread the records over more keys or partitions.", "",
+	},
+	string(flink.StateGrows): {
+		"Let state expire", "Add SET 'table.exec.state.ttl' = '7 d' to the SQL, with the time for which a key is needed.", "Give the state a TTL.",
+		"A key that comes back later starts from nothing.",
+	},
+}
+
+const (
+	unblockCheckpoints = "If the step is full, raise spec.parallelism or set execution.checkpointing.unaligned.enabled. Otherwise look at its log."
+	moreTasks          = "Raise spec.parallelism, or switch on spec.autoscale. If the step waits for another system, make that one faster."
+)
+
+// cured is the advice of an edit that ends a finding. Any other advice stays as it is.
+func (f *Facts) cured(a Advice) Advice {
+	c, is := cures[a.Target]
+	if !is || a.Kind != flink.RemedyEdit {
+		return a
+	}
+	a.Target, a.Title, a.Note, a.Warning = "", c.title, c.inProgram, c.warning
+	if f.Job.IsSQL {
+		a.Note = c.inSQL
+	}
+	return a
+}

@@ -1,0 +1,46 @@
+package report_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/report"
+)
+
+func reportWithFindings(silence string, findings ...flink.Finding) report.Report {
+	return report.Of(report.Facts{
+		Job:     report.Job{Name: "pulse", IsSQL: true},
+		Status:  flink.Status{State: flink.Running, Findings: flink.WithSilence(findings, map[string]string{flink.SilenceAnnotation: silence})},
+		Cluster: report.Cluster{Freshness: report.Live}, Caller: report.AllRights(),
+	})
+}
+
+func TestEachFindingHasItsPlaceAndACure(t *testing.T) {
+	for kind, needsPerson := range map[flink.FindingKind]bool{
+		flink.EventTimeStands: true, flink.RowsAreLate: true, flink.SourcePassesNothing: true, flink.NoOutput: true, flink.CheckpointsStall: true,
+		flink.SlowStep: false, flink.Skew: false, flink.StateGrows: false,
+	} {
+		found := flink.Finding{Kind: kind, Line: 3, Table: "beats", Operator: "`waterwheel delete job pulse`"}
+		got := reportWithFindings("", found)
+		if (got.Reason == string(kind)) != needsPerson || !strings.HasPrefix(got.Quote.Text, "line 3, table beats, ") {
+			t.Errorf("%s: the reason is %q, and the quote %q", kind, got.Reason, got.Quote.Text)
+		}
+		if len(got.Advice) != 1 || got.Advice[0].Note == "" || got.Advice[0].Command != "waterwheel edit pulse" {
+			t.Errorf("%s: the advice is %+v", kind, got.Advice)
+		}
+		if strings.Contains(got.Headline, "beats") || strings.Contains(got.Message()+got.Status.Message, "`waterwheel delete") {
+			t.Errorf("%s: a text of the job passes for ours: %s", kind, got.Message())
+		}
+		if silent := reportWithFindings("Skew, "+string(kind), found); silent.Reason != "" || len(silent.Advice) > 0 || silent.Quote.Text != "" {
+			t.Errorf("%s: silenced, it says %s", kind, silent.Message())
+		}
+	}
+}
+
+func TestOnlyKnownKindsCanBeSilenced(t *testing.T) {
+	faults := flink.ValidateAnnotations(map[string]string{flink.SilenceAnnotation: "Skew, late"})
+	if len(faults) != 1 || faults[0].Value != "late" || !strings.Contains(faults[0].Remedy, "RowsAreLate") {
+		t.Errorf("the faults are %v", faults)
+	}
+}

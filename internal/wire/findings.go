@@ -1,0 +1,42 @@
+package wire
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
+)
+
+func findingsToProto(all []flink.Finding) (out []*flinkv1.Finding) {
+	for _, f := range all {
+		out = append(out, flinkv1.Finding_builder{
+			Kind: string(f.Kind), Cause: f.Cause, Since: stamp(f.Since), Vertex: f.Vertex, Operator: f.Operator, Table: f.Table, Line: f.Line,
+			Partitions: f.Partitions, Count: f.Count, Of: f.Of, Watermark: stamp(f.Watermark), Silenced: f.Silenced,
+		}.Build())
+	}
+	return out
+}
+
+func findingsFromProto(all []*flinkv1.Finding) (out []flink.Finding) {
+	for _, f := range all[:min(len(all), flink.MaxFindings)] {
+		out = append(out, flink.Finding{
+			Kind: flink.FindingKind(f.GetKind()), Cause: f.GetCause(), Since: moment(f.GetSince()), Vertex: f.GetVertex(), Operator: f.GetOperator(),
+			Table: f.GetTable(), Line: f.GetLine(), Partitions: f.GetPartitions(), Count: amount(f.GetCount()), Of: amount(f.GetOf()),
+			Watermark: moment(f.GetWatermark()), Silenced: f.GetSilenced(),
+		})
+	}
+	return out
+}
+
+// amount is 0 for a number that the hub could not save as JSON.
+func amount(n float64) float64 {
+	if n >= 0 && n < 1<<62 {
+		return n
+	}
+	return 0
+}
+
+func taskLimitToProto(l flink.TaskLimit) *flinkv1.TaskLimit {
+	if l == (flink.TaskLimit{}) {
+		return nil
+	}
+	return flinkv1.TaskLimit_builder{Tasks: l.Tasks, Table: l.Table}.Build()
+}
