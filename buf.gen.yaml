@@ -32,6 +32,7 @@ plugins:
       - waterwheel.admin.v1.JobService
       - waterwheel.admin.v1.JobActionService
       - waterwheel.admin.v1.StateChangeService
+      - waterwheel.admin.v1.FindingService
       - waterwheel.admin.v1.HistoryService
       - waterwheel.admin.v1.ManifestService
       - waterwheel.admin.v1.PreviewService

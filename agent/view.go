@@ -76,7 +76,7 @@ func (v *view) running() []figures.Running {
 		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
 				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales,
-				Generation: s.ObservedGeneration, Spec: j.runs,
+				Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources,
 				Scaled: s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})
 		}

@@ -91,6 +91,7 @@ const (
 	RemedyRollBackTo   RemedyKind = "rollback-to"
 	RemedyAllowChange  RemedyKind = "allow-change"
 	RemedyReplay       RemedyKind = "replay"
+	RemedyAcknowledge  RemedyKind = "acknowledge"
 	RemedyResume       RemedyKind = "resume"
 	RemedyMove         RemedyKind = "move"
 	RemedyCancelMove   RemedyKind = "cancel-move"

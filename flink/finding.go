@@ -12,6 +12,8 @@ type FindingKind string
 
 // The kinds of findings.
 const (
+	RowsSkipped         FindingKind = "RowsSkipped"
+	RetentionNears      FindingKind = "RetentionNears"
 	EventTimeStands     FindingKind = "EventTimeStands"
 	RowsAreLate         FindingKind = "RowsAreLate"
 	SourcePassesNothing FindingKind = "SourcePassesNothing"
@@ -23,11 +25,11 @@ const (
 )
 
 var (
-	harmfulFindings = []FindingKind{EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall}
+	harmfulFindings = []FindingKind{RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall}
 	findingKinds    = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows)
 )
 
-// HarmsOutput reports whether a finding of this kind stops or loses output, so that the job needs a person.
+// HarmsOutput reports whether a finding of this kind stops or loses output, or soon will, so that the job needs a person.
 func (k FindingKind) HarmsOutput() bool { return slices.Contains(harmfulFindings, k) }
 
 // IsKnown is false for a kind of a later agent.
@@ -39,13 +41,27 @@ const (
 	CauseSilentPartitions = "SilentPartitions" // some partitions of a source have no records
 	CauseSilentSource     = "SilentSource"     // one of several sources has no rows
 	CauseFutureRow        = "FutureRow"        // a row has moved the watermark far ahead of the clock
+
+	CauseRetention    = "Retention"    // Kafka has deleted records after the saved position
+	CauseShorterTopic = "ShorterTopic" // a partition ends before the saved position
+	CauseSlotLost     = "SlotLost"     // PostgreSQL no longer has the replication slot, or its log
+	CauseSlotAhead    = "SlotAhead"    // the slot has been confirmed beyond the saved position
+	CauseBinlogPurged = "BinlogPurged" // MySQL has deleted the log at the saved position
 )
 
 // Bounds of the findings in a status, which keep them below 2 KiB.
 const (
 	MaxFindings    = 5
-	MaxFindingText = 80 // bytes of each text
+	MaxFindingText = 64 // bytes of each text
 )
+
+// FindingText is a text that fits into a finding.
+func FindingText(text string) string {
+	if len(text) <= MaxFindingText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:MaxFindingText-len("…")], "") + "…"
+}
 
 // Finding is one thing that is wrong with the rows of a job. The API describes its figures for each kind.
 type Finding struct {
@@ -57,11 +73,16 @@ type Finding struct {
 	Table      string    `json:",omitempty"` // of SQL: that the operator reads, or that its rows go to
 	Line       int32     `json:",omitzero"`  // of that table's CREATE TABLE or INSERT
 	Partitions string    `json:",omitempty"` // with CauseSilentPartitions
+	Origin     string    `json:",omitempty"` // the topic, slot or file of RowsSkipped and RetentionNears
 	Count      float64   `json:",omitzero"`
 	Of         float64   `json:",omitzero"`
 	Watermark  time.Time `json:",omitzero"`
-	Silenced   bool      `json:"-"` // by the job's owner; the hub sets it
+	Silenced   bool      `json:"-"`         // by the job's owner; the hub sets it
+	Term       int32     `json:",omitzero"` // in which it was found, if the hub has kept it from an earlier one
 }
+
+// IsSkipAfter reports whether the finding is of rows that were skipped after a time.
+func (f Finding) IsSkipAfter(t time.Time) bool { return f.Kind == RowsSkipped && f.Since.After(t) }
 
 // SilenceAnnotation lists the kinds of findings that a job's owner does not want to hear of, with commas.
 const SilenceAnnotation = "findings.waterwheel.dev/silence"

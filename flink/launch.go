@@ -86,6 +86,7 @@ type RESTQuery struct {
 	State     bool   // ask which vertices have state
 	Commits   bool   // ask what the job's sinks could not commit
 	IdleState bool   // ask which restored state the program seems not to read
+	Sources   bool   // ask whether the job's sources had their saved positions
 	Fence     bool   // ask whether the job has a fence
 	Canceler  bool   // if the job is canceled, ask whether its fence did that
 	Shared    bool   // the JobManager has other jobs too: what it says of a main() may be about theirs

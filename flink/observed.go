@@ -280,6 +280,7 @@ type JobObserved struct {
 	IdleState   *IdleState // nil: not asked
 	Position    Position   // in Latest; zero: not asked, or not answered
 	Replay      ReplayObserved
+	Sources     *SourcesObserved // nil: not asked, or not answered
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

@@ -108,6 +108,8 @@ type Status struct {
 	Replay        ReplayStatus  `json:",omitzero"`
 	Findings      []Finding     `json:",omitzero"` // at most MaxFindings
 	TaskLimit     TaskLimit     `json:",omitzero"`
+	Sources       []Source      `json:",omitzero"` // at most MaxSources: slots first, then by their retention
+	ReadAnewAt    time.Time     `json:",omitzero"` // when all sources that can be asked last started without a position
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
@@ -168,6 +170,9 @@ func (s Status) Equal(o Status) bool {
 		return false
 	}
 	if !s.Explanation.Equal(o.Explanation) || s.Replay != o.Replay || !slices.Equal(s.Findings, o.Findings) || s.TaskLimit != o.TaskLimit {
+		return false
+	}
+	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -70,7 +70,7 @@ func (h *Hub) eachJob(api admin.Config, yield func(figures.Job) bool) {
 		for _, j := range view.Jobs(tenant.Name, "", 0) {
 			c, status := h.liveStatus(view, j.UID)
 			r, _ := reportOf(j)
-			status.Findings = flink.WithSilence(status.Findings, j.Annotations)
+			status.Findings = status.ShownFindings(j.Annotations, j.Acknowledged, time.Now())
 			if !yield(figures.Job{
 				Reason: r.Reason, Severity: r.Severity,
 				Name: figures.Name{Tenant: j.Tenant, Job: j.Name, Cluster: c.Name}, Status: fallback.Shown(j.Job, status),

@@ -25,8 +25,16 @@ type sampling interface {
 type watched struct {
 	diagnose.Watch
 
-	jobID     string
-	sampledAt time.Time
+	jobID      string
+	sampledAt  time.Time
+	partitions int32
+}
+
+func partitionsIn(gauges flink.Gauges) (sum int32) {
+	for _, g := range gauges {
+		sum += g.Partitions
+	}
+	return sum
 }
 
 // diagnose takes a sample of a job if one is due, and adds to its load what the autoscaler must know of event time.
@@ -38,13 +46,14 @@ func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, 
 	s.mu.Lock()
 	w := s.watches[r.UID]
 	s.mu.Unlock()
-	if w.jobID != r.JobID || time.Since(w.sampledAt) >= sampledEvery {
+	// A source finds its partitions some seconds after its start, and the next edit needs its limit.
+	if w.jobID != r.JobID || w.partitions != partitionsIn(gauges) || time.Since(w.sampledAt) >= sampledEvery {
 		sample, err := from.Sample(ctx, r.Endpoint, r.JobID, gauges)
 		if err != nil {
 			s.log.Debug("rows of the job not sampled", telemetry.KeyUID, r.UID, telemetry.Err(err))
 		} else {
 			sample.Load = *load
-			w = s.note(r, w, sample)
+			w = s.note(r, w, sample, partitionsIn(gauges))
 		}
 	}
 	if w.jobID == r.JobID {
@@ -53,8 +62,8 @@ func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, 
 	}
 }
 
-func (s *Sampler) note(r Running, before watched, sample diagnose.Sample) watched {
-	w := watched{before.Next(diagnose.Job{Run: r.JobID, Generation: r.Generation, Spec: r.Spec}, sample), r.JobID, sample.At}
+func (s *Sampler) note(r Running, before watched, sample diagnose.Sample, partitions int32) watched {
+	w := watched{before.Next(diagnose.Job{Run: r.JobID, Generation: r.Generation, Spec: r.Spec, Sources: r.Sources}, sample), r.JobID, sample.At, partitions}
 	s.mu.Lock()
 	s.watches[r.UID] = w
 	s.mu.Unlock()
@@ -70,7 +79,8 @@ func (s *Sampler) WithFindings(uid string, st flink.Status) flink.Status {
 	defer s.mu.Unlock()
 	hasTasks := st.State == flink.Running || st.State == flink.Upgrading
 	if w := s.watches[uid]; hasTasks && w.jobID == st.Flink.JobID && time.Since(w.sampledAt) < findingsLast {
-		st.Findings, st.TaskLimit = w.Findings, w.Limit
+		all := slices.Concat(st.Findings, w.Findings)
+		st.Findings, st.TaskLimit = all[:min(len(all), flink.MaxFindings)], w.Limit
 	}
 	return st
 }

@@ -33,6 +33,7 @@ type Running struct {
 
 	Generation int32
 	Spec       flink.Spec
+	Sources    []flink.Source
 }
 
 // Flink is what a JobManager tells of a job.

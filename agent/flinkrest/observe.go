@@ -169,6 +169,9 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 	if q.IdleState && job.State == flink.JobRunning && job.Latest.Path != "" {
 		c.idleState(ctx, endpoint, job)
 	}
+	if q.Sources {
+		c.askedSources(ctx, endpoint, job)
+	}
 	c.position(ctx, endpoint, q.Position, job)
 	c.replay(ctx, endpoint, q.Replay, job)
 	return cmp.Or(errs[:]...)

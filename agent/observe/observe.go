@@ -58,6 +58,7 @@ func (o *Observer) Observe(ctx context.Context, order flink.Order, m plan.Memory
 		run := runs[i].Run
 		ask := flink.RESTQuery{JobID: run.JobID(), TriggerID: q.Triggers[run], Retention: run == q.Retention, State: run == q.State, Commits: run == q.Commits, Shared: runs[i].Shared != nil}
 		ask.Fence, ask.Canceler, ask.IdleState = run == q.Fence, run == q.Canceler, run == q.IdleState
+		ask.Sources = run == q.Sources
 		ask.Replaced = m.Previous != nil && m.Previous.Run == run
 		if r := q.Replay; r != nil && r.Run == run && !at.Before(r.NotBefore) {
 			ask.Replay = &r.Query

@@ -44,6 +44,7 @@ func TestKafkaStatusNamesRowsThatDoNotFlow(t *testing.T) {
 	send("clocks", 0, "2026-01-01 10:02")
 	job.WaitWhy(t, "a row has moved the watermark to 2062-01-01")
 
+	waitStatusHas(t, env, job, "taskLimit", true)
 	job.Spec.Parallelism = 3
 	env.RunFails(t, "must be at most 2", job.Manifest(), "apply", "-f", "-")
 	job.Spec.Parallelism = 1

@@ -71,7 +71,7 @@ func (w *Watch) heldBack(v Vertex, still standstill) (best flink.Finding, ok boo
 		case source.Partitions > 0 && source.Partitions < source.Parallelism:
 			f.Cause = flink.CauseIdleTasks
 		case len(silent) > 0:
-			f.Cause, f.Partitions = flink.CauseSilentPartitions, short(strings.Join(silent, ", "))
+			f.Cause, f.Partitions = flink.CauseSilentPartitions, flink.FindingText(strings.Join(silent, ", "))
 		}
 		if !ok || best.Cause == "" && f.Cause != "" {
 			best, ok = f, true
@@ -136,7 +136,7 @@ func (w *Watch) taskLimit() (limit flink.TaskLimit) {
 			if limit.Tasks == 0 || source.Partitions < limit.Tasks {
 				limit = flink.TaskLimit{Tasks: source.Partitions}
 				if w.job.Spec.SQL != "" {
-					limit.Table = short(tableOf(source.source().Name))
+					limit.Table = flink.FindingText(tableOf(source.source().Name))
 				}
 			}
 		}

@@ -49,6 +49,19 @@ func slowStep(w *Watch, earlier []flink.Finding) []flink.Finding {
 	return nil
 }
 
+// retentionNears names sources whose oldest unread record is about to be deleted. A backfill begins there, but gains on it.
+func retentionNears(w *Watch, _ []flink.Finding) (found []flink.Finding) {
+	for _, source := range w.job.Sources {
+		now, before := w.now().loadOf(source.Vertex), w.oldest().loadOf(source.Vertex)
+		isBehind := w.always(func(s Sample) bool { return s.loadOf(source.Vertex).Lag > 0 })
+		f, nears := source.Nears(time.Duration(now.LagSeconds)*time.Second, w.now().At)
+		if nears && isBehind && now.LagSeconds > before.LagSeconds && !w.catchesUp(w.now().vertex(source.Vertex)) {
+			found = append(found, AtSource(f, w.job.Spec.SQL, w.now().vertex(source.Vertex).source().Name))
+		}
+	}
+	return found
+}
+
 func percent(share float64) float64 { return math.Round(100 * share) }
 
 // low is the smallest size of a vertex's state in one hour. Compaction makes the sizes between them rise and fall.

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -13,33 +12,38 @@ import (
 // tableOperator is the name that the planner gives to the source or sink of a table.
 var tableOperator = regexp.MustCompile(`^(?:Source: |Sink: )?(.+)\[\d+\](?:: Writer)?$`)
 
-// finding is one at an operator, or without its name at all operators of a vertex.
+// finding is one at an operator, or without its name at all operators of a vertex. In SQL it has the table of a source, or else
+// that of the first INSERT that its rows reach.
 func (w *Watch) finding(kind flink.FindingKind, v Vertex, operator string, since time.Time) flink.Finding {
 	f := flink.Finding{Kind: kind, Since: since.UTC().Truncate(time.Second), Vertex: v.ID, Operator: operator}
 	if operator == "" {
 		f.Operator = v.Name
 	}
-	if w.job.Spec.SQL != "" && v.ID != "" {
-		f.Table, f.Line = w.placeInSQL(v, operator)
+	table, statements := tableOf(operator), sql.Script.Writing
+	if IsSource(operator) {
+		statements = sql.Script.Defining
+	} else if !IsSink(operator) {
+		table = w.firstTableAfter(v)
 	}
-	f.Operator, f.Table = short(f.Operator), short(f.Table)
-	return f
+	return inSQL(f, w.job.Spec.SQL, table, statements)
 }
 
-// placeInSQL is the table of a source and the line that creates it. For any other operator it is the first INSERT that its rows reach.
-func (w *Watch) placeInSQL(v Vertex, operator string) (table string, line int32) {
-	script := sql.Parse(w.job.Spec.SQL)
-	table, statements := tableOf(operator), script.Defining
-	if !IsSource(operator) {
-		statements = script.Writing
-		if !IsSink(operator) {
-			table = w.firstTableAfter(v)
-		}
+// AtSource is a finding at the operator of a source. The text is the SQL of its job, or empty.
+func AtSource(f flink.Finding, text, operator string) flink.Finding {
+	f.Operator = operator
+	return inSQL(f, text, tableOf(operator), sql.Script.Defining)
+}
+
+// inSQL adds a table to a finding, with the line of the first of some of its statements.
+func inSQL(f flink.Finding, text, table string, statements func(sql.Script, string) []sql.Step) flink.Finding {
+	if f.Operator = flink.FindingText(f.Operator); text == "" || table == "" {
+		return f
 	}
-	if found := statements(table); table != "" && len(found) > 0 {
-		line = int32(found[0].Line) //nolint:gosec // a spec has at most 256 KiB
+	f.Table = flink.FindingText(table)
+	if found := statements(sql.Parse(text), table); len(found) > 0 {
+		f.Line = int32(found[0].Line) //nolint:gosec // a spec has at most 256 KiB
 	}
-	return table, line
+	return f
 }
 
 func (w *Watch) firstTableAfter(from Vertex) string {
@@ -58,11 +62,4 @@ func tableOf(operator string) string {
 		return found[1]
 	}
 	return ""
-}
-
-func short(text string) string {
-	if len(text) <= flink.MaxFindingText {
-		return text
-	}
-	return strings.ToValidUTF8(text[:flink.MaxFindingText-len("…")], "") + "…"
 }

@@ -107,7 +107,7 @@ func (s Sample) continues(before Sample) bool {
 	for _, v := range s.Vertices {
 		was := before.vertex(v.ID)
 		countsLess := func(o Operator) bool { return o.In < was.operator(o.Name).In || o.Out < was.operator(o.Name).Out }
-		if v.Parallelism != was.Parallelism || slices.ContainsFunc(v.Operators, countsLess) {
+		if v.Parallelism != was.Parallelism || v.Partitions != was.Partitions || slices.ContainsFunc(v.Operators, countsLess) {
 			return false
 		}
 	}

@@ -18,6 +18,7 @@ type Job struct {
 	Run        string // differs for each run
 	Generation int32
 	Spec       flink.Spec
+	Sources    []flink.Source
 }
 
 // Watch is what is remembered of a job between samples. The zero Watch has seen nothing.
@@ -36,7 +37,7 @@ type Watch struct {
 
 // rules are in the order of their harm. Each gets the findings of those before it.
 var rules = []func(*Watch, []flink.Finding) []flink.Finding{
-	sourcesPassNothing, eventTimeStands, rowsAreLate, noOutput, checkpointsStall, skew, slowStep, stateGrows,
+	retentionNears, sourcesPassNothing, eventTimeStands, rowsAreLate, noOutput, checkpointsStall, skew, slowStep, stateGrows,
 }
 
 // Next is the Watch after one more sample.

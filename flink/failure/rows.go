@@ -29,6 +29,12 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Kind:     Transient,
 		Sentence: "another process has the port of the JobManager's REST API; the next start gets another port",
 	},
+	{
+		ID:       "replica-identity",
+		Texts:    []string{"has been set REPLICA IDENTITY to FULL"},
+		Kind:     Permanent,
+		Sentence: "PostgreSQL has logged a change without its old row; set the table's REPLICA IDENTITY to FULL, and then have the source read its table again, since that change stays in the log as it is",
+	},
 	// The program.
 	{
 		ID: "wrong-class", Where: []Where{AtStart, InLog}, Tells: true,

@@ -14,6 +14,7 @@ type Questions struct {
 	State        flink.Run            // which vertices of this run's job have state? The zero Run: not asked
 	Commits      flink.Run            // what could the sinks of this run's job not commit? The zero Run: not asked
 	IdleState    flink.Run            // which restored state does this run's program seem not to read? The zero Run: not asked
+	Sources      flink.Run            // did the sources of this run's job have their saved positions? The zero Run: not asked
 	Fence        flink.Run            // does this run's job have a fence? The zero Run: not asked
 	Canceler     flink.Run            // if this run's job is canceled, did its fence do that? The zero Run: not asked
 	Replay       *ReplayQuestion      // nil: not asked
@@ -57,6 +58,9 @@ func Ask(o flink.Order, m Memory) Questions {
 	}
 	if live(c) && c.wantsIdleState() {
 		q.IdleState = c.Run
+	}
+	if live(c) && !c.Sources.Told {
+		q.Sources = c.Run
 	}
 	q.Fence, q.Canceler = m.askOfFence()
 	q.Replay = m.Replay.question(c)

@@ -53,9 +53,10 @@ type Starts struct {
 type Warnings struct {
 	FailureLog *flink.FailureLog `json:",omitempty"` // counted elsewhere, and never read here; nil: the job has not failed
 
-	Instability Instability  `json:",omitzero"`
-	Fencing     Fencing      `json:",omitzero"`
-	Replay      ReplayRecord `json:",omitzero"`
+	Instability Instability   `json:",omitzero"`
+	Fencing     Fencing       `json:",omitzero"`
+	Replay      ReplayRecord  `json:",omitzero"`
+	Sources     SourcesRecord `json:",omitzero"`
 
 	Old  *OldState `json:",omitempty"` // nil: the job was never given to a later major version of Flink
 	Loss *Loss     `json:",omitempty"` // nil: no output is known to be missing

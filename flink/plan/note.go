@@ -107,6 +107,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	p.noteGroups(c, *j)
 	p.noteSnapshot(c, *j)
 	p.noteFence(c, *j)
+	p.noteSources(c, *j)
 	c.Replay.Told = p.m.Replay.noteAnswers(c, *j, p.now)
 	switch {
 	case flink.JobTerminal(j.State) && j.Cause.IsFence():

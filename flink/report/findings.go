@@ -11,13 +11,14 @@ import (
 
 // rowsDoNotFlow tells the findings of a job's agent. Names of operators and tables are the job's text, so they stand in the quote.
 func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
-	if f.Cluster.Freshness != Live || f.Job.Deleting {
+	if f.Job.Deleting {
 		return finding{}, false
 	}
 	var found finding
 	var places []string
 	for i, one := range f.Status.Findings {
-		if one.Silenced || !one.Kind.IsKnown() {
+		isOutdated := f.Cluster.Freshness != Live && one.Kind != flink.RowsSkipped
+		if one.Silenced || !one.Kind.IsKnown() || isOutdated {
 			continue
 		}
 		if found.reason == "" && one.Kind.HarmsOutput() {
@@ -26,15 +27,27 @@ func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
 		places = append(places, placeOf(one)+": "+figuresOf(one))
 		if !slices.ContainsFunc(f.Status.Findings[:i], func(other flink.Finding) bool { return other.Kind == one.Kind }) {
 			found.says = sentences(found.says, meaningOf[one.Kind])
-			found.remedies = append(found.remedies, flink.Remedy{Kind: flink.RemedyEdit, Target: cureFor(one)})
+			found.remedies = append(found.remedies, f.remediesFor(one)...)
 		}
 	}
-	found.quote.Text, found.remedies = strings.Join(places, "\n"), f.allowed(found.remedies)
+	found.quote.Text = strings.Join(places, "\n")
 	found.detail = sentences(found.says, withoutCommands(sentences(places...)))
 	return found, len(places) > 0
 }
 
+func (f *Facts) remediesFor(one flink.Finding) []flink.Remedy {
+	switch {
+	case one.Kind == flink.RowsSkipped:
+		return append(f.readAgain(), flink.Remedy{Kind: flink.RemedyAcknowledge})
+	case one.Kind == flink.RetentionNears && (f.Status.State == flink.Suspended || f.Status.State == flink.Failed):
+		return nil // other rules say how it starts again
+	}
+	return f.allowed([]flink.Remedy{{Kind: flink.RemedyEdit, Target: cureFor(one)}})
+}
+
 var meaningOf = map[flink.FindingKind]string{
+	flink.RowsSkipped:         "Rows were skipped, since a source no longer had the saved position",
+	flink.RetentionNears:      "The job is so far behind that Kafka's retention can delete unread records",
 	flink.EventTimeStands:     "Event time stands, so no window closes",
 	flink.RowsAreLate:         "Rows are dropped as late",
 	flink.SourcePassesNothing: "A source reads records and passes none on",
@@ -59,6 +72,10 @@ func placeOf(f flink.Finding) string {
 func figuresOf(f flink.Finding) string {
 	since := " since " + moment(f.Since)
 	switch f.Kind {
+	case flink.RowsSkipped:
+		return gapOf(f)
+	case flink.RetentionNears:
+		return RetentionWords(f)
 	case flink.EventTimeStands:
 		mark := "there is no watermark"
 		if !f.Watermark.IsZero() {
@@ -124,7 +141,8 @@ var cures = map[string]cure{
 	string(flink.CheckpointsStall): {
 		"Let checkpoints pass", unblockCheckpoints, unblockCheckpoints, "",
 	},
-	string(flink.SlowStep): {"Give the step more tasks", moreTasks, moreTasks, ""},
+	string(flink.RetentionNears): {"Let the job catch up", catchUp, catchUp, ""},
+	string(flink.SlowStep):       {"Give the step more tasks", moreTasks, moreTasks, ""},
 	string(flink.Skew): {
 		"Spread the work", "For an aggregation, switch on table.exec.mini-batch. Otherwise spread the records over more keys or partitions.",
 		"Aggregate before the shuffle, or spread the records over more keys or partitions.", "",
@@ -137,6 +155,7 @@ var cures = map[string]cure{
 
 const (
 	unblockCheckpoints = "If the step is full, raise spec.parallelism or set execution.checkpointing.unaligned.enabled. Otherwise look at its log."
+	catchUp            = "Raise spec.parallelism, or switch on spec.autoscale. To gain time, raise the topic's retention.ms and restart the job."
 	moreTasks          = "Raise spec.parallelism, or switch on spec.autoscale. If the step waits for another system, make that one faster."
 )
 

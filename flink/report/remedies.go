@@ -78,7 +78,8 @@ var forms = map[flink.RemedyKind]Form{
 		Title: "Keep the state anyway", Command: "allow-change JOB --id ID --state STATE", Action: "allow-change", Confirm: true,
 		Warning: "It is not proven that the state fits the changed program. Results can be wrong, without any error.",
 	},
-	flink.RemedyReplay: {Title: "Replay the sources", Command: "allow-change JOB --state replay", Action: "allow-change", Confirm: true, Warning: replayWarning},
+	flink.RemedyReplay:      {Title: "Replay the sources", Command: "allow-change JOB --state replay", Action: "allow-change", Confirm: true, Warning: replayWarning},
+	flink.RemedyAcknowledge: {Title: "Accept the gap", Command: "acknowledge JOB", Action: "acknowledge", Confirm: true, Warning: "The skipped rows stay missing."},
 	flink.RemedySetSecret: {
 		Title: "Save a new password as a secret", Command: "secret set TARGET",
 		Warning: "Then replace the variable's value by sealed: and the name of the secret. Earlier versions of the job still show the old password.",

@@ -33,6 +33,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	failoverWaits,
 	agentRefusedOrder,
 	agentReported,
+	changeLacksOldRow,
 	outputMayBeLost,
 	hubRefusesAgent,
 	jobMoves,

@@ -146,7 +146,8 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.HistoryService/ListJobFailures": in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.HistoryService/GetJobTimeline":  in(tenantField, access.Viewer),
 
-	"/waterwheel.admin.v1.StateChangeService/AllowStateChange": in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.StateChangeService/AllowStateChange":   in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.FindingService/AcknowledgeSkippedRows": in(tenantField, access.Operator),
 
 	// The tenant of a text is known when it is read. Then the rule of the method of JobService applies too.
 	"/waterwheel.admin.v1.ManifestService/GetManifest":     in(tenantField, access.Viewer),

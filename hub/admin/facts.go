@@ -58,7 +58,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	if st := known.row.Status; st.State != "" {
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
-		st.Findings = flink.WithSilence(st.Findings, job.Annotations)
+		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)
 		known.Status = fallback.Shown(job.Job, st)
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -30,6 +31,8 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
 	want, expect := wire.JobFromProto(req.GetJob())
+	before, _ := s.cfg.Store.View().JobByName(orDefault(want.Tenant), want.Name)
+	reported := s.lastReported(before)
 	var result string
 	job, err := s.cfg.Traces.Change(ctx, "apply", want.Tenant, want.Name, func() (job store.Job, err error) {
 		job, result, err = s.cfg.Apply(ctx, whoIs(ctx), want, expect)
@@ -49,6 +52,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 	if result != "unchanged" {
 		resp.Notes = append(resp.Notes, flink.Notes(want.Spec)...)
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
+		resp.Notes = append(resp.Notes, preview.SourcesAtEdit(reported, before.Spec, job.Spec, time.Now())...)
 	}
 
 	return resp.Build(), nil
@@ -196,7 +200,12 @@ func (s *service) DeleteJob(ctx context.Context, req *adminv1.DeleteJobRequest) 
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.DeleteJobResponse_builder{Job: s.show(ctx, job)}.Build(), nil
+	resp := adminv1.DeleteJobResponse_builder{Job: s.show(ctx, job)}
+	if policy != flink.DeleteOrphan {
+		resp.Notes = preview.SourcesAtStop(s.lastReported(job), true)
+	}
+
+	return resp.Build(), nil
 }
 
 // RestartJob implements JobService.
@@ -217,7 +226,9 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: s.obstacles(job)}.Build(), nil
+	notes := append(s.obstacles(job), preview.SourcesAtOlderSnapshot(s.lastReported(job), from)...)
+
+	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: notes}.Build(), nil
 }
 
 // startOf is where a restart has its run start from; flink.FromNothing: without any state. Only clients that also work with

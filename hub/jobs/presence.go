@@ -3,6 +3,7 @@ package jobs
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -48,6 +49,7 @@ func (s *Service) jobNow(t *store.Txn, j store.Job, heard flink.Status) *preview
 	mayHaveRun := unreported || heard.Run > 0 || !heard.Snapshot.IsZero()
 	return &preview.Job{
 		Job: s.store.Reported(j, holder.UID).Job, Status: heard, MayHaveRun: mayHaveRun, MayHaveState: mayHaveRun && mayHaveState(heard),
+		Now: time.Now(),
 	}
 }
 

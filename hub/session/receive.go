@@ -312,7 +312,10 @@ func trim(st *flink.Status) {
 	shorten(&st.TaskLimit.Table)
 	for i := range st.Findings {
 		f := &st.Findings[i]
-		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions)
+		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions, &f.Origin)
+	}
+	for i := range st.Sources {
+		shorten(&st.Sources[i].Topic, &st.Sources[i].Slot)
 	}
 	trimExplanation(st.Explanation)
 	for i := range st.Links.Logs {

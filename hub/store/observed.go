@@ -100,6 +100,7 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 	}
 	if w.newest != nil {
 		r.Status.Settled = fallback.Settled(w.newest.Status.Settled, r.Status.Settled)
+		r.Status = r.Status.Inheriting(w.newest.Status)
 	}
 	if r.Nack == nil {
 		r.Nack = kept.Nack

@@ -184,6 +184,9 @@ type Job struct {
 	SecretsChosen Revision   `json:",omitzero"`
 	KeptJars      []KeptJars `json:",omitempty"` // the directory that was reported last comes first
 
+	// Acknowledged is when the last rows were skipped that a person has accepted.
+	Acknowledged time.Time `json:",omitzero"`
+
 	ReturnsTo int32                `json:",omitzero"` // see flink.ReturnsToAnnotation; until the next edit or restart
 	Planned   flink.PlannedRestart `json:",omitzero"` // its last one
 }

@@ -118,13 +118,15 @@ func (h *hub) deleteAll(cmd *cobra.Command, jobs []doomed, how deletion) error {
 	var deleting []doomed
 	tryEach(cmd.Context(), h, &failed, jobs, func(j doomed) error {
 		req := adminv1.DeleteJobRequest_builder{Tenant: j.tenant, Name: j.name, Policy: how.policy, Generation: j.generation}.Build()
-		switch _, err := h.jobs.DeleteJob(cmd.Context(), req); {
+		resp, err := h.jobs.DeleteJob(cmd.Context(), req)
+		switch {
 		case notFound(err) && how.missing:
 			return nil
 		case err != nil:
 			return h.inTenant(j.tenant, h.explain(cmd.Context(), err))
 		}
 		say(cmd, "job/%s deleting", j.name)
+		sayNotes(cmd, resp.GetNotes())
 		deleting = append(deleting, j)
 		return nil
 	})

@@ -33,6 +33,7 @@ type hub struct {
 	jobs     adminv1connect.JobServiceClient
 	actions  adminv1connect.JobActionServiceClient
 	changes  adminv1connect.StateChangeServiceClient
+	findings adminv1connect.FindingServiceClient
 	previews adminv1connect.PreviewServiceClient
 	history  adminv1connect.HistoryServiceClient
 	deleted  adminv1connect.DeletedJobServiceClient
@@ -132,6 +133,7 @@ func newHub(client *connect.Client) *hub {
 		jobs:     adminv1connect.NewJobServiceClient(client),
 		actions:  adminv1connect.NewJobActionServiceClient(client),
 		changes:  adminv1connect.NewStateChangeServiceClient(client),
+		findings: adminv1connect.NewFindingServiceClient(client),
 		previews: adminv1connect.NewPreviewServiceClient(client),
 		history:  adminv1connect.NewHistoryServiceClient(client),
 		deleted:  adminv1connect.NewDeletedJobServiceClient(client),

@@ -11,7 +11,7 @@ type RestartRequest struct {
 
 // OfRestart is what a restart would do.
 func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
-	o := Outcome{Action: Restart, Check: Check{State: NotNeeded}}
+	o := Outcome{Action: Restart, Check: Check{State: NotNeeded}, Warnings: SourcesAtOlderSnapshot(j.Status, r.From)}
 	switch {
 	case j.isSuspended():
 		o.Action = Nothing
@@ -95,6 +95,9 @@ func OfDelete(j *Job, c Cluster, policy flink.DeletePolicy) Outcome {
 		o.say("The job stops with a savepoint, which stays in the storage.")
 	default:
 		o.warn("A savepoint needs all tasks to run, so the deletion may wait. The policy cancel deletes the job without one.")
+	}
+	if policy != flink.DeleteOrphan {
+		o.Warnings = append(o.Warnings, SourcesAtStop(j.Status, true)...)
 	}
 	return o
 }

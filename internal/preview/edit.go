@@ -116,6 +116,7 @@ func (e Edit) Outcome(check Check) Outcome {
 	e.sayCheck(&o)
 	if j := e.Job; j != nil {
 		e.sayOfJob(&o, j)
+		o.Effects = append(o.Effects, SourcesAtEdit(j.Status, j.Spec, e.Want, j.Now)...)
 	}
 	return o
 }

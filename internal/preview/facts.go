@@ -1,6 +1,8 @@
 package preview
 
 import (
+	"time"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 )
@@ -12,6 +14,7 @@ type Job struct {
 	Status       flink.Status // its cluster's last report
 	MayHaveRun   bool         // also if its cluster has not reported yet
 	MayHaveState bool
+	Now          time.Time
 }
 
 // Cluster is a cluster as the hub knows it now.

@@ -1,15 +1,18 @@
 package wire
 
 import (
+	"time"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
-func findingsToProto(all []flink.Finding) (out []*flinkv1.Finding) {
+// FindingsToProto converts findings.
+func FindingsToProto(all []flink.Finding) (out []*flinkv1.Finding) {
 	for _, f := range all {
 		out = append(out, flinkv1.Finding_builder{
 			Kind: string(f.Kind), Cause: f.Cause, Since: stamp(f.Since), Vertex: f.Vertex, Operator: f.Operator, Table: f.Table, Line: f.Line,
-			Partitions: f.Partitions, Count: f.Count, Of: f.Of, Watermark: stamp(f.Watermark), Silenced: f.Silenced,
+			Partitions: f.Partitions, Count: f.Count, Of: f.Of, Watermark: stamp(f.Watermark), Silenced: f.Silenced, Origin: f.Origin,
 		}.Build())
 	}
 	return out
@@ -20,8 +23,23 @@ func findingsFromProto(all []*flinkv1.Finding) (out []flink.Finding) {
 		out = append(out, flink.Finding{
 			Kind: flink.FindingKind(f.GetKind()), Cause: f.GetCause(), Since: moment(f.GetSince()), Vertex: f.GetVertex(), Operator: f.GetOperator(),
 			Table: f.GetTable(), Line: f.GetLine(), Partitions: f.GetPartitions(), Count: amount(f.GetCount()), Of: amount(f.GetOf()),
-			Watermark: moment(f.GetWatermark()), Silenced: f.GetSilenced(),
+			Watermark: moment(f.GetWatermark()), Silenced: f.GetSilenced(), Origin: f.GetOrigin(),
 		})
+	}
+	return out
+}
+
+func sourcesToProto(all []flink.Source) (out []*flinkv1.Source) {
+	for _, s := range all {
+		out = append(out, flinkv1.Source_builder{Topic: s.Topic, RetentionSeconds: s.Retention.Seconds(), Slot: s.Slot}.Build())
+	}
+	return out
+}
+
+func sourcesFromProto(all []*flinkv1.Source) (out []flink.Source) {
+	for _, s := range all[:min(len(all), flink.MaxSources)] {
+		retention := time.Duration(amount(s.GetRetentionSeconds() * float64(time.Second)))
+		out = append(out, flink.Source{Topic: s.GetTopic(), Retention: retention, Slot: s.GetSlot()})
 	}
 	return out
 }

@@ -75,7 +75,8 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
 	p.RefusedChange, p.Explanation = RefusedChangeToProto(s.RefusedChange), explanationToProto(s.Explanation)
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
-	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), findingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
+	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
+	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
 	}
@@ -143,7 +144,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	}
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
 	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
-	s.Findings = findingsFromProto(p.GetFindings())
+	s.Findings, s.Sources, s.ReadAnewAt = findingsFromProto(p.GetFindings()), sourcesFromProto(p.GetSources()), moment(p.GetReadAnewAt())
 	s.TaskLimit = flink.TaskLimit{Tasks: p.GetTaskLimit().GetTasks(), Table: p.GetTaskLimit().GetTable()}
 	return s
 }

@@ -6429,10 +6429,11 @@ func (b0 DeleteJobRequest_builder) Build() *DeleteJobRequest {
 }
 
 type DeleteJobResponse struct {
-	state          protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Job *v1.Job                `protobuf:"bytes,1,opt,name=job"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Job   *v1.Job                `protobuf:"bytes,1,opt,name=job"`
+	xxx_hidden_Notes []string               `protobuf:"bytes,2,rep,name=notes"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *DeleteJobResponse) Reset() {
@@ -6467,8 +6468,19 @@ func (x *DeleteJobResponse) GetJob() *v1.Job {
 	return nil
 }
 
+func (x *DeleteJobResponse) GetNotes() []string {
+	if x != nil {
+		return x.xxx_hidden_Notes
+	}
+	return nil
+}
+
 func (x *DeleteJobResponse) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
+}
+
+func (x *DeleteJobResponse) SetNotes(v []string) {
+	x.xxx_hidden_Notes = v
 }
 
 func (x *DeleteJobResponse) HasJob() bool {
@@ -6486,6 +6498,8 @@ type DeleteJobResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Job *v1.Job
+	// What the job leaves behind in other systems, in sentences.
+	Notes []string
 }
 
 func (b0 DeleteJobResponse_builder) Build() *DeleteJobResponse {
@@ -6493,6 +6507,7 @@ func (b0 DeleteJobResponse_builder) Build() *DeleteJobResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Notes = b.Notes
 	return m0
 }
 
@@ -8793,9 +8808,10 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06policy\x18\x03 \x01(\tR\x06policy\x12%\n" +
 	"\n" +
 	"generation\x18\x04 \x01(\x05B\x05\xaa\x01\x02\b\x01R\n" +
-	"generation\"?\n" +
+	"generation\"U\n" +
 	"\x11DeleteJobResponse\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\x8c\x01\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x14\n" +
+	"\x05notes\x18\x02 \x03(\tR\x05notes\"\x8c\x01\n" +
 	"\x11RestartJobRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +

@@ -3310,6 +3310,8 @@ type JobStatus struct {
 	xxx_hidden_Replay               *ReplayStatus          `protobuf:"bytes,39,opt,name=replay"`
 	xxx_hidden_Findings             *[]*Finding            `protobuf:"bytes,40,rep,name=findings"`
 	xxx_hidden_TaskLimit            *TaskLimit             `protobuf:"bytes,41,opt,name=task_limit,json=taskLimit"`
+	xxx_hidden_Sources              *[]*Source             `protobuf:"bytes,42,rep,name=sources"`
+	xxx_hidden_ReadAnewAt           *timestamppb.Timestamp `protobuf:"bytes,43,opt,name=read_anew_at,json=readAnewAt"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3640,6 +3642,22 @@ func (x *JobStatus) GetTaskLimit() *TaskLimit {
 	return nil
 }
 
+func (x *JobStatus) GetSources() []*Source {
+	if x != nil {
+		if x.xxx_hidden_Sources != nil {
+			return *x.xxx_hidden_Sources
+		}
+	}
+	return nil
+}
+
+func (x *JobStatus) GetReadAnewAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_ReadAnewAt
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3804,6 +3822,14 @@ func (x *JobStatus) SetTaskLimit(v *TaskLimit) {
 	x.xxx_hidden_TaskLimit = v
 }
 
+func (x *JobStatus) SetSources(v []*Source) {
+	x.xxx_hidden_Sources = &v
+}
+
+func (x *JobStatus) SetReadAnewAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_ReadAnewAt = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -3951,6 +3977,13 @@ func (x *JobStatus) HasTaskLimit() bool {
 	return x.xxx_hidden_TaskLimit != nil
 }
 
+func (x *JobStatus) HasReadAnewAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_ReadAnewAt != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -4035,6 +4068,10 @@ func (x *JobStatus) ClearTaskLimit() {
 	x.xxx_hidden_TaskLimit = nil
 }
 
+func (x *JobStatus) ClearReadAnewAt() {
+	x.xxx_hidden_ReadAnewAt = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4110,6 +4147,10 @@ type JobStatus_builder struct {
 	Findings []*Finding
 	// The most tasks with which the job's event time goes on. Absent: no limit is known.
 	TaskLimit *TaskLimit
+	// The job's replication slots, then its topics with the shortest retention: at most 4. They are as of its last start.
+	Sources []*Source
+	// When the job's sources of Kafka and change capture last started without a saved position. Absent: not known.
+	ReadAnewAt *timestamppb.Timestamp
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4157,6 +4198,94 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Replay = b.Replay
 	x.xxx_hidden_Findings = &b.Findings
 	x.xxx_hidden_TaskLimit = b.TaskLimit
+	x.xxx_hidden_Sources = &b.Sources
+	x.xxx_hidden_ReadAnewAt = b.ReadAnewAt
+	return m0
+}
+
+// Source is a topic that keeps records only for a time, or a replication slot that keeps PostgreSQL's log for the job.
+type Source struct {
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Topic            string                 `protobuf:"bytes,1,opt,name=topic"`
+	xxx_hidden_RetentionSeconds float64                `protobuf:"fixed64,2,opt,name=retention_seconds,json=retentionSeconds"`
+	xxx_hidden_Slot             string                 `protobuf:"bytes,3,opt,name=slot"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
+}
+
+func (x *Source) Reset() {
+	*x = Source{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Source) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Source) ProtoMessage() {}
+
+func (x *Source) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Source) GetTopic() string {
+	if x != nil {
+		return x.xxx_hidden_Topic
+	}
+	return ""
+}
+
+func (x *Source) GetRetentionSeconds() float64 {
+	if x != nil {
+		return x.xxx_hidden_RetentionSeconds
+	}
+	return 0
+}
+
+func (x *Source) GetSlot() string {
+	if x != nil {
+		return x.xxx_hidden_Slot
+	}
+	return ""
+}
+
+func (x *Source) SetTopic(v string) {
+	x.xxx_hidden_Topic = v
+}
+
+func (x *Source) SetRetentionSeconds(v float64) {
+	x.xxx_hidden_RetentionSeconds = v
+}
+
+func (x *Source) SetSlot(v string) {
+	x.xxx_hidden_Slot = v
+}
+
+type Source_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Topic            string
+	RetentionSeconds float64
+	Slot             string
+}
+
+func (b0 Source_builder) Build() *Source {
+	m0 := &Source{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Topic = b.Topic
+	x.xxx_hidden_RetentionSeconds = b.RetentionSeconds
+	x.xxx_hidden_Slot = b.Slot
 	return m0
 }
 
@@ -4175,13 +4304,14 @@ type Finding struct {
 	xxx_hidden_Of         float64                `protobuf:"fixed64,10,opt,name=of"`
 	xxx_hidden_Watermark  *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=watermark"`
 	xxx_hidden_Silenced   bool                   `protobuf:"varint,12,opt,name=silenced"`
+	xxx_hidden_Origin     string                 `protobuf:"bytes,13,opt,name=origin"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Finding) Reset() {
 	*x = Finding{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4193,7 +4323,7 @@ func (x *Finding) String() string {
 func (*Finding) ProtoMessage() {}
 
 func (x *Finding) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4288,6 +4418,13 @@ func (x *Finding) GetSilenced() bool {
 	return false
 }
 
+func (x *Finding) GetOrigin() string {
+	if x != nil {
+		return x.xxx_hidden_Origin
+	}
+	return ""
+}
+
 func (x *Finding) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -4336,6 +4473,10 @@ func (x *Finding) SetSilenced(v bool) {
 	x.xxx_hidden_Silenced = v
 }
 
+func (x *Finding) SetOrigin(v string) {
+	x.xxx_hidden_Origin = v
+}
+
 func (x *Finding) HasSince() bool {
 	if x == nil {
 		return false
@@ -4361,10 +4502,11 @@ func (x *Finding) ClearWatermark() {
 type Finding_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput or CheckpointsStall, with which the job needs a person; SlowStep,
-	// Skew or StateGrows.
+	// RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput or CheckpointsStall, with which the
+	// job needs a person; SlowStep, Skew or StateGrows.
 	Kind string
-	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Empty: not known.
+	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Of RowsSkipped: Retention,
+	// ShorterTopic, SlotLost, SlotAhead or BinlogPurged. Empty: not known.
 	Cause string
 	Since *timestamppb.Timestamp
 	// The id of its vertex in Flink.
@@ -4378,14 +4520,18 @@ type Finding_builder struct {
 	// With SilentPartitions: their names.
 	Partitions string
 	// Rows that wait, are late or are dropped; failed checkpoints. SlowStep: records a second. Skew: the percentage of its time that
-	// the fullest task is busy. StateGrows: bytes an hour.
+	// the fullest task is busy. StateGrows: bytes an hour. RowsSkipped: records, or bytes of PostgreSQL's log. RetentionNears: the
+	// seconds that the job is behind.
 	Count float64
 	// RowsAreLate: all records in that time. SlowStep: the backlog. Skew: the percentage of the other tasks. StateGrows: all bytes.
+	// RowsSkipped: the records that Kafka has and the source has skipped too. RetentionNears: the retention in seconds.
 	Of float64
 	// Of EventTimeStands and RowsAreLate. Absent: there is none.
 	Watermark *timestamppb.Timestamp
 	// The annotation findings.waterwheel.dev/silence of the job lists its kind, so the summary leaves it out.
 	Silenced bool
+	// Of RowsSkipped and RetentionNears: the topics, the replication slot, or the file of the binary log.
+	Origin string
 }
 
 func (b0 Finding_builder) Build() *Finding {
@@ -4404,6 +4550,7 @@ func (b0 Finding_builder) Build() *Finding {
 	x.xxx_hidden_Of = b.Of
 	x.xxx_hidden_Watermark = b.Watermark
 	x.xxx_hidden_Silenced = b.Silenced
+	x.xxx_hidden_Origin = b.Origin
 	return m0
 }
 
@@ -4418,7 +4565,7 @@ type TaskLimit struct {
 
 func (x *TaskLimit) Reset() {
 	*x = TaskLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4430,7 +4577,7 @@ func (x *TaskLimit) String() string {
 func (*TaskLimit) ProtoMessage() {}
 
 func (x *TaskLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4494,7 +4641,7 @@ type ReplayStatus struct {
 
 func (x *ReplayStatus) Reset() {
 	*x = ReplayStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4506,7 +4653,7 @@ func (x *ReplayStatus) String() string {
 func (*ReplayStatus) ProtoMessage() {}
 
 func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4625,7 +4772,7 @@ type ReplayProgress struct {
 
 func (x *ReplayProgress) Reset() {
 	*x = ReplayProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4637,7 +4784,7 @@ func (x *ReplayProgress) String() string {
 func (*ReplayProgress) ProtoMessage() {}
 
 func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4777,7 +4924,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4789,7 +4936,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4873,7 +5020,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4885,7 +5032,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5094,7 +5241,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5106,7 +5253,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5216,7 +5363,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5228,7 +5375,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5377,7 +5524,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5389,7 +5536,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5495,7 +5642,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5507,7 +5654,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5567,7 +5714,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5579,7 +5726,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5670,7 +5817,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5682,7 +5829,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5978,7 +6125,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5990,7 +6137,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6189,6 +6336,7 @@ type Remedy_builder struct {
 	// move: MoveJob with cluster. cancel-move: MoveJob with cancel. delete: DeleteJob. edit: ApplyManifest.
 	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
 	// invite: InviteCluster for the job's cluster, with replace. allow-change: AllowStateChange with state_change.
+	// acknowledge: AcknowledgeSkippedRows.
 	// Empty: there is only the command.
 	Action string
 	// The field below that the person has to fill in first: from, cluster or generation. Empty: none.
@@ -6255,7 +6403,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6267,7 +6415,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6516,7 +6664,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6528,7 +6676,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6605,7 +6753,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6617,7 +6765,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6717,7 +6865,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6729,7 +6877,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6974,7 +7122,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6986,7 +7134,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7132,7 +7280,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7144,7 +7292,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7388,7 +7536,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7400,7 +7548,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7476,7 +7624,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7488,7 +7636,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7647,7 +7795,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7659,7 +7807,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7828,7 +7976,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7840,7 +7988,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8115,7 +8263,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8127,7 +8275,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8252,7 +8400,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8264,7 +8412,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8376,7 +8524,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8388,7 +8536,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8578,7 +8726,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8590,7 +8738,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8771,7 +8919,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8783,7 +8931,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8908,7 +9056,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8920,7 +9068,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8995,7 +9143,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9007,7 +9155,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9124,7 +9272,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9136,7 +9284,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9290,7 +9438,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9302,7 +9450,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9389,7 +9537,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9401,7 +9549,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9681,7 +9829,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xa3\x10\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x98\x11\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -9728,7 +9876,14 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06replay\x18' \x01(\v2!.waterwheel.flink.v1.ReplayStatusR\x06replay\x128\n" +
 	"\bfindings\x18( \x03(\v2\x1c.waterwheel.flink.v1.FindingR\bfindings\x12=\n" +
 	"\n" +
-	"task_limit\x18) \x01(\v2\x1e.waterwheel.flink.v1.TaskLimitR\ttaskLimit\"\xdf\x02\n" +
+	"task_limit\x18) \x01(\v2\x1e.waterwheel.flink.v1.TaskLimitR\ttaskLimit\x125\n" +
+	"\asources\x18* \x03(\v2\x1b.waterwheel.flink.v1.SourceR\asources\x12<\n" +
+	"\fread_anew_at\x18+ \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"readAnewAt\"_\n" +
+	"\x06Source\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x12+\n" +
+	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
+	"\x04slot\x18\x03 \x01(\tR\x04slot\"\xf7\x02\n" +
 	"\aFinding\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05cause\x18\x02 \x01(\tR\x05cause\x120\n" +
@@ -9744,7 +9899,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02of\x18\n" +
 	" \x01(\x01R\x02of\x128\n" +
 	"\twatermark\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\twatermark\x12\x1a\n" +
-	"\bsilenced\x18\f \x01(\bR\bsilenced\"7\n" +
+	"\bsilenced\x18\f \x01(\bR\bsilenced\x12\x16\n" +
+	"\x06origin\x18\r \x01(\tR\x06origin\"7\n" +
 	"\tTaskLimit\x12\x14\n" +
 	"\x05tasks\x18\x01 \x01(\x05R\x05tasks\x12\x14\n" +
 	"\x05table\x18\x02 \x01(\tR\x05table\"\xc3\x01\n" +
@@ -10028,7 +10184,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -10056,77 +10212,78 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*Finding)(nil),               // 26: waterwheel.flink.v1.Finding
-	(*TaskLimit)(nil),             // 27: waterwheel.flink.v1.TaskLimit
-	(*ReplayStatus)(nil),          // 28: waterwheel.flink.v1.ReplayStatus
-	(*ReplayProgress)(nil),        // 29: waterwheel.flink.v1.ReplayProgress
-	(*Outdated)(nil),              // 30: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 31: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 32: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 33: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 34: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 35: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 36: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 37: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 38: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 39: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 40: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 41: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 42: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 43: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 44: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 45: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 46: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 47: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 48: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 49: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 50: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 51: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 52: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 53: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 54: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 55: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 56: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 57: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 58: waterwheel.flink.v1.Nack
-	nil,                           // 59: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 60: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 61: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 62: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 63: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 64: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 65: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 66: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 67: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 68: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 69: google.protobuf.Duration
+	(*Source)(nil),                // 26: waterwheel.flink.v1.Source
+	(*Finding)(nil),               // 27: waterwheel.flink.v1.Finding
+	(*TaskLimit)(nil),             // 28: waterwheel.flink.v1.TaskLimit
+	(*ReplayStatus)(nil),          // 29: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 30: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 31: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 32: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 33: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 34: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 35: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 36: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 37: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 38: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 39: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 40: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 41: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 42: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 43: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 44: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 45: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 46: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 47: waterwheel.flink.v1.SpecCheck
+	(*Inventory)(nil),             // 48: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 49: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 50: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 51: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 52: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 53: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 54: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 55: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 56: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 57: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 58: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 59: waterwheel.flink.v1.Nack
+	nil,                           // 60: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 61: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 62: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 63: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 64: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 65: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 66: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 67: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 68: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 69: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 70: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	59,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	67,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	67,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	60,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	60,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	68,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	68,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	61,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	61,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	62,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	62,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	68,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	63,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	69,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	63,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	64,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -10137,89 +10294,91 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	64,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	65,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	65,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	66,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	66,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	67,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	52,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	53,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	54,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	67,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	55,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	56,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	57,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	58,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	47,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	46,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	69,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	44,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	44,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	43,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	44,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	42,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	39,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	41,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	67,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	37,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	34,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	36,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	33,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	31,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	30,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	28,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	26,  // 66: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	27,  // 67: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	67,  // 68: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	67,  // 69: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	29,  // 70: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	67,  // 71: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	67,  // 72: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	32,  // 73: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	38,  // 74: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	67,  // 75: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	67,  // 76: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	35,  // 77: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	67,  // 78: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	38,  // 79: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	32,  // 80: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 81: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	67,  // 82: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	40,  // 83: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	67,  // 84: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	67,  // 85: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	67,  // 86: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	67,  // 87: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	69,  // 88: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	67,  // 89: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	67,  // 90: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	69,  // 91: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	45,  // 92: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	67,  // 93: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	67,  // 94: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	33,  // 95: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	67,  // 96: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	51,  // 97: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	50,  // 98: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	48,  // 99: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	69,  // 100: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	69,  // 101: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	69,  // 102: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	49,  // 103: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	69,  // 104: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	69,  // 105: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	69,  // 106: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	67,  // 107: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	67,  // 108: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	67,  // 109: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	67,  // 110: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	67,  // 111: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	67,  // 112: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	113, // [113:113] is the sub-list for method output_type
-	113, // [113:113] is the sub-list for method input_type
-	113, // [113:113] is the sub-list for extension type_name
-	113, // [113:113] is the sub-list for extension extendee
-	0,   // [0:113] is the sub-list for field type_name
+	53,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	54,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	55,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	68,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	56,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	57,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	58,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	59,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	48,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	47,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	70,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	45,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	45,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	44,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	45,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	43,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	40,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	42,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	68,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	38,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	35,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	37,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	34,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	32,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	31,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	29,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	27,  // 66: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	28,  // 67: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	26,  // 68: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	68,  // 69: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	68,  // 70: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	68,  // 71: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	30,  // 72: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	68,  // 73: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	68,  // 74: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	33,  // 75: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	39,  // 76: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	68,  // 77: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	68,  // 78: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	36,  // 79: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	68,  // 80: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	39,  // 81: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	33,  // 82: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 83: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	68,  // 84: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	41,  // 85: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	68,  // 86: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	68,  // 87: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	68,  // 88: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	68,  // 89: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	70,  // 90: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	68,  // 91: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	68,  // 92: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	70,  // 93: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	46,  // 94: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	68,  // 95: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	68,  // 96: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	34,  // 97: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	68,  // 98: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	52,  // 99: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	51,  // 100: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	49,  // 101: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	70,  // 102: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	70,  // 103: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	70,  // 104: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	50,  // 105: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	70,  // 106: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	70,  // 107: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	70,  // 108: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	68,  // 109: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	68,  // 110: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	68,  // 111: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	68,  // 112: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	68,  // 113: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	68,  // 114: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	115, // [115:115] is the sub-list for method output_type
+	115, // [115:115] is the sub-list for method input_type
+	115, // [115:115] is the sub-list for extension type_name
+	115, // [115:115] is the sub-list for extension extendee
+	0,   // [0:115] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -10233,7 +10392,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   67,
+			NumMessages:   68,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -128,11 +128,26 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     private Object create(Method method, Object[] args, Callable<Object> flink) throws Exception {
         Object made = behindLease(method.getReturnType(), flink.call());
+        if (method.getReturnType() == CompletedCheckpointStore.class) {
+            made = askingSources((JobID) args[0], made);
+        }
         Fence fence = method.getName().startsWith("create") ? Fence.of((JobID) args[0]) : null;
         if (fence == null || !fence.setup.fits()) {
             return made;
         }
         return made instanceof CheckpointIDCounter ? counter(fence, (CheckpointIDCounter) made) : store(fence, (JobID) args[0], made);
+    }
+
+    private static Object askingSources(JobID job, Object store) {
+        return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
+            Object result = flink.call();
+            if (method.getName().equals("getLatestCheckpoint") && restoring()) {
+                Sources.beforeRestore(job, (CompletedCheckpoint) result);
+            } else if (method.getName().equals("shutdown") && Program.last() == null) {
+                Sources.forget(job);
+            }
+            return result;
+        });
     }
 
     private Object behindLease(Class<?> type, Object made) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.apache.flink.util.ExceptionUtils;
 
 /**
- * Asks a database whether it takes a login and has a table with its columns. It reads no row. For change capture it only logs in:
- * the names of tables are patterns there, and a missing column is NULL.
+ * Asks a database whether it takes a login and has a table with its columns. It reads no row. For change capture it looks for
+ * no table: the names of tables are patterns there, and a missing column is NULL.
  */
 final class DatabaseServer implements Server {
     private static final String DATABASE = "the database";
@@ -88,10 +88,7 @@ final class DatabaseServer implements Server {
         } else {
             try (Connection connection = connect(timeout)) {
                 for (UsedTable table : tables) {
-                    findings.add(
-                            captures
-                                    ? Finding.passed(table, "the database takes the login")
-                                    : askTable(connection, table, timeout));
+                    findings.add(captures ? askCapture(connection, table) : askTable(connection, table, timeout));
                 }
             } catch (SQLException e) {
                 tables.subList(findings.size(), tables.size()).forEach(table -> findings.add(notConnected(table, e)));
@@ -156,6 +153,16 @@ final class DatabaseServer implements Server {
                         UnknownHostException.class,
                         EOFException.class)
                 .anyMatch(kind -> ExceptionUtils.findThrowable(failure, kind).isPresent());
+    }
+
+    private Finding askCapture(Connection connection, UsedTable table) {
+        try {
+            return dialect == Dialect.POSTGRESQL
+                    ? PostgresLog.ask(connection, table)
+                    : Finding.passed(table, "the database takes the login");
+        } catch (SQLException e) {
+            return unexplained(table, e);
+        }
     }
 
     private Finding askTable(Connection connection, UsedTable table, Duration timeout) {

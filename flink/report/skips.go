@@ -1,0 +1,60 @@
+package report
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// gapOf says what a source no longer had when the job started.
+func gapOf(f flink.Finding) string {
+	log := flink.SizeText(int64(f.Count))
+	text := map[string]string{
+		flink.CauseRetention:    fmt.Sprintf("Kafka had deleted %.0f unread records of topic %s", f.Count, f.Origin),
+		flink.CauseShorterTopic: fmt.Sprintf("topic %s ended before the saved position, so it was created again or has lost records", f.Origin),
+		flink.CauseSlotLost:     fmt.Sprintf("replication slot %s was lost, with the changes in %s of PostgreSQL's log", f.Origin, log),
+		flink.CauseSlotAhead:    fmt.Sprintf("replication slot %s had moved past the snapshot, by the changes in %s of PostgreSQL's log", f.Origin, log),
+		flink.CauseBinlogPurged: fmt.Sprintf("MySQL had deleted its binary log at the saved position in %s", f.Origin),
+	}[f.Cause]
+	if f.Of > 0 {
+		text += fmt.Sprintf(". The source continued at the end, and so skipped at least %.0f more that Kafka has", f.Of)
+	}
+	return "at " + moment(f.Since) + " " + text
+}
+
+// RetentionWords tell a finding of the kind RetentionNears.
+func RetentionWords(f flink.Finding) string {
+	age, retention := time.Duration(f.Count)*time.Second, time.Duration(f.Of)*time.Second
+	outcome := "will soon be deleted"
+	if age >= retention {
+		outcome = "may be deleted already"
+	}
+	return fmt.Sprintf("Topic %s keeps records for %s, and the job is %s behind, so unread records %s", f.Origin, Span(retention), Span(age), outcome)
+}
+
+// Span is a length of time in its largest unit that fits twice.
+func Span(d time.Duration) string {
+	switch {
+	case d >= 48*time.Hour:
+		return fmt.Sprintf("%.0f days", d.Hours()/24)
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%.0f hours", d.Hours())
+	case d >= 2*time.Minute:
+		return fmt.Sprintf("%.0f minutes", d.Minutes())
+	}
+	return fmt.Sprintf("%.0f seconds", d.Seconds())
+}
+
+// readAgain are the remedies with which the sources of a job give up their positions.
+func (f *Facts) readAgain() []flink.Remedy {
+	if f.Job.IsSQL {
+		return f.replayOnRequest()
+	}
+	return f.allowed(flink.Remedies(flink.RemedyRestartEmpty))
+}
+
+// changeLacksOldRow adds the way on for a job that fails at a change in PostgreSQL's log, which no setting alters afterwards.
+func changeLacksOldRow(f *Facts, e *flink.Explanation) (finding, bool) {
+	return finding{remedies: f.readAgain()}, e.Quote.ID == "replica-identity"
+}

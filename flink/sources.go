@@ -1,0 +1,88 @@
+package flink
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Bounds of what a status tells of the sources of a job.
+const (
+	MaxSources = 4
+	MaxSkips   = 3 // of its findings
+)
+
+// Source is a source whose system keeps rows only for a time, or keeps them for the job.
+type Source struct {
+	Topic     string        `json:",omitempty"` // of Kafka: the one with the shortest retention
+	Retention time.Duration `json:",omitzero"`
+	Slot      string        `json:",omitempty"` // of PostgreSQL
+	Vertex    string        `json:",omitempty"` // only the agent knows it
+}
+
+// SourcesObserved is what a JobManager has heard from the systems that its job reads.
+type SourcesObserved struct {
+	Asking bool // some answers are still to come
+	All    []SourceObserved
+}
+
+// SourceObserved is what is known of one source.
+type SourceObserved struct {
+	Source
+
+	Operator string
+	Anew     bool    // the job has started it without a position
+	Gap      Finding // of the kind RowsSkipped, without its place and time; zero: none is known
+	Position string  // digest of the position before the gap
+}
+
+// retentionNears is the share of a topic's retention from which a job that is behind gets a warning.
+const retentionNears = 0.75
+
+// Nears is the finding of a job whose oldest unread record of this source has some age. false: there is time enough.
+func (s Source) Nears(age time.Duration, now time.Time) (Finding, bool) {
+	warnsAt := time.Duration(retentionNears * float64(s.Retention))
+	f := Finding{
+		Kind: RetentionNears, Since: now.Add(warnsAt - age).UTC().Truncate(time.Second), Vertex: s.Vertex, Origin: s.Topic,
+		Count: age.Truncate(time.Minute).Seconds(), Of: s.Retention.Seconds(),
+	}
+	return f, s.Retention > 0 && age >= warnsAt
+}
+
+// RetentionAtRest is the finding of a job that has not read its topics for too long, since it does not run.
+func (s Status) RetentionAtRest(now time.Time) (Finding, bool) {
+	if rests := s.State == Suspended || s.State == Failed; rests && !s.Snapshot.CompletedAt.IsZero() {
+		for _, source := range s.Sources {
+			if f, nears := source.Nears(now.Sub(s.Snapshot.CompletedAt), now); nears {
+				return f, true
+			}
+		}
+	}
+	return Finding{}, false
+}
+
+// ShownFindings are the findings that a job's owner gets. Rows that were skipped up to acknowledged are left out.
+func (s Status) ShownFindings(annotations map[string]string, acknowledged, now time.Time) []Finding {
+	shown := slices.DeleteFunc(slices.Clone(s.Findings), func(f Finding) bool { return f.Kind == RowsSkipped && !f.IsSkipAfter(acknowledged) })
+	if f, nears := s.RetentionAtRest(now); nears {
+		shown = append(shown, f)
+	}
+	return WithSilence(shown, annotations)
+}
+
+// Inheriting adds to a status what its agent cannot know, since the job ran in an earlier term then.
+func (s Status) Inheriting(before Status) Status {
+	var skips []Finding
+	for _, f := range before.Findings {
+		if f.Term = cmp.Or(f.Term, before.Term); f.Term < s.Term && f.IsSkipAfter(s.ReadAnewAt) {
+			skips = append(skips, f)
+		}
+	}
+	if len(skips) > 0 {
+		s.Findings = slices.Concat(skips[max(len(skips)-MaxSkips, 0):], s.Findings)
+	}
+	if hasNotRun := s.State == Suspended || s.State == Pending; hasNotRun && len(s.Sources) == 0 {
+		s.Sources = before.Sources
+	}
+	return s
+}

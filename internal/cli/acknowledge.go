@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
+)
+
+func (a *app) acknowledgeCmd() *cobra.Command {
+	return &cobra.Command{
+		Use: "acknowledge JOB", Short: "Accept that a job has skipped rows", Args: args(1, 1),
+		Long: `Accept that a job has skipped rows, because a source no longer had its saved position. "waterwheel why JOB" says which.
+
+The job does not restart, and the rows stay missing. It no longer needs a person for them. A later gap is reported again.`,
+		Example: "  waterwheel acknowledge clicks",
+		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
+			name, err := jobName(args[0])
+			if err != nil {
+				return err
+			}
+			resp, err := h.findings.AcknowledgeSkippedRows(cmd.Context(), adminv1.AcknowledgeSkippedRowsRequest_builder{Tenant: h.tenant, Name: name}.Build())
+			switch {
+			case unknownCall(err):
+				return exitf(ExitError, "the hub at %s is too old to know of skipped rows: upgrade it", h.server)
+			case err != nil:
+				return err
+			case len(resp.GetAcknowledged()) == 0:
+				say(cmd, "job/%s has no skipped rows to acknowledge", name)
+			}
+			for _, f := range resp.GetAcknowledged() {
+				say(cmd, "job/%s: the skipped rows of %s are acknowledged", name, oneLine(f.GetOrigin()))
+			}
+			return nil
+		}),
+	}
+}
