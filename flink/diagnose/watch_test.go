@@ -195,3 +195,23 @@ func TestPartitionsLimitTheTasksOnlyWhereEventTimeWouldStand(t *testing.T) {
 		}
 	}
 }
+
+func TestALagThatNearsTheRetentionIsNamedUnlessTheJobGainsOnIt(t *testing.T) {
+	job := diagnose.Job{Run: "1", Spec: flink.Spec{SQL: statements}, Sources: []flink.Source{{Vertex: "s", Topic: "beats", Retention: time.Hour}}}
+	for name, c := range map[string]struct {
+		age, eachMinute float64
+		want            []string
+	}{
+		"it falls behind": {3000, 30, []string{"RetentionNears/ line 1 beats "}},
+		"it has time":     {600, 30, nil},
+		"a backfill":      {3600, -100, nil},
+	} {
+		var w diagnose.Watch
+		for n := range 4 {
+			w = w.Next(job, sample(n, func(m minute) { m.reading.Lag, m.reading.LagSeconds = 500, c.age+c.eachMinute*m.n }))
+		}
+		if got := told(w); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: found %q", name, got)
+		}
+	}
+}

@@ -90,7 +90,7 @@ func title(tenant string, e store.Event) string {
 	case jobStopped:
 		return fmt.Sprintf("%s needs a person: it has stopped in %s", job, e.Cluster)
 	case jobFinding:
-		return job + " needs a person: it runs, but loses rows or writes none"
+		return job + " needs a person: it loses rows or writes none, or soon will"
 	case clusterLost:
 		return fmt.Sprintf("Cluster %s is lost", e.Cluster)
 	case clusterBack:

@@ -35,7 +35,7 @@ failover.blocked    the other cluster cannot run it yet
 failover.completed  it runs there
 job.rolledback      the agent or a person took a job back to an earlier version
 job.stopped         a job does not work, and needs a person
-job.finding         a job runs, but loses rows or writes none
+job.finding         a job loses rows or writes none, or soon will
 cluster.lost        a cluster has been silent for 90 seconds
 cluster.back        it is connected again`,
 		Example: "  waterwheel webhook create pager --url https://hooks.example.org/waterwheel > pager.secret\n" +

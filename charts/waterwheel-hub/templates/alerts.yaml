@@ -32,7 +32,7 @@ spec:
           expr: waterwheel_job_finding{harms_output="true"} == 1
           labels: {severity: warning}
           annotations:
-            summary: {{ printf "Job %s runs, but loses rows or writes none; %s" $job $why | quote }}
+            summary: {{ printf "Job %s loses rows or writes none, or soon will; %s" $job $why | quote }}
         - alert: WaterwheelJobFallsBehind
           # For a slow job, the count of a Kafka source can fall while the backlog grows.
           expr: |-

@@ -1,0 +1,81 @@
+package plan
+
+import (
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+func answerWith(cause, position string) *flink.SourcesObserved {
+	gap := flink.Finding{Kind: flink.RowsSkipped, Cause: cause, Origin: "orders"}
+	return &flink.SourcesObserved{All: []flink.SourceObserved{{Operator: "Source: orders[1]", Gap: gap, Position: position}, {Operator: "Source: shops[2]"}}}
+}
+
+func restoredRun() *RunRecord {
+	c := new(RunRecord)
+	c.Intended, c.Spec.SQL = "s3://b/stop", "CREATE TABLE shops (id INT);\nCREATE TABLE orders (id INT);"
+	return c
+}
+
+func TestAGapStaysUntilItsSourceReadsAnew(t *testing.T) {
+	var r SourcesRecord
+	found := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	r.note(restoredRun(), answerWith(flink.CauseRetention, "a"), found)
+	r.note(restoredRun(), answerWith(flink.CauseRetention, "a"), found.Add(time.Hour))
+	r.note(restoredRun(), &flink.SourcesObserved{}, found.Add(time.Hour))
+	readsAnew := func(table int) {
+		answer := answerWith("", "")
+		answer.All[0].Gap, answer.All[table].Anew = flink.Finding{}, true
+		r.note(restoredRun(), answer, found.Add(2*time.Hour))
+	}
+	readsAnew(1)
+	if got := r.findings(); len(got) != 1 || !got[0].Since.Equal(found) || got[0].Table != "orders" || got[0].Line != 2 {
+		t.Fatalf("after the same gap again, no answer, and a replay of another source: %+v", got)
+	}
+	if readsAnew(0); r.findings() != nil {
+		t.Errorf("after a replay of its source: %+v", r.findings())
+	}
+}
+
+func TestASlotThatIsAheadIsAGapOnlyIfTheJobGoesBack(t *testing.T) {
+	first, second := flink.Run{Term: 1, Run: 1}, flink.Run{Term: 1, Run: 2}
+	for name, c := range map[string]struct {
+		from     string
+		newest   flink.Snapshot
+		furthest flink.Run
+		gaps     int
+	}{
+		"an edit":        {"/a", flink.Snapshot{Path: "/a", Run: second}, second, 0},
+		"a move":         {"/a", flink.Snapshot{}, flink.Run{}, 0},
+		"restart --from": {"/a", flink.Snapshot{Path: "/b", Run: second}, second, 1},
+		"a rollback of a version with checkpoints": {"/a", flink.Snapshot{Path: "/a", Run: first}, second, 1},
+		"a rollback of a version without any":      {"/a", flink.Snapshot{Path: "/a", Run: first}, first, 0},
+	} {
+		p, run := new(ledger), restoredRun()
+		p.m.Snapshot, p.m.Sources.Furthest = c.newest, c.furthest
+		run.Run, run.Intended = flink.Run{Term: 1, Run: 3}, c.from
+		run.Sources.GoesBack = p.goesBack(run)
+		if p.noteSources(run, flink.JobObserved{Sources: answerWith(flink.CauseSlotAhead, "a")}); len(p.m.Sources.Skips) != c.gaps {
+			t.Errorf("%s: %+v", name, p.m.Sources.Skips)
+		}
+	}
+}
+
+func TestSourcesAreAskedAgainAfterEachRestore(t *testing.T) {
+	p, run := new(ledger), restoredRun()
+	first, later := &flink.Restored{At: time.Unix(1, 0)}, &flink.Restored{At: time.Unix(2, 0)}
+	for i, look := range []struct {
+		seen flink.JobObserved
+		told bool
+	}{
+		{flink.JobObserved{Restored: first, Sources: &flink.SourcesObserved{Asking: true}}, false},
+		{flink.JobObserved{Restored: first, Sources: &flink.SourcesObserved{}}, true},
+		{flink.JobObserved{Restored: first}, true},
+		{flink.JobObserved{Restored: later}, false},
+	} {
+		if p.noteSources(run, look.seen); run.Sources.Told != look.told {
+			t.Errorf("after look %d the run has told all: %t", i, run.Sources.Told)
+		}
+	}
+}
