@@ -69,11 +69,9 @@ func TestKafkaRecordsThatRetentionDeletedAreNamed(t *testing.T) {
 	says(t, env.Run(t, "acknowledge", job.Name), "has no skipped rows")
 }
 
-func TestKafkaChangeCaptureIsLookedAfter(t *testing.T) {
-	for _, incremental := range []bool{false, true} {
-		t.Run(fmt.Sprint("incremental=", incremental), func(t *testing.T) { testChangeCapture(t, incremental) })
-	}
-}
+func TestKafkaChangeCaptureIsLookedAfter(t *testing.T) { testChangeCapture(t, false) }
+
+func TestKafkaIncrementalChangeCaptureIsLookedAfter(t *testing.T) { testChangeCapture(t, true) }
 
 func testChangeCapture(t *testing.T, incremental bool) {
 	env := setup(t)
@@ -117,6 +115,7 @@ CREATE TABLE paid (k STRING, cents BIGINT, PRIMARY KEY (k) NOT ENFORCED) %sINSER
 	db.Run(t, "INSERT INTO payments VALUES (3, 1)")
 	waitPaid("211")
 	env.Run(t, "restart", job.Name, "--wait", timeout)
+	job.Refresh(t)
 	job.WaitCheckpoint(t)
 	waitStatusHas(t, env, job, "RowsSkipped", false)
 	if !incremental { // the other kind of source confirms its position some checkpoints later

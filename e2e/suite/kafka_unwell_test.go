@@ -104,7 +104,7 @@ func waitFindings(t *testing.T, env *framework.Env, job *framework.Job, limit ti
 	t.Logf("findings %v after %.0f s", kinds, time.Since(began).Seconds())
 }
 
-func TestKafkaHealthyJobsHaveNoFindings(t *testing.T) {
+func TestKafkaStatusOfHealthyJobsHasNoFindings(t *testing.T) {
 	env := setup(t)
 	broker := startKafka(t, env, kafka.Options{Topics: []string{"idle", "old", "days", "plain"}})
 	keepSending(t, broker, "old", 50, func(second int) time.Time { return time.Unix(1_600_000_000+int64(second)*60, 0) })

@@ -13,8 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.graph.StreamNode;
@@ -38,9 +40,11 @@ public final class Sources {
     private final URLClassLoader classes;
 
     private final Map<AskedSource, Thread> asking = new HashMap<>();
+    private final boolean hasSavepoint;
     private boolean hasRestored;
 
-    private Sources(Map<String, AskedSource> sources, ClassLoader program) {
+    private Sources(Map<String, AskedSource> sources, boolean hasSavepoint, ClassLoader program) {
+        this.hasSavepoint = hasSavepoint;
         this.sources = sources;
         URL[] classPath = program instanceof URLClassLoader ? ((URLClassLoader) program).getURLs() : new URL[0];
         classes = new URLClassLoader(classPath, Sources.class.getClassLoader());
@@ -62,7 +66,7 @@ public final class Sources {
     }
 
     /** Takes a job before it starts. */
-    static void expect(JobID job, Pipeline pipeline, ClassLoader classes) {
+    static void expect(Pipeline pipeline, Configuration config, ClassLoader classes) {
         if (!(pipeline instanceof StreamGraph) || JobManager.unfenced != null) {
             return;
         }
@@ -79,7 +83,8 @@ public final class Sources {
                     all.put(node.getUserHash() == null ? id : node.getUserHash(), source);
                 }
             }
-            OF_JOBS.putIfAbsent(job, new Sources(all, classes));
+            boolean hasSavepoint = SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
+            OF_JOBS.putIfAbsent(Jobs.idOf(config), new Sources(all, hasSavepoint, classes));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("It will not be known whether the sources of this job still have their positions", e);
         }
@@ -96,6 +101,9 @@ public final class Sources {
 
     /** Returns the threads that the restore has to wait for. */
     private synchronized List<Thread> askAll(CompletedCheckpoint checkpoint) {
+        if (checkpoint == null && hasSavepoint) { // Flink looks for a checkpoint of the job first
+            return List.of();
+        }
         Map<String, OperatorState> states = new HashMap<>();
         if (checkpoint != null) {
             checkpoint.getOperatorStates().forEach((id, state) -> states.put(id.toHexString(), state));

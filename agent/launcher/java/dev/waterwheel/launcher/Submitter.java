@@ -26,7 +26,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
         Outline.attach(pipeline);
-        Sources.expect(Jobs.idOf(config), pipeline, classes);
+        Sources.expect(pipeline, config, classes);
         KafkaSinks.wrap(pipeline, config);
         IcebergCommitters.wrap(pipeline, config, classes);
         CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)

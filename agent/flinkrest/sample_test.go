@@ -1,0 +1,35 @@
+package flinkrest
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
+)
+
+func TestASampleHasTheOperatorsOfAChainAndNoWatermarkForTheLeastLong(t *testing.T) {
+	const offset = "Source__my_beats[1].KafkaSourceReader.topic.beats.partition.1.currentOffset"
+	jm := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		answer := `{"vertices":[{"id":"s","name":"Source: my beats[1] -> Calc[2]","parallelism":2,"tasks":{"RUNNING":2}}],
+"plan":{"nodes":[{"id":"s","description":"a &lt; b"}]}}`
+		if strings.HasSuffix(r.URL.Path, "/metrics") {
+			answer = `[{"id":"Source__my_beats[1].numRecordsIn","sum":7},{"id":"Source__my_beats[1].numRecordsOut","sum":5},
+{"id":"Calc[2].currentOutputWatermark","min":-9.223372036854776E18},{"id":"` + offset + `","max":-1}]`
+		}
+		_, _ = io.WriteString(w, answer)
+	}))
+	defer jm.Close()
+	s, err := New(Config{}).Sample(t.Context(), jm.URL, "1", flink.Gauges{{Vertex: "s", OfRows: []string{offset}, Partitions: 2}})
+	want := []diagnose.Vertex{{
+		ID: "s", Name: "Source: my beats[1] -> Calc[2]", Description: "a < b", Parallelism: 2, Measured: true, Partitions: 2,
+		Operators: []diagnose.Operator{{Name: "Source: my beats[1]", In: 7, Out: 5}}, Offsets: map[string]float64{"beats-1": -1},
+	}}
+	if err != nil || !reflect.DeepEqual(s.Vertices, want) {
+		t.Errorf("got %+v, %v", s.Vertices, err)
+	}
+}
