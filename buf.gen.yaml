@@ -34,6 +34,7 @@ plugins:
       - waterwheel.admin.v1.StateChangeService
       - waterwheel.admin.v1.FindingService
       - waterwheel.admin.v1.HistoryService
+      - waterwheel.admin.v1.GraphService
       - waterwheel.admin.v1.ManifestService
       - waterwheel.admin.v1.PreviewService
       - waterwheel.admin.v1.FleetService

@@ -223,7 +223,6 @@ func (a *Agent) wire(p place) error {
 		return err
 	}
 	a.guard = a.newGuard(deps)
-	inspector := a.newInspector(deps)
 	var measured <-chan struct{}
 	var withFindings func(string, flink.Status) flink.Status
 	if f, ok := deps.Flink.(figures.Flink); ok {
@@ -232,6 +231,7 @@ func (a *Agent) wire(p place) error {
 		measured, withFindings = a.figures.Ready(), a.figures.WithFindings
 		a.figures.Changed = func(uid string) { a.reconcile.Wake(uid) }
 	}
+	inspector := a.newInspector(deps)
 	_, fences := deps.Flink.(snapshots.Witness)
 	receiver, takesUploads := deps.Flink.(uploads.Flink)
 	a.session, err = session.New(session.Config{

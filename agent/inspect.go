@@ -48,11 +48,14 @@ func (c Config) noLogs() string { return c.forbids("logs", "inspect.logs", c.Ins
 func (a *Agent) newInspector(deps Deps) *inspect.Inspector {
 	cfg := inspect.Config{
 		NoLogs: a.cfg.noLogs(), NoUI: a.cfg.forbids("Flink's UI", "inspect.flinkUI", a.cfg.Inspect.FlinkUI),
-		Current: a.view.run, Secrets: a.guard,
+		Current: a.view.run, Secrets: a.guard, NoNames: a.cfg.forbids("the names of operators", "", true),
 		Logs: func(context.Context, string) ([]joblog.Log, error) { return nil, errors.ErrUnsupported },
 		Page: func(context.Context, string, string) (int, string, []byte, error) {
 			return 0, "", nil, errors.ErrUnsupported
 		},
+	}
+	if a.figures != nil {
+		cfg.Graph = a.figures.Graph
 	}
 	var place any = deps.Runtime
 	if sharing, ok := place.(*share.Runtime); ok {

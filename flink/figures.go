@@ -17,19 +17,24 @@ type Figures struct {
 	LagSeconds      float64 // age of the oldest record that waits
 	LagAtLeast      bool    // Lag and LagSeconds are lower bounds
 	NewRestarts     int32   // only in the history that the hub keeps: restarts during this span, with new runs
+	WatermarkDelay  float64 // seconds by which the lowest watermark is behind the clock
+	LateRows        float64 // that are dropped, per second
 }
 
 // Unmeasured are figures of which nothing is known.
 func Unmeasured(at time.Time) Figures {
 	return Figures{
 		At: at, Records: -1, Lag: -1, Busy: -1, BackPressure: -1, Heap: -1, CPU: -1, CheckpointTook: -1, CheckpointBytes: -1, Restarts: -1,
-		LagSeconds: -1,
+		LagSeconds: -1, WatermarkDelay: -1, LateRows: -1,
 	}
 }
 
 // Each gives every figure to do, in a fixed order.
 func (f *Figures) Each(do func(*float64)) {
-	for _, v := range []*float64{&f.Records, &f.Lag, &f.Busy, &f.BackPressure, &f.Heap, &f.CPU, &f.CheckpointTook, &f.CheckpointBytes, &f.Restarts, &f.LagSeconds} {
+	for _, v := range []*float64{
+		&f.Records, &f.Lag, &f.Busy, &f.BackPressure, &f.Heap, &f.CPU, &f.CheckpointTook, &f.CheckpointBytes, &f.Restarts, &f.LagSeconds,
+		&f.WatermarkDelay, &f.LateRows,
+	} {
 		do(v)
 	}
 }

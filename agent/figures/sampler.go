@@ -66,6 +66,7 @@ type job struct {
 	taken  int // of window, by Take
 	meter  meter
 	loads  []flink.Load
+	load   flink.Load // the last one
 }
 
 // New makes a Sampler of the jobs that running lists.
@@ -136,6 +137,9 @@ func (s *Sampler) look(ctx context.Context, r Running) error {
 			return err
 		}
 		f = flink.Unmeasured(time.Now())
+	}
+	if err == nil {
+		j.load, f = load, s.withEventTime(r, f)
 	}
 	if r.Scaled && len(load.Vertices) > 0 {
 		j.loads = append(j.loads, load)

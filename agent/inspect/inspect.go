@@ -10,6 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 	"github.com/waterwheel-io/waterwheel/flink/secret"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 	"github.com/waterwheel-io/waterwheel/internal/printable"
@@ -34,6 +35,10 @@ type Config struct {
 	// Page sends a GET request to a JobManager.
 	Page    func(ctx context.Context, endpoint, path string) (status int, contentType string, body []byte, err error)
 	Secrets Secrets
+	// Graph is that of a job, after mask has changed its texts; without steps: it is not measured. nil: no job is.
+	Graph func(uid string, mask func(string) string) diagnose.Graph
+	// NoNames says why the owner keeps the names of operators and tables in the cluster; empty: they may leave.
+	NoNames string
 }
 
 // Secrets masks the values of jobs' secrets: see redact.Guard.
@@ -78,9 +83,6 @@ func flinkOf(r flink.RunObserved) flink.Run {
 
 // Saw takes what a job's loop has observed. Only such jobs are served, until Forget.
 func (in *Inspector) Saw(o flink.Order, runs []flink.RunObserved) {
-	if in.cfg.NoLogs != "" && in.cfg.NoUI != "" {
-		return
-	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	j := in.jobs[o.UID]
@@ -166,10 +168,13 @@ func (in *Inspector) answer(ctx context.Context, call *agentv1.Call, send sender
 		return refuse("%s", in.cfg.NoLogs)
 	case call.HasFlinkPath() && in.cfg.NoUI != "":
 		return refuse("%s", in.cfg.NoUI)
-	case !call.HasLogs() && !call.HasFlinkPath():
+	case !call.HasLogs() && !call.HasFlinkPath() && !call.HasGraph():
 		return refuse("the agent is too old for this request: its owner has to upgrade it")
 	}
 	found := in.find(func(j *job) bool { return j.uid == call.GetJobUid() })
+	if call.HasGraph() {
+		return in.graph(ctx, found, send)
+	}
 	if len(found) == 0 {
 		return refuse("the agent has not started this job: see `waterwheel why JOB`")
 	}

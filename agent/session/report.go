@@ -229,7 +229,7 @@ func (s *stream) reportFigures() (sent bool, err error) {
 	s.out.meant = false
 	var frame agentv1.Report_builder
 	for _, m := range s.c.cfg.Figures(reportRows) {
-		p := agentv1.JobFigures_builder{Uid: m.UID, Term: m.Term}
+		p := agentv1.JobFigures_builder{Uid: m.UID, Term: m.Term, EventTime: wire.EventTimeToProto(m.Figures)}
 		for _, f := range m.Figures {
 			p.Figures = append(p.Figures, wire.FiguresToProto(f))
 		}

@@ -146,6 +146,8 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.HistoryService/ListJobFailures": in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.HistoryService/GetJobTimeline":  in(tenantField, access.Viewer),
 
+	"/waterwheel.admin.v1.GraphService/GetJobGraph": waiting(in(tenantField, access.Viewer)),
+
 	"/waterwheel.admin.v1.StateChangeService/AllowStateChange":   in(tenantField, access.Operator),
 	"/waterwheel.admin.v1.FindingService/AcknowledgeSkippedRows": in(tenantField, access.Operator),
 

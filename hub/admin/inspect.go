@@ -38,15 +38,18 @@ const (
 // AgentCaller sends a call to a cluster's agent: see session.Server.Call.
 type AgentCaller func(ctx context.Context, clusterUID string, call *agentv1.Call) (next func() (*agentv1.AnswerRequest, error), err error)
 
-// inspector implements InspectService.
+// inspector implements InspectService and GraphService.
 type inspector struct {
 	*service
-	logs, pages *slots
-	links       *links
+	logs, pages, graphs *slots
+	links               *links
 }
 
 func newInspector(s *service) *inspector {
-	return &inspector{service: s, logs: newSlots(logsPerCluster, logsPerCaller), pages: newSlots(pagesPerCluster, pagesPerCaller), links: newLinks()}
+	return &inspector{
+		service: s, links: newLinks(),
+		logs: newSlots(logsPerCluster, logsPerCaller), pages: newSlots(pagesPerCluster, pagesPerCaller), graphs: newSlots(graphsPerCluster, graphsPerCaller),
+	}
 }
 
 // target is a job, and the cluster whose agent has it.
@@ -82,7 +85,7 @@ func (s *inspector) ask(ctx context.Context, end context.CancelCauseFunc, t targ
 	receive, err := s.cfg.CallAgent(ctx, t.cluster.UID, call)
 	switch {
 	case errors.Is(err, feed.ErrNoCalls):
-		return nil, nil, Refusal{Kind: State, Text: fmt.Sprintf("the agent of cluster %s is too old to give logs or Flink's UI: its owner has to upgrade it", name)}
+		return nil, nil, Refusal{Kind: State, Text: fmt.Sprintf("the agent of cluster %s is too old to give logs, graphs or Flink's UI: its owner has to upgrade it", name)}
 	case err != nil:
 		return nil, nil, failure(connect.CodeUnavailable, "the agent of cluster %s is not connected: see `waterwheel get clusters`", name)
 	}
@@ -105,7 +108,7 @@ func (s *inspector) ask(ctx context.Context, end context.CancelCauseFunc, t targ
 		end(failure(connect.CodeUnavailable, "the agent of cluster %s did not answer within %s: try again", name, agentAnswers))
 	})
 	defer late.Stop()
-	if head, err = next(); errors.Is(err, io.EOF) || err == nil && !head.HasLog() && !head.HasPage() {
+	if head, err = next(); errors.Is(err, io.EOF) || err == nil && !head.HasLog() && !head.HasPage() && !head.HasGraph() {
 		err = failure(connect.CodeUnavailable, "the agent of cluster %s gave no answer: try again", name)
 	}
 

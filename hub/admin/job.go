@@ -167,7 +167,9 @@ func (s *service) GetJobFigures(_ context.Context, req *adminv1.GetJobFiguresReq
 	}
 	hour, day := s.cfg.Past(job.UID)
 
-	return adminv1.GetJobFiguresResponse_builder{Hour: figuresToProto(hour), Day: figuresToProto(day)}.Build(), nil
+	return adminv1.GetJobFiguresResponse_builder{
+		Hour: figuresToProto(hour), Day: figuresToProto(day), HourEventTime: wire.EventTimeToProto(hour), DayEventTime: wire.EventTimeToProto(day),
+	}.Build(), nil
 }
 
 func figuresToProto(all []flink.Figures) []*flinkv1.Figures {

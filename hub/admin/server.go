@@ -190,6 +190,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterWebhookServiceHandler(server, s)
 	inspect := newInspector(s)
 	adminv1connect.RegisterInspectServiceHandler(server, inspect)
+	adminv1connect.RegisterGraphServiceHandler(server, inspect)
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)

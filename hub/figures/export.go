@@ -49,6 +49,8 @@ var exported = []*prometheus.Desc{
 	describe("checkpoint_bytes", "Size of the last checkpoint."),
 	describe("restarts", "Restarts since the JobManager has the job."),
 	describe("lag_seconds", "Age of the oldest record that waits in front of the job's sources."),
+	describe("watermark_delay_seconds", "How far the job's lowest watermark is behind the clock."),
+	describe("late_rows_per_second", "Rows that the job drops as late."),
 }
 
 var lagAtLeast = describe("lag_is_lower_bound", "1 if the job may be further behind than its lag says.")

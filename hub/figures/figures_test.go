@@ -62,15 +62,18 @@ func TestFiguresOfAJobThatIsGoneAreDropped(t *testing.T) {
 func TestMetricsHaveOnlyWhatIsKnown(t *testing.T) {
 	k := New(anyJob)
 	f := flink.Unmeasured(time.Now())
-	f.Lag = 12
+	f.Lag, f.WatermarkDelay, f.LateRows = 12, 65, 2
 	k.Put("c1", "j", []flink.Figures{f})
 	e := Export{Keep: k, Called: func(uid, cluster string) (Name, bool) { return Name{"default", uid, cluster}, true }}
-	want := []string{"job_lag_is_lower_bound c1 j j default 0", "job_lag_records c1 j j default 12", "jobs_not_exported 0"}
+	want := []string{
+		"job_lag_is_lower_bound c1 j j default 0", "job_lag_records c1 j j default 12", "job_late_rows_per_second c1 j j default 2",
+		"job_watermark_delay_seconds c1 j j default 65", "jobs_not_exported 0",
+	}
 	if got := scrape(t, e); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
-	if size := int(reflect.TypeFor[series]().Size()); size > BytesPerJob*11/10 {
-		t.Errorf("the figures of a job take %d bytes, and BytesPerJob says %d", size, BytesPerJob)
+	if size := int(reflect.TypeFor[series]().Size()); size > bytesPerJob*11/10 {
+		t.Errorf("the figures of a job take %d bytes, and bytesPerJob says %d", size, bytesPerJob)
 	}
 }
 

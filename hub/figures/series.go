@@ -7,7 +7,7 @@ import (
 )
 
 // values is how many figures flink.Figures.Each gives.
-const values = 10
+const values = 12
 
 // Lengths of what is kept.
 const (
@@ -15,7 +15,12 @@ const (
 	tens    = 24 * 6
 )
 
-// BytesPerJob is about what the figures of one job take.
+// bytesPerJob is about what the figures of one job take.
+const bytesPerJob = 12_800
+
+// BytesPerJob is what the figures of one job took without those of event time.
+//
+// Deprecated: it is too small.
 const BytesPerJob = int(10192)
 
 // series are the figures of one job.

@@ -156,13 +156,11 @@ func (sn *session) figures(all []*agentv1.JobFigures, now time.Time) {
 		if !ok || a.ClusterUID != sn.peer.ClusterUID || a.Term != j.GetTerm() {
 			continue
 		}
-		var read []flink.Figures
-		for _, p := range j.GetFigures()[:min(len(j.GetFigures()), figuresAtOnce)] {
-			f := wire.FiguresFromProto(p)
+		read := wire.AllFiguresFromProto(j.GetFigures()[:min(len(j.GetFigures()), figuresAtOnce)], j.GetEventTime())
+		for i, f := range read {
 			if f.At.After(now) {
-				f.At = now
+				read[i].At = now
 			}
-			read = append(read, f)
 		}
 		sn.srv.cfg.Figures(sn.peer.ClusterUID, j.GetUid(), read)
 	}

@@ -72,6 +72,7 @@ func (p *sheet) describe(ctx context.Context, h *hub, kind, name string) error {
 		return nil
 	}
 	p.job(j)
+	p.flow(ctx, h, name)
 	if err := p.figures(ctx, h, j); err != nil {
 		return err
 	}

@@ -36,6 +36,7 @@ type hub struct {
 	findings adminv1connect.FindingServiceClient
 	previews adminv1connect.PreviewServiceClient
 	history  adminv1connect.HistoryServiceClient
+	graphs   adminv1connect.GraphServiceClient
 	deleted  adminv1connect.DeletedJobServiceClient
 	roles    adminv1connect.RoleServiceClient
 	secrets  adminv1connect.SecretServiceClient
@@ -136,6 +137,7 @@ func newHub(client *connect.Client) *hub {
 		findings: adminv1connect.NewFindingServiceClient(client),
 		previews: adminv1connect.NewPreviewServiceClient(client),
 		history:  adminv1connect.NewHistoryServiceClient(client),
+		graphs:   adminv1connect.NewGraphServiceClient(client),
 		deleted:  adminv1connect.NewDeletedJobServiceClient(client),
 		roles:    adminv1connect.NewRoleServiceClient(client),
 		secrets:  adminv1connect.NewSecretServiceClient(client),

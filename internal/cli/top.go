@@ -168,6 +168,8 @@ func (p *sheet) figures(ctx context.Context, h *hub, j *flinkv1.Job) error {
 	p.section("Last hour")
 	atLeast := slices.ContainsFunc(resp.GetHour(), (*flinkv1.Figures).GetLagAtLeast)
 	lagSeconds := func(f *flinkv1.Figures) float64 { return wire.FiguresFromProto(f).LagSeconds }
+	read := wire.AllFiguresFromProto(resp.GetHour(), resp.GetHourEventTime())
+	whole := func(f *flinkv1.Figures) flink.Figures { return read[slices.Index(resp.GetHour(), f)] }
 	for _, g := range []struct {
 		name string
 		of   func(*flinkv1.Figures) float64
@@ -177,6 +179,8 @@ func (p *sheet) figures(ctx context.Context, h *hub, j *flinkv1.Job) error {
 		{"Records/s", (*flinkv1.Figures).GetRecords, short, 0},
 		{"Lag", (*flinkv1.Figures).GetLag, func(v float64) string { return bound(short(v), atLeast) }, 0},
 		{"Behind", lagSeconds, func(v float64) string { return bound(behind(v), atLeast) }, 0},
+		{"Watermark delay", func(f *flinkv1.Figures) float64 { return whole(f).WatermarkDelay }, behind, 0},
+		{"Late rows/min", func(f *flinkv1.Figures) float64 { return 60 * whole(f).LateRows }, short, 0},
 		{"Busy", (*flinkv1.Figures).GetBusy, percent, 1},
 		{"Blocked", (*flinkv1.Figures).GetBackPressure, percent, 1},
 		{"Heap", (*flinkv1.Figures).GetHeap, percent, 1},

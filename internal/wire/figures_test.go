@@ -1,16 +1,18 @@
 package wire
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 func TestTheLagOfAnOlderAgentIsALowerBoundWithoutATime(t *testing.T) {
-	f := flink.Figures{Lag: 157}
+	f := flink.Figures{Lag: 157, WatermarkDelay: -1, LateRows: -1}
 	p := FiguresToProto(f)
 	if got := FiguresFromProto(p); got != f {
 		t.Errorf("%+v, want %+v", got, f)
@@ -18,6 +20,18 @@ func TestTheLagOfAnOlderAgentIsALowerBoundWithoutATime(t *testing.T) {
 	p.ClearLagSeconds()
 	if got := FiguresFromProto(p); got.LagSeconds >= 0 || !got.LagAtLeast {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestOnlyAJobWithWatermarksHasFiguresOfEventTime(t *testing.T) {
+	all := []flink.Figures{flink.Unmeasured(time.Time{}), flink.Unmeasured(time.Time{})}
+	sent := []*flinkv1.Figures{FiguresToProto(all[0]), FiguresToProto(all[1])}
+	if got := EventTimeToProto(all); got != nil || !slices.Equal(AllFiguresFromProto(sent, got), all) {
+		t.Errorf("without watermarks: %v", got)
+	}
+	all[1].WatermarkDelay, all[1].LateRows = 5.5, 0
+	if got := AllFiguresFromProto(sent, EventTimeToProto(all)); !slices.Equal(got, all) {
+		t.Errorf("%+v, want %+v", got, all)
 	}
 }
 

@@ -2985,12 +2985,13 @@ func (b0 Report_builder) Build() *Report {
 }
 
 type JobFigures struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Uid     string                 `protobuf:"bytes,1,opt,name=uid"`
-	xxx_hidden_Term    int32                  `protobuf:"varint,2,opt,name=term"`
-	xxx_hidden_Figures *[]*v1.Figures         `protobuf:"bytes,3,rep,name=figures"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                protoimpl.MessageState  `protogen:"opaque.v1"`
+	xxx_hidden_Uid       string                  `protobuf:"bytes,1,opt,name=uid"`
+	xxx_hidden_Term      int32                   `protobuf:"varint,2,opt,name=term"`
+	xxx_hidden_Figures   *[]*v1.Figures          `protobuf:"bytes,3,rep,name=figures"`
+	xxx_hidden_EventTime *[]*v1.EventTimeFigures `protobuf:"bytes,4,rep,name=event_time,json=eventTime"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *JobFigures) Reset() {
@@ -3041,6 +3042,15 @@ func (x *JobFigures) GetFigures() []*v1.Figures {
 	return nil
 }
 
+func (x *JobFigures) GetEventTime() []*v1.EventTimeFigures {
+	if x != nil {
+		if x.xxx_hidden_EventTime != nil {
+			return *x.xxx_hidden_EventTime
+		}
+	}
+	return nil
+}
+
 func (x *JobFigures) SetUid(v string) {
 	x.xxx_hidden_Uid = v
 }
@@ -3053,6 +3063,10 @@ func (x *JobFigures) SetFigures(v []*v1.Figures) {
 	x.xxx_hidden_Figures = &v
 }
 
+func (x *JobFigures) SetEventTime(v []*v1.EventTimeFigures) {
+	x.xxx_hidden_EventTime = &v
+}
+
 type JobFigures_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -3060,6 +3074,8 @@ type JobFigures_builder struct {
 	Term int32
 	// Oldest first.
 	Figures []*v1.Figures
+	// One for each of figures. Empty: the job has no watermark.
+	EventTime []*v1.EventTimeFigures
 }
 
 func (b0 JobFigures_builder) Build() *JobFigures {
@@ -3069,6 +3085,7 @@ func (b0 JobFigures_builder) Build() *JobFigures {
 	x.xxx_hidden_Uid = b.Uid
 	x.xxx_hidden_Term = b.Term
 	x.xxx_hidden_Figures = &b.Figures
+	x.xxx_hidden_EventTime = &b.EventTime
 	return m0
 }
 
@@ -4907,7 +4924,7 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a!waterwheel/flink/v1/failure.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xff\x02\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a!waterwheel/flink/v1/failure.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xff\x02\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
@@ -5042,12 +5059,14 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x03gap\x18\x04 \x01(\bR\x03gap\x12\x18\n" +
 	"\adurable\x18\x05 \x01(\bR\adurable\x12<\n" +
 	"\acluster\x18\x06 \x01(\v2\".waterwheel.agent.v1.ClusterReportR\acluster\x129\n" +
-	"\afigures\x18\a \x03(\v2\x1f.waterwheel.agent.v1.JobFiguresR\afigures\"j\n" +
+	"\afigures\x18\a \x03(\v2\x1f.waterwheel.agent.v1.JobFiguresR\afigures\"\xb0\x01\n" +
 	"\n" +
 	"JobFigures\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\x126\n" +
-	"\afigures\x18\x03 \x03(\v2\x1c.waterwheel.flink.v1.FiguresR\afigures\"\xa6\x01\n" +
+	"\afigures\x18\x03 \x03(\v2\x1c.waterwheel.flink.v1.FiguresR\afigures\x12D\n" +
+	"\n" +
+	"event_time\x18\x04 \x03(\v2%.waterwheel.flink.v1.EventTimeFiguresR\teventTime\"\xa6\x01\n" +
 	"\tJobReport\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x05R\x04term\x126\n" +
@@ -5222,9 +5241,10 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	(*v1.HealingRule)(nil),        // 45: waterwheel.flink.v1.HealingRule
 	(*timestamppb.Timestamp)(nil), // 46: google.protobuf.Timestamp
 	(*v1.Figures)(nil),            // 47: waterwheel.flink.v1.Figures
-	(*v1.JobStatus)(nil),          // 48: waterwheel.flink.v1.JobStatus
-	(*v1.FailureGroup)(nil),       // 49: waterwheel.flink.v1.FailureGroup
-	(*v1.OwnerPolicy)(nil),        // 50: waterwheel.flink.v1.OwnerPolicy
+	(*v1.EventTimeFigures)(nil),   // 48: waterwheel.flink.v1.EventTimeFigures
+	(*v1.JobStatus)(nil),          // 49: waterwheel.flink.v1.JobStatus
+	(*v1.FailureGroup)(nil),       // 50: waterwheel.flink.v1.FailureGroup
+	(*v1.OwnerPolicy)(nil),        // 51: waterwheel.flink.v1.OwnerPolicy
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	15, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
@@ -5266,34 +5286,35 @@ var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	24, // 36: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
 	20, // 37: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
 	47, // 38: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	48, // 39: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	22, // 40: waterwheel.agent.v1.JobReport.failures:type_name -> waterwheel.agent.v1.FailureLog
-	46, // 41: waterwheel.agent.v1.FailureLog.since:type_name -> google.protobuf.Timestamp
-	49, // 42: waterwheel.agent.v1.FailureLog.groups:type_name -> waterwheel.flink.v1.FailureGroup
-	46, // 43: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	50, // 44: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
-	41, // 45: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
-	7,  // 46: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	25, // 47: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 48: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	28, // 49: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 50: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 51: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	30, // 52: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 53: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 54: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	33, // 55: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 56: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 57: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	36, // 58: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 59: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 60: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 61: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	61, // [61:62] is the sub-list for method output_type
-	60, // [60:61] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	48, // 39: waterwheel.agent.v1.JobFigures.event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	49, // 40: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	22, // 41: waterwheel.agent.v1.JobReport.failures:type_name -> waterwheel.agent.v1.FailureLog
+	46, // 42: waterwheel.agent.v1.FailureLog.since:type_name -> google.protobuf.Timestamp
+	50, // 43: waterwheel.agent.v1.FailureLog.groups:type_name -> waterwheel.flink.v1.FailureGroup
+	46, // 44: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	51, // 45: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	41, // 46: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	7,  // 47: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	25, // 48: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	8,  // 49: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	28, // 50: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 51: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 52: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	30, // 53: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 54: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 55: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	33, // 56: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 57: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 58: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	36, // 59: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 60: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 61: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 62: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	62, // [62:63] is the sub-list for method output_type
+	61, // [61:62] is the sub-list for method input_type
+	61, // [61:61] is the sub-list for extension type_name
+	61, // [61:61] is the sub-list for extension extendee
+	0,  // [0:61] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }

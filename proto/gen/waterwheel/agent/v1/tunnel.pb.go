@@ -7,6 +7,7 @@
 package agentv1
 
 import (
+	v1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -134,6 +135,15 @@ func (x *Call) GetFlinkPath() string {
 	return ""
 }
 
+func (x *Call) GetGraph() *GraphQuery {
+	if x != nil {
+		if x, ok := x.xxx_hidden_What.(*call_Graph); ok {
+			return x.Graph
+		}
+	}
+	return nil
+}
+
 func (x *Call) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -152,6 +162,14 @@ func (x *Call) SetLogs(v *LogQuery) {
 
 func (x *Call) SetFlinkPath(v string) {
 	x.xxx_hidden_What = &call_FlinkPath{v}
+}
+
+func (x *Call) SetGraph(v *GraphQuery) {
+	if v == nil {
+		x.xxx_hidden_What = nil
+		return
+	}
+	x.xxx_hidden_What = &call_Graph{v}
 }
 
 func (x *Call) HasWhat() bool {
@@ -177,6 +195,14 @@ func (x *Call) HasFlinkPath() bool {
 	return ok
 }
 
+func (x *Call) HasGraph() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_What.(*call_Graph)
+	return ok
+}
+
 func (x *Call) ClearWhat() {
 	x.xxx_hidden_What = nil
 }
@@ -193,9 +219,16 @@ func (x *Call) ClearFlinkPath() {
 	}
 }
 
+func (x *Call) ClearGraph() {
+	if _, ok := x.xxx_hidden_What.(*call_Graph); ok {
+		x.xxx_hidden_What = nil
+	}
+}
+
 const Call_What_not_set_case case_Call_What = 0
 const Call_Logs_case case_Call_What = 3
 const Call_FlinkPath_case case_Call_What = 4
+const Call_Graph_case case_Call_What = 5
 
 func (x *Call) WhichWhat() case_Call_What {
 	if x == nil {
@@ -206,6 +239,8 @@ func (x *Call) WhichWhat() case_Call_What {
 		return Call_Logs_case
 	case *call_FlinkPath:
 		return Call_FlinkPath_case
+	case *call_Graph:
+		return Call_Graph_case
 	default:
 		return Call_What_not_set_case
 	}
@@ -221,6 +256,7 @@ type Call_builder struct {
 	Logs *LogQuery
 	// A GET request to the job's Flink: its path and query.
 	FlinkPath *string
+	Graph     *GraphQuery
 	// -- end of xxx_hidden_What
 }
 
@@ -235,6 +271,9 @@ func (b0 Call_builder) Build() *Call {
 	}
 	if b.FlinkPath != nil {
 		x.xxx_hidden_What = &call_FlinkPath{*b.FlinkPath}
+	}
+	if b.Graph != nil {
+		x.xxx_hidden_What = &call_Graph{b.Graph}
 	}
 	return m0
 }
@@ -262,9 +301,59 @@ type call_FlinkPath struct {
 	FlinkPath string `protobuf:"bytes,4,opt,name=flink_path,json=flinkPath,oneof"`
 }
 
+type call_Graph struct {
+	Graph *GraphQuery `protobuf:"bytes,5,opt,name=graph,oneof"`
+}
+
 func (*call_Logs) isCall_What() {}
 
 func (*call_FlinkPath) isCall_What() {}
+
+func (*call_Graph) isCall_What() {}
+
+// GraphQuery asks for the job's graph. The answer has no data after its head.
+type GraphQuery struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GraphQuery) Reset() {
+	*x = GraphQuery{}
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GraphQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GraphQuery) ProtoMessage() {}
+
+func (x *GraphQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type GraphQuery_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 GraphQuery_builder) Build() *GraphQuery {
+	m0 := &GraphQuery{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
 
 // LogQuery has the meaning of waterwheel.admin.v1.StreamLogsRequest.
 type LogQuery struct {
@@ -281,7 +370,7 @@ type LogQuery struct {
 
 func (x *LogQuery) Reset() {
 	*x = LogQuery{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -293,7 +382,7 @@ func (x *LogQuery) String() string {
 func (*LogQuery) ProtoMessage() {}
 
 func (x *LogQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -406,7 +495,7 @@ type AnswerRequest struct {
 
 func (x *AnswerRequest) Reset() {
 	*x = AnswerRequest{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -418,7 +507,7 @@ func (x *AnswerRequest) String() string {
 func (*AnswerRequest) ProtoMessage() {}
 
 func (x *AnswerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -483,6 +572,15 @@ func (x *AnswerRequest) GetEnd() string {
 	return ""
 }
 
+func (x *AnswerRequest) GetGraph() *v1.Graph {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Part.(*answerRequest_Graph); ok {
+			return x.Graph
+		}
+	}
+	return nil
+}
+
 func (x *AnswerRequest) SetCallId(v string) {
 	x.xxx_hidden_Part = &answerRequest_CallId{v}
 }
@@ -520,6 +618,14 @@ func (x *AnswerRequest) SetData(v []byte) {
 
 func (x *AnswerRequest) SetEnd(v string) {
 	x.xxx_hidden_Part = &answerRequest_End{v}
+}
+
+func (x *AnswerRequest) SetGraph(v *v1.Graph) {
+	if v == nil {
+		x.xxx_hidden_Part = nil
+		return
+	}
+	x.xxx_hidden_Part = &answerRequest_Graph{v}
 }
 
 func (x *AnswerRequest) HasPart() bool {
@@ -577,6 +683,14 @@ func (x *AnswerRequest) HasEnd() bool {
 	return ok
 }
 
+func (x *AnswerRequest) HasGraph() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Part.(*answerRequest_Graph)
+	return ok
+}
+
 func (x *AnswerRequest) ClearPart() {
 	x.xxx_hidden_Part = nil
 }
@@ -617,6 +731,12 @@ func (x *AnswerRequest) ClearEnd() {
 	}
 }
 
+func (x *AnswerRequest) ClearGraph() {
+	if _, ok := x.xxx_hidden_Part.(*answerRequest_Graph); ok {
+		x.xxx_hidden_Part = nil
+	}
+}
+
 const AnswerRequest_Part_not_set_case case_AnswerRequest_Part = 0
 const AnswerRequest_CallId_case case_AnswerRequest_Part = 1
 const AnswerRequest_Failure_case case_AnswerRequest_Part = 2
@@ -624,6 +744,7 @@ const AnswerRequest_Log_case case_AnswerRequest_Part = 3
 const AnswerRequest_Page_case case_AnswerRequest_Part = 4
 const AnswerRequest_Data_case case_AnswerRequest_Part = 5
 const AnswerRequest_End_case case_AnswerRequest_Part = 6
+const AnswerRequest_Graph_case case_AnswerRequest_Part = 7
 
 func (x *AnswerRequest) WhichPart() case_AnswerRequest_Part {
 	if x == nil {
@@ -642,6 +763,8 @@ func (x *AnswerRequest) WhichPart() case_AnswerRequest_Part {
 		return AnswerRequest_Data_case
 	case *answerRequest_End:
 		return AnswerRequest_End_case
+	case *answerRequest_Graph:
+		return AnswerRequest_Graph_case
 	default:
 		return AnswerRequest_Part_not_set_case
 	}
@@ -658,7 +781,8 @@ type AnswerRequest_builder struct {
 	// Whole lines of a log, or the next bytes of a page.
 	Data []byte
 	// Why a followed log ends.
-	End *string
+	End   *string
+	Graph *v1.Graph
 	// -- end of xxx_hidden_Part
 }
 
@@ -684,13 +808,16 @@ func (b0 AnswerRequest_builder) Build() *AnswerRequest {
 	if b.End != nil {
 		x.xxx_hidden_Part = &answerRequest_End{*b.End}
 	}
+	if b.Graph != nil {
+		x.xxx_hidden_Part = &answerRequest_Graph{b.Graph}
+	}
 	return m0
 }
 
 type case_AnswerRequest_Part protoreflect.FieldNumber
 
 func (x case_AnswerRequest_Part) String() string {
-	md := file_waterwheel_agent_v1_tunnel_proto_msgTypes[2].Descriptor()
+	md := file_waterwheel_agent_v1_tunnel_proto_msgTypes[3].Descriptor()
 	if x == 0 {
 		return "not set"
 	}
@@ -727,6 +854,10 @@ type answerRequest_End struct {
 	End string `protobuf:"bytes,6,opt,name=end,oneof"`
 }
 
+type answerRequest_Graph struct {
+	Graph *v1.Graph `protobuf:"bytes,7,opt,name=graph,oneof"`
+}
+
 func (*answerRequest_CallId) isAnswerRequest_Part() {}
 
 func (*answerRequest_Failure) isAnswerRequest_Part() {}
@@ -739,6 +870,8 @@ func (*answerRequest_Data) isAnswerRequest_Part() {}
 
 func (*answerRequest_End) isAnswerRequest_Part() {}
 
+func (*answerRequest_Graph) isAnswerRequest_Part() {}
+
 type AnswerResponse struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -747,7 +880,7 @@ type AnswerResponse struct {
 
 func (x *AnswerResponse) Reset() {
 	*x = AnswerResponse{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -759,7 +892,7 @@ func (x *AnswerResponse) String() string {
 func (*AnswerResponse) ProtoMessage() {}
 
 func (x *AnswerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -792,7 +925,7 @@ type Failure struct {
 
 func (x *Failure) Reset() {
 	*x = Failure{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -804,7 +937,7 @@ func (x *Failure) String() string {
 func (*Failure) ProtoMessage() {}
 
 func (x *Failure) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +998,7 @@ type LogHead struct {
 
 func (x *LogHead) Reset() {
 	*x = LogHead{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -877,7 +1010,7 @@ func (x *LogHead) String() string {
 func (*LogHead) ProtoMessage() {}
 
 func (x *LogHead) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -962,7 +1095,7 @@ type PageHead struct {
 
 func (x *PageHead) Reset() {
 	*x = PageHead{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -974,7 +1107,7 @@ func (x *PageHead) String() string {
 func (*PageHead) ProtoMessage() {}
 
 func (x *PageHead) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1027,14 +1160,17 @@ var File_waterwheel_agent_v1_tunnel_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\n" +
-	" waterwheel/agent/v1/tunnel.proto\x12\x13waterwheel.agent.v1\"\x8d\x01\n" +
+	" waterwheel/agent/v1/tunnel.proto\x12\x13waterwheel.agent.v1\x1a\x1fwaterwheel/flink/v1/graph.proto\"\xc6\x01\n" +
 	"\x04Call\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\ajob_uid\x18\x02 \x01(\tR\x06jobUid\x123\n" +
 	"\x04logs\x18\x03 \x01(\v2\x1d.waterwheel.agent.v1.LogQueryH\x00R\x04logs\x12\x1f\n" +
 	"\n" +
-	"flink_path\x18\x04 \x01(\tH\x00R\tflinkPathB\x06\n" +
-	"\x04what\"\xb1\x01\n" +
+	"flink_path\x18\x04 \x01(\tH\x00R\tflinkPath\x127\n" +
+	"\x05graph\x18\x05 \x01(\v2\x1f.waterwheel.agent.v1.GraphQueryH\x00R\x05graphB\x06\n" +
+	"\x04what\"\f\n" +
+	"\n" +
+	"GraphQuery\"\xb1\x01\n" +
 	"\bLogQuery\x12!\n" +
 	"\ftask_manager\x18\x01 \x01(\x05R\vtaskManager\x12\x16\n" +
 	"\x06follow\x18\x02 \x01(\bR\x06follow\x12\x1a\n" +
@@ -1043,14 +1179,15 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"tail_lines\x18\x04 \x01(\x05R\ttailLines\x12\x10\n" +
 	"\x03run\x18\x05 \x01(\tR\x03run\x12\x1d\n" +
 	"\n" +
-	"process_id\x18\x06 \x01(\tR\tprocessId\"\xfd\x01\n" +
+	"process_id\x18\x06 \x01(\tR\tprocessId\"\xb1\x02\n" +
 	"\rAnswerRequest\x12\x19\n" +
 	"\acall_id\x18\x01 \x01(\tH\x00R\x06callId\x128\n" +
 	"\afailure\x18\x02 \x01(\v2\x1c.waterwheel.agent.v1.FailureH\x00R\afailure\x120\n" +
 	"\x03log\x18\x03 \x01(\v2\x1c.waterwheel.agent.v1.LogHeadH\x00R\x03log\x123\n" +
 	"\x04page\x18\x04 \x01(\v2\x1d.waterwheel.agent.v1.PageHeadH\x00R\x04page\x12\x14\n" +
 	"\x04data\x18\x05 \x01(\fH\x00R\x04data\x12\x12\n" +
-	"\x03end\x18\x06 \x01(\tH\x00R\x03endB\x06\n" +
+	"\x03end\x18\x06 \x01(\tH\x00R\x03end\x122\n" +
+	"\x05graph\x18\a \x01(\v2\x1a.waterwheel.flink.v1.GraphH\x00R\x05graphB\x06\n" +
 	"\x04part\"\x10\n" +
 	"\x0eAnswerResponse\"S\n" +
 	"\aFailure\x124\n" +
@@ -1073,30 +1210,34 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\vTunnelProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_tunnel_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_waterwheel_agent_v1_tunnel_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_waterwheel_agent_v1_tunnel_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_waterwheel_agent_v1_tunnel_proto_goTypes = []any{
 	(FailureKind)(0),       // 0: waterwheel.agent.v1.FailureKind
 	(*Call)(nil),           // 1: waterwheel.agent.v1.Call
-	(*LogQuery)(nil),       // 2: waterwheel.agent.v1.LogQuery
-	(*AnswerRequest)(nil),  // 3: waterwheel.agent.v1.AnswerRequest
-	(*AnswerResponse)(nil), // 4: waterwheel.agent.v1.AnswerResponse
-	(*Failure)(nil),        // 5: waterwheel.agent.v1.Failure
-	(*LogHead)(nil),        // 6: waterwheel.agent.v1.LogHead
-	(*PageHead)(nil),       // 7: waterwheel.agent.v1.PageHead
+	(*GraphQuery)(nil),     // 2: waterwheel.agent.v1.GraphQuery
+	(*LogQuery)(nil),       // 3: waterwheel.agent.v1.LogQuery
+	(*AnswerRequest)(nil),  // 4: waterwheel.agent.v1.AnswerRequest
+	(*AnswerResponse)(nil), // 5: waterwheel.agent.v1.AnswerResponse
+	(*Failure)(nil),        // 6: waterwheel.agent.v1.Failure
+	(*LogHead)(nil),        // 7: waterwheel.agent.v1.LogHead
+	(*PageHead)(nil),       // 8: waterwheel.agent.v1.PageHead
+	(*v1.Graph)(nil),       // 9: waterwheel.flink.v1.Graph
 }
 var file_waterwheel_agent_v1_tunnel_proto_depIdxs = []int32{
-	2, // 0: waterwheel.agent.v1.Call.logs:type_name -> waterwheel.agent.v1.LogQuery
-	5, // 1: waterwheel.agent.v1.AnswerRequest.failure:type_name -> waterwheel.agent.v1.Failure
-	6, // 2: waterwheel.agent.v1.AnswerRequest.log:type_name -> waterwheel.agent.v1.LogHead
-	7, // 3: waterwheel.agent.v1.AnswerRequest.page:type_name -> waterwheel.agent.v1.PageHead
-	0, // 4: waterwheel.agent.v1.Failure.kind:type_name -> waterwheel.agent.v1.FailureKind
-	3, // 5: waterwheel.agent.v1.TunnelService.Answer:input_type -> waterwheel.agent.v1.AnswerRequest
-	4, // 6: waterwheel.agent.v1.TunnelService.Answer:output_type -> waterwheel.agent.v1.AnswerResponse
-	6, // [6:7] is the sub-list for method output_type
-	5, // [5:6] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	3, // 0: waterwheel.agent.v1.Call.logs:type_name -> waterwheel.agent.v1.LogQuery
+	2, // 1: waterwheel.agent.v1.Call.graph:type_name -> waterwheel.agent.v1.GraphQuery
+	6, // 2: waterwheel.agent.v1.AnswerRequest.failure:type_name -> waterwheel.agent.v1.Failure
+	7, // 3: waterwheel.agent.v1.AnswerRequest.log:type_name -> waterwheel.agent.v1.LogHead
+	8, // 4: waterwheel.agent.v1.AnswerRequest.page:type_name -> waterwheel.agent.v1.PageHead
+	9, // 5: waterwheel.agent.v1.AnswerRequest.graph:type_name -> waterwheel.flink.v1.Graph
+	0, // 6: waterwheel.agent.v1.Failure.kind:type_name -> waterwheel.agent.v1.FailureKind
+	4, // 7: waterwheel.agent.v1.TunnelService.Answer:input_type -> waterwheel.agent.v1.AnswerRequest
+	5, // 8: waterwheel.agent.v1.TunnelService.Answer:output_type -> waterwheel.agent.v1.AnswerResponse
+	8, // [8:9] is the sub-list for method output_type
+	7, // [7:8] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_tunnel_proto_init() }
@@ -1107,14 +1248,16 @@ func file_waterwheel_agent_v1_tunnel_proto_init() {
 	file_waterwheel_agent_v1_tunnel_proto_msgTypes[0].OneofWrappers = []any{
 		(*call_Logs)(nil),
 		(*call_FlinkPath)(nil),
+		(*call_Graph)(nil),
 	}
-	file_waterwheel_agent_v1_tunnel_proto_msgTypes[2].OneofWrappers = []any{
+	file_waterwheel_agent_v1_tunnel_proto_msgTypes[3].OneofWrappers = []any{
 		(*answerRequest_CallId)(nil),
 		(*answerRequest_Failure)(nil),
 		(*answerRequest_Log)(nil),
 		(*answerRequest_Page)(nil),
 		(*answerRequest_Data)(nil),
 		(*answerRequest_End)(nil),
+		(*answerRequest_Graph)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1122,7 +1265,7 @@ func file_waterwheel_agent_v1_tunnel_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_tunnel_proto_rawDesc), len(file_waterwheel_agent_v1_tunnel_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
