@@ -7,12 +7,14 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
@@ -73,8 +75,23 @@ func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (
 // Load implements figures.Flink.
 func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) { //nolint:unparam // an interface
 	f, err = m.Figures(ctx, endpoint, jobID, g)
+	c.At, c.Vertices = f.At, []flink.VertexCounted{{ID: "0", Source: true, Parallelism: 1, Records: float64(f.At.UnixMilli()), Lag: f.Lag}}
 
 	return f, c, err
+}
+
+// Sample has a tree of 100 vertices whose names have HTML. The last one ends in a sink.
+func (measured) Sample(context.Context, string, string, flink.Gauges) (diagnose.Sample, error) { //nolint:unparam // an interface
+	s := diagnose.Sample{At: time.Now()}
+	s.Vertices = []diagnose.Vertex{{ID: "0", Name: "Source: clicks", Parallelism: 1, Watermark: s.At.Add(-5 * time.Second)}}
+	for i := 1; i < 100; i++ {
+		s.Vertices = append(s.Vertices, diagnose.Vertex{
+			ID: strconv.Itoa(i), Name: `<img src=x onerror="alert(1)">`, Inputs: []string{strconv.Itoa(i / 2)}, Parallelism: 1,
+		})
+	}
+	s.Vertices[99].Name += " -> Sink: totals"
+
+	return s, nil
 }
 
 // Page is the same at every path.

@@ -249,14 +249,14 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Texts:    []string{"ExpiredToken", "token has expired", "token is expired", "InvalidToken", "SignatureDoesNotMatch", "AccessDenied", "Access Denied", "InvalidAccessKeyId", "Status Code: 401", "Status Code: 403"},
 		By:       flink.ByJob,
 		Kind:     Permanent,
-		Sentence: "a source or sink of the job is refused, not the state storage: its credentials are wrong, expired or lack rights; renew them",
+		Sentence: "a system that the job reads or writes denies it access: the credentials for that system are wrong, expired or lack rights; renew them",
 	},
 	{
 		ID:       "service-denied",
 		Classes:  []string{"AccessDeniedException", "SaslAuthenticationException", "SslAuthenticationException", "TopicAuthorizationException", "GroupAuthorizationException", "ClusterAuthorizationException", "TransactionalIdAuthorizationException"},
 		By:       flink.ByJob,
 		Kind:     Permanent,
-		Sentence: "a source or sink of the job is refused, not the state storage: its credentials are wrong, expired or lack rights; renew them",
+		Sentence: "a system that the job reads or writes denies it access: the credentials for that system are wrong, expired or lack rights; renew them",
 	},
 	{
 		ID:       "service-no-bucket",

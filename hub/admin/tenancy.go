@@ -64,6 +64,9 @@ func (s *service) DeleteTenant(ctx context.Context, req *adminv1.DeleteTenantReq
 	if err != nil {
 		return nil, err
 	}
+	if s.cfg.Jars != nil {
+		s.cfg.Jars.DropTenant(name)
+	}
 	note := fmt.Sprintf("Its snapshots stay in the state storage. A new tenant with this name can read them, and gets the roles that access.oidc.roles gives in %s.", name)
 
 	return adminv1.DeleteTenantResponse_builder{Notes: []string{note}}.Build(), nil

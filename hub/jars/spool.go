@@ -152,6 +152,9 @@ func (s *Spool) Run(ctx context.Context) error {
 	}
 }
 
+// DropTenant deletes the jars of a tenant that is deleted.
+func (s *Spool) DropTenant(tenant string) { s.sweep(tenant, time.Now().Add(2*afterUpload)) }
+
 func (s *Spool) tenantsWithJars() (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -61,7 +61,11 @@ func (s *Store) SpecHistory(jobUID string) ([]SpecVersion, error) {
 		if err != nil {
 			return nil, fmt.Errorf("audit record %d: %w", rev, err)
 		}
-		out = append(out, SpecVersion{Generation: j.Generation, At: j.UpdatedAt, By: a.Who, Spec: j.Spec})
+		v := SpecVersion{Generation: j.Generation, At: j.UpdatedAt, By: a.Who, Spec: j.Spec}
+		if j.Rollback != nil && j.Rollback.Revision == j.Revision {
+			v.RollbackTo = j.Rollback.Generation
+		}
+		out = append(out, v)
 	}
 	return out, nil
 }

@@ -283,6 +283,7 @@ type SpecVersion struct {
 	At         time.Time
 	By         string // whom the audit names; "" when that record is no longer kept
 	Spec       flink.Spec
+	RollbackTo int32 // the generation that a rollback made it from; 0: it is none
 }
 
 // Moving reports whether a job is on its way to another cluster. Once it is settled where it stays, it can be changed, though one

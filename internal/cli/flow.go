@@ -47,7 +47,7 @@ func (p *sheet) tree(g *flinkv1.Graph) {
 	add = func(i int, branch string, indent []string) {
 		lead := strings.Join(indent[:min(len(indent), maxIndent)], "") + branch
 		if waitsFor[i]--; waitsFor[i] > 0 {
-			t.add(append([]cell{plain(fmt.Sprintf("%sto %d. %s", lead, i+1, steps[i].GetTitle()))}, make([]cell, 8)...)...)
+			t.add(append([]cell{{indent: lead, text: fmt.Sprintf("to %d. %s", i+1, steps[i].GetTitle())}}, make([]cell, 8)...)...)
 			return
 		}
 		t.add(stepCells(fmt.Sprintf("%s%d. ", lead, i+1), steps[i], g)...)
@@ -101,7 +101,7 @@ func stepCells(lead string, s *flinkv1.Step, g *flinkv1.Graph) []cell {
 		}
 	}
 	return []cell{
-		plain(lead + oneLine(name)), plain(fmt.Sprint(s.GetParallelism())), plain(rate), plain(percent(s.GetBusy())), plain(percent(s.GetBackPressure())),
+		{indent: lead, text: name}, number(s.GetParallelism()), plain(rate), plain(percent(s.GetBusy())), plain(percent(s.GetBackPressure())),
 		plain(watermark), plain(state), plain(late), plain(strings.Join(findings, ", ")),
 	}
 }

@@ -27,6 +27,7 @@ const (
 // cell is one field of a table.
 type cell struct {
 	text   string
+	indent string // stands before the text, with its spaces
 	colour colour
 	ages   bool // changes by itself as time goes by
 }
@@ -55,6 +56,7 @@ func (t *table) add(row ...cell) {
 		if row[i].text = oneLine(row[i].text); row[i].text == "" {
 			row[i].text = "-"
 		}
+		row[i].text = row[i].indent + row[i].text
 		t.widths[i] = max(t.widths[i], utf8.RuneCountInString(row[i].text))
 	}
 	t.rows = append(t.rows, row)

@@ -54,6 +54,7 @@ type Version struct {
 	By         string
 	Fields     []string // that differ from the version before
 	Suspended  bool
+	RollbackTo int32 // 0: it is no rollback
 }
 
 // Facts are all that the hub has of a job's past. Lists begin with the oldest.

@@ -59,6 +59,8 @@ func (f Facts) versionEntry(v Version, own []Episode) Entry {
 	switch onlyState := slices.Equal(v.Fields, []string{"spec.state"}); {
 	case v.Generation == 1:
 		kind, asked, success = Create, "Created the job.", "Started"
+	case v.RollbackTo > 0:
+		asked = fmt.Sprintf("Rolled back to generation %d.", v.RollbackTo)
 	case onlyState && v.Suspended:
 		kind, asked = Suspend, "Suspended the job."
 	case onlyState:
@@ -91,6 +93,9 @@ func fieldList(fields []string) string {
 	}
 	var names []string
 	for _, field := range fields[:min(len(fields), namedFields)] {
+		if name, isSecret := strings.CutPrefix(field, `spec.secretVersions["`); isSecret {
+			field = "the secret " + strings.TrimSuffix(name, `"]`)
+		}
 		names = append(names, strings.TrimPrefix(field, "spec."))
 	}
 	if more := len(fields) - len(names); more > 0 {

@@ -6,6 +6,7 @@ import { ClusterService, JobService, RecoveryService, TenantService } from "./ge
 import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
 import { DeletedJobService } from "./gen/waterwheel/admin/v1/deleted_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
+import { GraphService } from "./gen/waterwheel/admin/v1/graph_pb";
 import { HistoryService } from "./gen/waterwheel/admin/v1/history_pb";
 import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
@@ -57,6 +58,7 @@ export const api = {
   clusters: createClient(ClusterService, transport),
   deleted: createClient(DeletedJobService, transport),
   fleet: createClient(FleetService, transport),
+  graphs: createClient(GraphService, transport),
   history: createClient(HistoryService, transport),
   inspect: createClient(InspectService, transport),
   jobs: createClient(JobService, transport),

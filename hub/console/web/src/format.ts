@@ -18,6 +18,8 @@ const compact = new Intl.NumberFormat("en", { notation: "compact", maximumFracti
 
 export const count = (n?: number) => (n === undefined || n < 0 ? unknown : compact.format(n));
 
+export const percent = (share: number) => `${Math.round(share * 100)}%`;
+
 export const plural = (n: number, thing: string) => `${n.toLocaleString("en")} ${thing}${n === 1 ? "" : "s"}`;
 
 export function bytes(size: number | bigint): string {

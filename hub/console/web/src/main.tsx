@@ -26,16 +26,13 @@ const pages = [
   { title: "Overview", path: "/", icon: "M3 3h7v9H3zM14 3h7v5h-7zM14 12h7v9h-7zM3 16h7v5H3z" },
   { title: "Jobs", path: "/jobs", icon: "M2 12h4l3-8 6 16 3-8h4" },
   { title: "Clusters", path: "/clusters", icon: "M3 4h18v6H3zM3 14h18v6H3zM7 7h.01M7 17h.01" },
+  { title: "Rollouts", path: "/rollouts", icon: "M20 12a8 8 0 1 1-3-6.2M20 3v5h-5", minor: true },
+  { title: "Secrets", path: "/secrets", icon: "M11 12a4 4 0 1 1-8 0 4 4 0 0 1 8 0h10v4M17 12v3", minor: true },
+  { title: "Deleted jobs", path: "/deleted", icon: "M4 7h16M9 7V4h6v3M6 7l1 14h10l1-14", minor: true },
   { title: "Access", path: "/access", icon: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4" },
 ];
 
 const jump = () => dialog.set(<Jump pages={may("operator") ? [...pages, { title: "New job", path: "/new" }] : pages} />);
-
-/** The entry of the menu that a page belongs to. */
-function sectionOf(pathname: string) {
-  const first = pathname.split("/")[1] ?? "";
-  return ["rollouts", "secrets", "deleted"].includes(first) ? "jobs" : first;
-}
 
 function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   const [error] = useErrorBoundary();
@@ -68,7 +65,9 @@ function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
 }
 
 function Shell({ me }: { me: WhoAmIResponse }) {
-  const { pathname } = useAddress();
+  const { pathname, searchParams } = useAddress();
+  const tenant = searchParams.get("tenant");
+  const ofTenant = tenant ? `?tenant=${encodeURIComponent(tenant)}` : "";
   const away = useStore(awaySince);
   const warning = useStore(hubWarning);
   const dark = useStore(theme) === "dark";
@@ -98,7 +97,12 @@ function Shell({ me }: { me: WhoAmIResponse }) {
           Jump to… <kbd>/</kbd>
         </Button>
         {pages.map((p) => (
-          <a key={p.path} href={p.path} aria-current={sectionOf(pathname) === p.path.slice(1) ? "page" : undefined}>
+          <a
+            key={p.path}
+            href={p.path + (p.minor ? ofTenant : "")}
+            class={p.minor ? "minor" : undefined}
+            aria-current={pathname.split("/")[1] === p.path.slice(1) ? "page" : undefined}
+          >
             <svg viewBox="0 0 24 24" aria-hidden="true">
               <path d={p.icon} />
             </svg>

@@ -199,6 +199,7 @@ scenario("a refused edit of SQL is replayed from a time, and then again on reque
   await page.getByRole("progressbar", { name: "Replayed" }).waitFor();
   await accessible(page, "job-replay");
 
+  await click(page, "button", "Actions");
   await page.getByRole("button", { name: "Replay", exact: true }).click();
   await asked.getByRole("button", { name: "Replay" }).click();
   await asked.waitFor({ state: "hidden" });
@@ -296,6 +297,7 @@ scenario("a move is followed live", async (page) => {
   await accessible(page, "jump");
   await page.keyboard.press("Enter");
   await page.locator(".verdict.good").waitFor();
+  await click(page, "button", "Actions");
   await click(page, "button", "Move");
   await page.getByLabel("To cluster").selectOption("eu-2");
   await see(page, "eu-2 first checks whether it can run the job");
@@ -305,11 +307,35 @@ scenario("a move is followed live", async (page) => {
   await page.locator(".facts", { hasText: "eu-2" }).waitFor();
   await page.locator("figcaption", { hasText: /Checkpoint size [\d.]+ MiB/ }).waitFor();
   await page.locator("figcaption", { hasText: /Checkpoint duration \d+ ms/ }).waitFor();
-  await page.locator("figcaption", { hasText: /Restarts \d/ }).waitFor();
+  await page.locator("figcaption", { hasText: "Restarts, planned or not" }).waitFor();
   await accessible(page, "job");
   await click(page, "link", "Snapshots");
   await see(page, "savepoints/");
   await accessible(page, "snapshots");
+});
+
+scenario("a job's page begins with its flow, and Delete is in a menu", async (page) => {
+  await world.apply("wide", { cluster: "eu-1", settle: "10s" });
+  await page.goto("/jobs/default/wide");
+  const steps = page.locator(".flow li");
+  await steps.filter({ hasText: html }).first().waitFor();
+  assert.equal(await steps.count(), 101);
+  assert.equal(await page.locator("main img").count(), 0);
+  assert.deepEqual(await page.locator("main h2").allInnerTexts(), ["Flow", "What happened", "Metrics"]);
+  await page.locator("figcaption", { hasText: "Watermark delay 5 s" }).waitFor();
+  await accessible(page, "job-flow");
+  await click(page, "button", "Table");
+  await page.getByRole("rowheader", { name: /^totals/ }).waitFor();
+  assert.equal(await page.locator("main .primary").count(), 1);
+  assert.equal(await page.getByRole("button", { name: "Delete" }).count(), 0);
+  await click(page, "button", "Actions");
+  await page.getByRole("button", { name: "Delete" }).focus();
+  await accessible(page, "job-menu");
+  await page.keyboard.press("Escape");
+  await page.locator(".menu > button[aria-expanded=false]:focus").waitFor();
+  await world.cli("suspend wide");
+  await see(page, "The graph is shown while the job runs.");
+  await world.cli("delete job wide --policy cancel --wait");
 });
 
 scenario("filters are in the address, and many jobs get one preview", async (page) => {

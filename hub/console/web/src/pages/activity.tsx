@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { api, may } from "../api";
 import { caller, plural, secondsOf, span } from "../format";
 import type { TimelineEntry } from "../gen/waterwheel/admin/v1/history_pb";
@@ -6,6 +7,7 @@ import { useLoad } from "../live";
 import { Ago, Badge, Button, Card, Show, type Tone } from "../parts/basics";
 import { CauseBlock } from "../parts/cause";
 import { act } from "../parts/dialog";
+import { Flow } from "../parts/flow";
 import { Charts, JobFacts } from "../parts/metrics";
 import { idOf, jobPath } from "../route";
 
@@ -95,26 +97,37 @@ function Entry({ job, entry: e }: { job: Job; entry: TimelineEntry }) {
   );
 }
 
+/** More entries than this would push the charts away. */
+const entriesAtFirst = 8;
+
 export function Activity({ job }: { job: Job }) {
+  const [allShown, setAllShown] = useState(false);
   const { situation, move } = job.status ?? {};
   const news = [job.metadata?.generation, situation, move?.phase];
   const timeline = useLoad(news, (call) => api.history.getJobTimeline(idOf(job), call), { every: 5 });
   const marked = (timeline.data?.items ?? []).flatMap(({ at, kind }) => (marks[kind] ? { at: secondsOf(at), label: marks[kind] } : []));
+  const entries = timeline.data?.items.length ?? 0;
+  const more = entries > entriesAtFirst && (
+    <button type="button" class="small" aria-pressed={allShown} onClick={() => setAllShown(!allShown)}>
+      All {entries}
+    </button>
+  );
   return (
     <>
+      <Flow job={job} />
       <JobFacts job={job} />
-      <Charts job={job} marks={marked} />
-      <Card title="What happened">
+      <Card title="What happened" tools={more}>
         <Show of={timeline}>
           {({ items }) => (
             <ol class="timeline">
-              {items.map((e) => (
+              {items.slice(0, allShown ? undefined : entriesAtFirst).map((e) => (
                 <Entry key={`${secondsOf(e.at)} ${e.kind} ${e.generation}`} job={job} entry={e} />
               ))}
             </ol>
           )}
         </Show>
       </Card>
+      <Charts job={job} marks={marked} />
     </>
   );
 }

@@ -4,7 +4,7 @@ import { bytes, caller, unknown, words } from "../format";
 import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { ask, Replay, RestartFrom, RollBack } from "../parts/actions";
-import { Ago, Badge, Button, Card, Empty, Head, Labels, Show, Table } from "../parts/basics";
+import { Ago, Badge, Button, Card, Empty, Head, Labels, Menu, Show, Table } from "../parts/basics";
 import { act, dialog, tell } from "../parts/dialog";
 import { Changes } from "../parts/preview";
 import { State } from "../parts/status";
@@ -107,6 +107,7 @@ async function openFlink(id: JobId) {
   }
 }
 
+/** One button leads: the first remedy of the summary, or else Change. */
 function Buttons({ job }: { job: Job }) {
   const id = idOf(job);
   const suspended = job.status?.summary?.suspended;
@@ -115,15 +116,20 @@ function Buttons({ job }: { job: Job }) {
       {mayInspect(id) && <Button onClick={() => openFlink(id)}>Flink UI ↗</Button>}
       {may("operator", id.tenant) && (
         <>
-          {([...(suspended ? (["Resume"] as const) : (["Restart", "Suspend"] as const)), "Move", "Delete"] as const).map((verb) => (
-            <Button key={verb} onClick={() => ask(verb, [job])}>
-              {verb}
-            </Button>
-          ))}
-          {job.spec?.sql && !suspended && <Button onClick={() => dialog.set(<Replay id={id} />)}>Replay</Button>}
-          <a class="button primary" href={jobPath(id, "change")}>
+          <a class={job.status?.summary?.remedies.length ? "button" : "button primary"} href={jobPath(id, "change")}>
             Change
           </a>
+          <Menu title="Actions">
+            {([...(suspended ? (["Resume"] as const) : (["Restart", "Suspend"] as const)), "Move"] as const).map((verb) => (
+              <Button key={verb} onClick={() => ask(verb, [job])}>
+                {verb}
+              </Button>
+            ))}
+            {job.spec?.sql && !suspended && <Button onClick={() => dialog.set(<Replay id={id} />)}>Replay</Button>}
+            <Button kind="bad" onClick={() => ask("Delete", [job])}>
+              Delete
+            </Button>
+          </Menu>
         </>
       )}
     </>

@@ -6,6 +6,7 @@ import { useLoad } from "../live";
 import { ask } from "../parts/actions";
 import { Ago, Button, Card, ClusterLink, cellLabels, Empty, Head, Input, Labels, Select, Show } from "../parts/basics";
 import { CauseBlock } from "../parts/cause";
+import { OtherFindings } from "../parts/findings";
 import { headlineOf, isMoving, Spark, State } from "../parts/status";
 import { go, idOf, jobPath, useAddress, withQuery } from "../route";
 
@@ -53,14 +54,10 @@ export function Jobs() {
   );
   const tenants = useLoad([], (call) => api.tenants.listTenants({}, call)).data?.items.map((t) => t.name) ?? [];
   const clusters = useLoad([], (call) => api.clusters.listClusters({}, call)).data?.items.map((c) => c.name) ?? [];
-  const ofTenant = get("tenant") ? `?tenant=${encodeURIComponent(get("tenant"))}` : "";
   const filtered = [...searchParams.keys()].some((name) => name !== "order");
   return (
     <>
       <Head title="Jobs" beside={list.data && <span class="muted">{plural(list.data.counts?.total ?? 0, "job")}</span>}>
-        <a href={`/rollouts${ofTenant}`}>Rollouts</a>
-        <a href={`/secrets${ofTenant}`}>Secrets</a>
-        <a href={`/deleted${ofTenant}`}>Deleted jobs</a>
         {may("operator") && (
           <a class="button primary" href="/new">
             New job
@@ -190,6 +187,7 @@ function Cells({ job }: { job: Job }) {
       </th>
       <td class="state">
         <State job={job} />
+        <OtherFindings job={job} />
         {(!status?.summary?.upToDate || status.summary.needsPerson) && (
           <>
             <div class="sub clip" title={headlineOf(job)}>

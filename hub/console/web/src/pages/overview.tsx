@@ -8,6 +8,7 @@ import { Remedies } from "../parts/actions";
 import { Ago, Badge, Bar, Card, ClusterLink, Empty, Head, Sentence, Show } from "../parts/basics";
 import { CauseBlock } from "../parts/cause";
 import { ClusterState } from "../parts/cluster";
+import { OtherFindings } from "../parts/findings";
 import { headlineOf, State, toneOfState } from "../parts/status";
 import { Referral } from "../parts/summary";
 import { clusterPath, idOf, jobPath } from "../route";
@@ -95,7 +96,7 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
     <Card title="Needs a person" tools={all > o.jobs.length && <a href="/jobs?needs=1">All {plural(all, "job")}</a>}>
       {o.jobs.length + o.clusters.length === 0 && (
         <Empty title="Nothing needs you">
-          <p>A job appears here when it fails, falls behind or is stuck, and a cluster when it is not connected.</p>
+          <p>A job appears here when it fails, loses rows, falls behind or is stuck, and a cluster when it is not connected.</p>
         </Empty>
       )}
       <ul class="needs">
@@ -107,6 +108,7 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
                   {job.metadata?.name}
                 </a>
                 <State job={job} />
+                <OtherFindings job={job} />
                 <span class="muted">
                   {job.metadata?.tenant} · <ClusterLink name={job.status?.cluster} />
                   {job.status?.summary?.since && (

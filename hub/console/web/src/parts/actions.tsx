@@ -240,7 +240,7 @@ export function Remedies({ job, limit }: { job: Job; limit?: number }) {
   return (
     <>
       {remedies.slice(0, folded ? remediesAtFirst - 1 : undefined).map((remedy, i) => (
-        <Button key={remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={clickOf(job, remedy)}>
+        <Button key={remedy.title + remedy.command} kind={limit ? "small" : i === 0 ? "primary" : ""} onClick={clickOf(job, remedy)}>
           {remedy.title}
         </Button>
       ))}

@@ -1,7 +1,7 @@
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { Code, ConnectError } from "@connectrpc/connect";
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api";
 import { secondsOf, span, unknown, withLocalTimes } from "../format";
 import type { Loaded } from "../live";
@@ -140,6 +140,32 @@ export function Button({ kind, onClick, disabled, children }: Parent & { kind?: 
     <button type="button" class={kind} disabled={disabled} onClick={onClick}>
       {children}
     </button>
+  );
+}
+
+/** Buttons behind a button. A choice, Escape, or a click or focus elsewhere closes it. */
+export function Menu({ title, children }: Parent & { title: string }) {
+  const [isOpen, setOpen] = useState(false);
+  const opener = useRef<HTMLButtonElement>(null);
+  useEffect(() => {
+    if (!isOpen) return;
+    const abort = new AbortController();
+    const close = (event: Event) => {
+      const inside = event.target instanceof Node && opener.current?.parentElement?.contains(event.target);
+      const done = event instanceof KeyboardEvent ? event.key === "Escape" : event.type === "click" && event.target !== opener.current;
+      if (inside && done) opener.current?.focus(); // a dialog returns the focus to it
+      if (!inside || done) setOpen(false);
+    };
+    for (const type of ["click", "keydown", "focusin"]) addEventListener(type, close, { signal: abort.signal });
+    return () => abort.abort();
+  }, [isOpen]);
+  return (
+    <div class="menu">
+      <button type="button" ref={opener} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {title}
+      </button>
+      {isOpen && <div class="card">{children}</div>}
+    </div>
   );
 }
 

@@ -14,17 +14,21 @@ export interface Props {
   marks: { at: number; label: string }[];
   format: (value: number) => string;
   /** The value beside the title. A negative one is not known. */
-  caption: number;
+  caption?: number;
   /** The values count events in each step. */
   bars?: boolean;
   /** The axis goes at least up to this. Default 1. */
   least?: number;
   /** The values are bytes, so the axis has steps of powers of two. */
   binary?: boolean;
+  /** The values are seconds, so the axis has whole minutes and hours. */
+  timed?: boolean;
 }
 
 const height = 130;
 const wholeSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000];
+const roundSteps = Array.from({ length: 16 }, (_, power) => [1, 2, 5].map((n) => Number(`${n}e${power - 3}`))).flat();
+const timeSteps = [0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, ...roundSteps.slice(9).map((n) => n * 3600)];
 const binarySteps = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const clock = (seconds: number) =>
   new Date(seconds * 1000).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
@@ -75,11 +79,11 @@ export function Chart(props: Props) {
     if (!element) return;
     const [line, text, grid, mark] = dark ? ["#4cc9de", "#9aa8b8", "#242e3a", "#c4a7ff"] : ["#0b7285", "#566373", "#e9edf2", "#6d3fc9"];
     const axis = { stroke: text, font: "11px system-ui, sans-serif", grid: { stroke: grid, width: 1 }, ticks: { show: false } };
-    const { bars, binary, least = 1 } = latest.current;
+    const { bars, binary, timed, least = 1 } = latest.current;
     const series: uPlot.Series = bars
-      ? { fill: dark ? "#f2b955" : "#c77700", paths: uPlot.paths.bars?.({ size: [0.7, 14] }), points: { show: false } }
+      ? { fill: line, paths: uPlot.paths.bars?.({ size: [0.7, 14] }), points: { show: false } }
       : { stroke: line, fill: `${line}1f`, width: 2, points: { size: 4, fill: line } };
-    const incrs = bars ? wholeSteps : binary ? binarySteps : undefined;
+    const incrs = bars ? wholeSteps : binary ? binarySteps : timed ? timeSteps : roundSteps;
     const u = new uPlot(
       {
         width: element.clientWidth,
@@ -101,7 +105,7 @@ export function Chart(props: Props) {
             incrs: [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 28800],
             values: (_, ticks) => ticks.map(clock),
           },
-          { ...axis, ...(incrs && { incrs }), space: 22, size: 58, values: (_, ticks) => ticks.map(latest.current.format) },
+          { ...axis, incrs, space: 22, size: 58, values: (_, ticks) => ticks.map(latest.current.format) },
         ],
         series: [{}, series],
         hooks: {
@@ -126,10 +130,11 @@ export function Chart(props: Props) {
     };
   }, [dark]);
   useEffect(() => plot.current?.setData(columns(props)), [props]);
+  const caption = props.caption === undefined ? "" : props.caption < 0 ? unknown : props.format(props.caption);
   return (
     <figure>
       <figcaption>
-        <span class="muted">{props.title}</span> <strong>{pointed || (props.caption < 0 ? unknown : props.format(props.caption))}</strong>
+        <span class="muted">{props.title}</span> <strong>{pointed || caption}</strong>
       </figcaption>
       <div ref={host} />
     </figure>

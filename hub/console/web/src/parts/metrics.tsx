@@ -1,14 +1,13 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { api } from "../api";
-import { bytes, count, duration, lag, lagSeconds, secondsOf, span } from "../format";
+import { bytes, count, duration, lag, lagSeconds, percent, secondsOf, span } from "../format";
+import type { EventTimeFigures } from "../gen/waterwheel/flink/v1/graph_pb";
 import type { Figures, Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { idOf } from "../route";
 import { Ago, Card, ClusterLink, Empty, Facts, Show } from "./basics";
 import type { Props as ChartProps } from "./chart";
-
-const percent = (share: number) => `${Math.round(share * 100)}%`;
 
 const restartsOf = (f: Figures) => (f.restarts < 0 && f.newRestarts === 0 ? -1 : f.newRestarts);
 
@@ -16,9 +15,9 @@ const restartsOf = (f: Figures) => (f.restarts < 0 && f.newRestarts === 0 ? -1 :
 const ofCheckpoint = (f: Figures, value: number) => (f.checkpointBytes <= 0 && f.checkpointTook <= 0 ? -1 : value);
 
 /** The charts that have something to show. A point stands at the end of its span, so never before the edit that caused it. */
-function chartsOf(past: Figures[], step: number, now?: Figures): Omit<ChartProps, "marks">[] {
-  const pointsOf = (value: (f: Figures) => number) =>
-    past.map((f): [number, number] => [Math.max(secondsOf(f.at) + 1, Math.min(secondsOf(f.at) + step, Date.now() / 1000)), value(f)]);
+function chartsOf(past: Figures[], eventTime: EventTimeFigures[], step: number, now?: Figures): Omit<ChartProps, "marks">[] {
+  const pointsOf = (value: (f: Figures, i: number) => number) =>
+    past.map((f, i): [number, number] => [Math.max(secondsOf(f.at) + 1, Math.min(secondsOf(f.at) + step, Date.now() / 1000)), value(f, i)]);
   const gauge = (title: string, value: (f: Figures) => number, format: (n: number) => string) => ({
     title,
     format,
@@ -26,11 +25,17 @@ function chartsOf(past: Figures[], step: number, now?: Figures): Omit<ChartProps
     points: pointsOf(value),
     caption: now ? value(now) : -1,
   });
-  const restarts = past.reduce((sum, f) => sum + f.newRestarts, 0);
+  const ofEventTime = (title: string, value: (f: EventTimeFigures) => number, format: (n: number) => string) => {
+    const points = pointsOf((_, i) => (eventTime[i] ? value(eventTime[i]) : -1));
+    return { title, format, step, points, caption: now ? (points.at(-1)?.[1] ?? -1) : -1 };
+  };
   return [
     gauge("Records per second", (f) => f.records, count),
-    past.some((f) => f.lagSeconds > 0) ? gauge("Lag", lagSeconds, span) : gauge("Lag in records", (f) => f.lag, count),
-    { ...gauge("Restarts", restartsOf, count), caption: restarts, bars: true, least: 2 },
+    past.some((f) => f.lagSeconds > 0) ? { ...gauge("Lag", lagSeconds, span), timed: true } : gauge("Lag in records", (f) => f.lag, count),
+    { ...ofEventTime("Watermark delay", (f) => f.watermarkDelay, span), timed: true },
+    ofEventTime("Late rows per minute", (f) => 60 * f.lateRows, count),
+    // Without a sum: it has edits and moves too, so it would differ from the number of failures.
+    { ...gauge("Restarts, planned or not", restartsOf, count), caption: undefined, bars: true, least: 2 },
     { ...gauge("Checkpoint duration", (f) => ofCheckpoint(f, f.checkpointTook), duration), least: 0.01 },
     { ...gauge("Checkpoint size", (f) => ofCheckpoint(f, f.checkpointBytes), bytes), binary: true, least: 1024 },
     gauge("Busiest task", (f) => f.busy, percent),
@@ -43,7 +48,8 @@ export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] })
   const [range, setRange] = useState<"hour" | "day">("hour");
   const figures = useLoad([], (call) => api.jobs.getJobFigures(idOf(job), call), { every: 10 });
   const code = useLoad([], () => import("./chart"));
-  const charts = chartsOf(figures.data?.[range] ?? [], range === "hour" ? 60 : 600, job.status?.figures);
+  const eventTime = figures.data?.[`${range}EventTime`] ?? [];
+  const charts = chartsOf(figures.data?.[range] ?? [], eventTime, range === "hour" ? 60 : 600, job.status?.figures);
   const ranges = (["hour", "day"] as const).map((r) => (
     <button type="button" class="small" key={r} aria-pressed={range === r} onClick={() => setRange(r)}>
       Last {r}

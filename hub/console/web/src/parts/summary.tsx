@@ -21,6 +21,7 @@ export function JobSummary({ job }: { job: Job }) {
       <div class="row">
         <Remedies job={job} />
       </div>
+      <Edits job={job} />
       <Referral job={job} />
       {move && <LastMove job={job} move={move} />}
       <details>
@@ -31,6 +32,21 @@ export function JobSummary({ job }: { job: Job }) {
         </div>
       </details>
     </section>
+  );
+}
+
+/** The button of an edit only opens the editor, so the page says what to change. */
+function Edits({ job }: { job: Job }) {
+  const edits = job.status?.summary?.remedies.filter((r) => r.action === "edit" && r.note) ?? [];
+  return (
+    <>
+      {edits.map((r) => (
+        <p key={r.title} class="muted">
+          {edits.length > 1 && `${r.title}: `}
+          <Sentence text={`${r.note} ${r.warning}`} />
+        </p>
+      ))}
+    </>
   );
 }
 

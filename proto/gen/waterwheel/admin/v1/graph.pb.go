@@ -162,7 +162,7 @@ type GetJobGraphResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Graph *v1.Graph
-	// Why there is no graph now, in a sentence. Commands stand between backticks.
+	// Why there is no graph now, in a sentence.
 	NotKnown string
 }
 
