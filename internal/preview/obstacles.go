@@ -37,7 +37,7 @@ func (c Cluster) Delay() string {
 // MoveDelay says that a job cannot move out of a cluster that is not connected.
 func MoveDelay(from string) string {
 	return fmt.Sprintf("Cluster %s is not connected, so it cannot stop the job, and the move waits for it. "+
-		"If the cluster is lost, it needs a failover, by an operator of the hub or an admin of its only tenant.", from)
+		"If the cluster is lost, fail it over. An operator of the hub may do that, and an admin of the cluster's only tenant.", from)
 }
 
 // addDelays adds what keeps a cluster from acting on a job; nil: a new one.

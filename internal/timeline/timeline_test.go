@@ -185,6 +185,15 @@ func TestOneEntryForEachThingThatHappened(t *testing.T) {
 	}
 }
 
+func TestARollbackAndANewSecretAreCalledSo(t *testing.T) {
+	entries := timeline.Entries(timeline.Facts{Versions: []timeline.Version{
+		{Generation: 2, Fields: []string{flink.SecretVersionField("kafka")}}, {Generation: 3, Fields: []string{"spec.jar.sha256"}, RollbackTo: 1},
+	}})
+	if got := entries[1].Headline + " " + entries[0].Headline; got != "Changed the secret kafka. Rolled back to generation 1." {
+		t.Error(got)
+	}
+}
+
 func TestAVersionIsRefusedUntilItRuns(t *testing.T) {
 	j := newJob(false)
 	j.edit("spec.sql").does(checks, isRefused)

@@ -145,6 +145,7 @@ ${more}`;
   await page.locator("dialog del", { hasText: "DropsState" }).waitFor();
   await click(page, "button", "Roll back");
   await page.locator(".verdict.good").waitFor();
+  await see(page.locator(".timeline"), "Rolled back to generation 1.");
   const refused = page.locator(".timeline > li", { hasText: "generation 2" });
   await refused.locator(".badge.warn", { hasText: "Refused" }).waitFor();
   assert.doesNotMatch(await page.locator(".timeline").innerText(), /t1\/r\d/);

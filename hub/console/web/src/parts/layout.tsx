@@ -16,11 +16,16 @@ interface Box {
 type Point = { x: number; y: number };
 
 function arrange(boxes: Box[], down: boolean) {
-  const width = down ? 164 : 196;
-  const g = new Graph().setGraph({ rankdir: down ? "TB" : "LR", nodesep: down ? 8 : 16, ranksep: down ? 32 : 52, marginx: 8, marginy: 16 });
+  const width = down ? 180 : 204;
+  const gap = down ? 32 : 52;
+  const g = new Graph().setGraph({ rankdir: down ? "TB" : "LR", nodesep: down ? 8 : 16, ranksep: gap, marginx: 8, marginy: 16 });
+  // Sources stand in the first rank and sinks in the last, so each arrow is as long as that takes.
+  const depths: number[] = [];
+  for (const { inputs } of boxes) depths.push(Math.max(-1, ...inputs.map((input) => depths[input] ?? 0)) + 1);
+  const rank = (i: number) => (boxes.some((b) => b.inputs.includes(i)) ? (depths[i] ?? 0) : Math.max(...depths));
   for (const [i, { height, inputs }] of boxes.entries()) {
     g.setNode(`${i}`, { width, height });
-    for (const input of inputs) g.setEdge(`${input}`, `${i}`, {});
+    for (const input of inputs) g.setEdge(`${input}`, `${i}`, { minlen: rank(i) - rank(input) });
   }
   layout(g);
   const centre = (id: string | number): Point => g.node(`${id}`);
@@ -34,7 +39,11 @@ function arrange(boxes: Box[], down: boolean) {
       : `C${(a.x + b.x) / 2} ${a.y} ${(a.x + b.x) / 2} ${b.y} ${b.x} ${b.y}`;
   const arrows = g.edges().map((edge) => {
     const from = side(edge.v, 1);
-    const points: Point[] = [...g.edge(edge).points.slice(2, -2), side(edge.w, -1)];
+    // The inner points lie in turn in a gap and beside a rank of boxes. An arrow is straight beside boxes, and bends in gaps.
+    const inner: Point[] = g.edge(edge).points.slice(1, -1);
+    const beside = (p: Point, end = p, by = 0) => (down ? { x: p.x, y: end.y + by } : { x: end.x + by, y: p.y });
+    const lanes = inner.flatMap((p, i) => (i % 2 ? [beside(p, inner[i - 1], gap / 2), beside(p, inner[i + 1], -gap / 2)] : []));
+    const points = [...lanes, side(edge.w, -1)];
     return `M${from.x} ${from.y}${points.map((to, i) => curve(points[i - 1] ?? from, to)).join("")}${down ? "m-4 -6l4 6l4 -6" : "m-6 -4l6 4l-6 4"}`;
   });
   const places = boxes.map(({ height }, i) => ({ left: centre(i).x - width / 2, top: centre(i).y - height / 2, width, height }));
