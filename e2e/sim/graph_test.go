@@ -12,7 +12,7 @@ import (
 )
 
 // sampled is a Flink whose jobs have one vertex.
-type sampled struct{ sim.REST }
+type sampled struct{ sim.Tools }
 
 func (sampled) Gauges(context.Context, string, string) (g flink.Gauges, _ error) { return g, nil }
 
@@ -37,11 +37,7 @@ func TestTheGraphFollowsTheOwnersPolicyAndSaysWhyItIsMissing(t *testing.T) {
 		s.prints(describe, 0, "The agent has not measured the job yet")
 
 		s.member("north").Adapt = func(_ *agent.Config, deps *agent.Deps) {
-			rest, is := deps.Flink.(sim.REST)
-			if !is {
-				rest = deps.Flink.(sim.Witnesses).REST
-			}
-			deps.Flink = sampled{rest}
+			deps.Flink = sampled{deps.Flink.(sim.Tools)}
 		}
 		s.allow(agent.InspectConfig{})
 		s.wait(time.Minute)
