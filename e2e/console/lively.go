@@ -73,7 +73,7 @@ func (measured) Figures(_ context.Context, endpoint, _ string, _ flink.Gauges) (
 }
 
 // Load implements figures.Flink.
-func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) { //nolint:unparam // an interface
+func (m measured) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (f flink.Figures, c flink.Counted, err error) {
 	f, err = m.Figures(ctx, endpoint, jobID, g)
 	c.At, c.Vertices = f.At, []flink.VertexCounted{{ID: "0", Source: true, Parallelism: 1, Records: float64(f.At.UnixMilli()), Lag: f.Lag}}
 

@@ -76,7 +76,7 @@ func (w Watch) Graph(load flink.Load, mask func(string) string) Graph {
 				step.Inputs = append(step.Inputs, at)
 			}
 		}
-		position[v.ID], g.Steps = int32(len(g.Steps)), append(g.Steps, step) //nolint:gosec // a sample has few vertices
+		position[v.ID], g.Steps = int32(len(g.Steps)), append(g.Steps, step)
 		for _, operator := range chain[1:] {
 			if !writesRows(operator) {
 				continue
@@ -164,7 +164,7 @@ func (s *Step) name(chain []string, description string, script sql.Script) {
 		s.Kind, s.Title = otherStep, inWords(first)
 	}
 	if len(statements) > 0 && tableOf(first) != "" {
-		s.Line = int32(statements[0].Line) //nolint:gosec // a spec has at most 256 KiB
+		s.Line = int32(statements[0].Line)
 	}
 	if s.Kind == otherStep {
 		s.Detail = clausesOf(description)

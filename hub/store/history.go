@@ -62,7 +62,7 @@ func (s *Store) SpecHistory(jobUID string) ([]SpecVersion, error) {
 			return nil, fmt.Errorf("audit record %d: %w", rev, err)
 		}
 		v := SpecVersion{Generation: j.Generation, At: j.UpdatedAt, By: a.Who, Spec: j.Spec}
-		if j.Rollback != nil && j.Rollback.Revision == j.Revision {
+		if j.Rollback != nil && j.Rollback.Revision == rev {
 			v.RollbackTo = j.Rollback.Generation
 		}
 		out = append(out, v)

@@ -101,7 +101,8 @@ func stepCells(lead string, s *flinkv1.Step, g *flinkv1.Graph) []cell {
 		}
 	}
 	return []cell{
-		{indent: lead, text: name}, number(s.GetParallelism()), plain(rate), plain(percent(s.GetBusy())), plain(percent(s.GetBackPressure())),
+		{indent: lead, text: name},
+		number(s.GetParallelism()), plain(rate), plain(percent(s.GetBusy())), plain(percent(s.GetBackPressure())),
 		plain(watermark), plain(state), plain(late), plain(strings.Join(findings, ", ")),
 	}
 }
