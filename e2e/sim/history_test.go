@@ -125,3 +125,14 @@ func TestAStackTraceLeavesTheClusterAsItsOwnerAllows(t *testing.T) {
 		})
 	}
 }
+
+func TestTheTimelineCallsARollbackSo(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Parallelism++ })
+		s.wait(2 * settle)
+		s.run("rollback %s", jobName)
+		s.wait(2 * settle)
+		s.prints("describe job "+jobName, 0, "Rolled back to generation 1.")
+	})
+}

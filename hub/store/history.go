@@ -52,6 +52,7 @@ func (s *Store) SpecHistory(jobUID string) ([]SpecVersion, error) {
 		return nil, fmt.Errorf("read the history of job %s: %w", jobUID, err)
 	}
 	var out []SpecVersion
+	var returnedTo int32
 	for _, b := range rows[max(0, len(rows)-maxSpecs):] {
 		rev, _, j, err := decodeValue[Job](b)
 		if err != nil {
@@ -62,8 +63,8 @@ func (s *Store) SpecHistory(jobUID string) ([]SpecVersion, error) {
 			return nil, fmt.Errorf("audit record %d: %w", rev, err)
 		}
 		v := SpecVersion{Generation: j.Generation, At: j.UpdatedAt, By: a.Who, Spec: j.Spec}
-		if j.Rollback != nil && j.Rollback.Revision == rev {
-			v.RollbackTo = j.Rollback.Generation
+		if j.ReturnsTo != returnedTo { // a generation that no edit made can inherit it
+			v.RollbackTo, returnedTo = j.ReturnsTo, j.ReturnsTo
 		}
 		out = append(out, v)
 	}
