@@ -53,6 +53,7 @@ func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, 
 			s.log.Debug("rows of the job not sampled", telemetry.KeyUID, r.UID, telemetry.Err(err))
 		} else {
 			sample.Load = *load
+			sample.TopicEnds = s.topicEnds(ctx, r, *load)
 			w = s.note(r, w, sample, partitionsIn(gauges))
 		}
 	}
@@ -60,6 +61,21 @@ func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, 
 		stands := slices.ContainsFunc(w.Findings, func(f flink.Finding) bool { return f.Kind == flink.EventTimeStands })
 		load.EventTime = flink.EventTime{MostTasks: w.Limit.Tasks, Awaited: w.AwaitsWatermark, Stands: stands}
 	}
+}
+
+// topicEnds asks Kafka only while the job's own count of its backlog can be out of date.
+func (s *Sampler) topicEnds(ctx context.Context, r Running, load flink.Load) map[string]float64 {
+	from, can := s.flink.(interface {
+		TopicEnds(ctx context.Context, endpoint, jobID string) (map[string]float64, error)
+	})
+	if !can || !slices.ContainsFunc(load.Vertices, flink.VertexLoad.LagAtLeast) {
+		return nil
+	}
+	ends, err := from.TopicEnds(ctx, r.Endpoint, r.JobID)
+	if err != nil {
+		s.log.Debug("ends of the job's topics not read", telemetry.KeyUID, r.UID, telemetry.Err(err))
+	}
+	return ends
 }
 
 func (s *Sampler) note(r Running, before watched, sample diagnose.Sample, partitions int32) watched {

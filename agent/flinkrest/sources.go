@@ -51,6 +51,13 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 	}
 }
 
+// TopicEnds are the sums of the end offsets of the topics that a job reads, by the vertex of their source.
+func (c *Client) TopicEnds(ctx context.Context, endpoint, jobID string) (map[string]float64, error) {
+	var ends map[string]float64
+	err := c.Tool(ctx, endpoint, "Sources", []string{jobID, "ends"}, &ends)
+	return ends, err
+}
+
 func (a sourceAnswer) observed() flink.SourceObserved {
 	const forEver = 100 * 365 * 24 * time.Hour
 	s := flink.SourceObserved{Operator: a.Operator, Anew: a.Anew}

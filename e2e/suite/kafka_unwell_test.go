@@ -106,12 +106,12 @@ func waitFindings(t *testing.T, env *framework.Env, job *framework.Job, limit ti
 
 func TestKafkaStatusOfHealthyJobsHasNoFindings(t *testing.T) {
 	env := setup(t)
-	broker := startKafka(t, env, kafka.Options{Topics: []string{"idle", "old", "days", "plain"}})
-	keepSending(t, broker, "old", 50, func(second int) time.Time { return time.Unix(1_600_000_000+int64(second)*60, 0) })
+	broker := startKafka(t, env, kafka.Options{Topics: []string{"idle", "history", "days", "plain"}})
+	keepSending(t, broker, "history", 50, func(second int) time.Time { return time.Unix(1_600_000_000+int64(second)*60, 0) })
 	keepSending(t, broker, "days", 1, theClock)
 	keepSending(t, broker, "plain", 1, theClock)
 	var windows strings.Builder
-	for topic, size := range map[string]string{"idle": "MINUTE", "old": "HOUR", "days": "DAY"} {
+	for topic, size := range map[string]string{"idle": "MINUTE", "history": "HOUR", "days": "DAY"} {
 		fmt.Fprintf(&windows, "%s%sINSERT INTO of_%s SELECT COUNT(*) FROM TABLE(TUMBLE(TABLE %[3]s, DESCRIPTOR(ts), INTERVAL '1' %s)) GROUP BY window_start, window_end;\n",
 			timedTable(broker, topic), printedTable("of_"+topic, "n BIGINT"), topic, size)
 	}

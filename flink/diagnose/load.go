@@ -32,15 +32,16 @@ func skew(w *Watch, _ []flink.Finding) (found []flink.Finding) {
 	return found
 }
 
-// slowStep names the last full vertex of a job whose backlog grows.
+// slowStep names the last full vertex of a job that falls behind. A vertex with skew is the slow step of all before it.
 func slowStep(w *Watch, earlier []flink.Finding) []flink.Finding {
+	var explained []Vertex
 	for _, v := range slices.Backward(w.now().Vertices) {
-		fallsBehind := w.now().backlog(v) > w.oldest().backlog(v) && w.oldest().backlog(v) > 0
-		if !fallsBehind || !w.always(func(s Sample) bool { return s.loadOf(v.ID).MostBusy >= full }) {
-			continue
-		}
 		if slices.ContainsFunc(earlier, func(f flink.Finding) bool { return f.Kind == flink.Skew && f.Vertex == v.ID }) {
-			return nil
+			explained = append(explained, w.now().upTo(v)...)
+		}
+		isExplained := slices.ContainsFunc(explained, func(other Vertex) bool { return other.ID == v.ID })
+		if isExplained || !w.fallsBehind(v) || !w.always(func(s Sample) bool { return s.loadOf(v.ID).MostBusy >= full }) {
+			continue
 		}
 		f := w.finding(flink.SlowStep, v, "", w.oldest().At)
 		f.Count, f.Of = math.Round(max(w.now().loadOf(v.ID).Rate, 0)), w.now().backlog(v)

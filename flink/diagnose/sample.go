@@ -14,6 +14,8 @@ type Sample struct {
 	Vertices    []Vertex // that have not finished, each after its inputs
 	Checkpoints Checkpoints
 	Load        flink.Load // of the last seconds
+	// TopicEnds grow by one with each record that is written to the topics of a source, by its vertex. Empty: not known.
+	TopicEnds map[string]float64
 }
 
 // Vertex is a chain of operators.

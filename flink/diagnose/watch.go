@@ -79,5 +79,21 @@ func (w *Watch) catchesUp(v Vertex) bool {
 	for _, s := range w.samples {
 		most = max(most, s.backlog(v))
 	}
-	return w.now().backlog(v) < most && w.now().backlog(v) > 0
+	return w.now().backlog(v) < most && w.now().backlog(v) > 0 && !w.fallsBehind(v)
+}
+
+// fallsBehind reports whether a source of a vertex gets more records than it reads.
+func (w *Watch) fallsBehind(v Vertex) bool {
+	return slices.ContainsFunc(w.now().sourcesOf(v), func(source Vertex) bool {
+		first := slices.IndexFunc(w.samples, func(s Sample) bool { return s.TopicEnds[source.ID] > 0 })
+		if end := w.now().TopicEnds[source.ID]; end > 0 && first < len(w.samples)-1 {
+			then := w.samples[first]
+			return end-then.TopicEnds[source.ID] > source.source().In-then.vertex(source.ID).source().In
+		}
+		now, before := w.now().loadOf(source.ID), w.oldest().loadOf(source.ID)
+		if now.Lag < 0 && source.Partitions == 0 { // change capture tells only the age of its records
+			return before.LagSeconds > 0 && now.LagSeconds > before.LagSeconds
+		}
+		return before.Lag > 0 && now.Lag > before.Lag
+	})
 }

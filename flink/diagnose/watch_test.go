@@ -24,6 +24,7 @@ type minute struct {
 	written        *diagnose.Operator
 	reading, busy  *flink.VertexLoad
 	checkpoints    *diagnose.Checkpoints
+	topicEnds      map[string]float64
 }
 
 // sample is of a healthy job that reads 100 rows a minute from two partitions, and then has the changes.
@@ -40,9 +41,10 @@ func sample(n int, changes ...func(minute)) diagnose.Sample {
 		Operators: []diagnose.Operator{{Name: "GroupWindowAggregate[4]", In: rows}, {Name: "Sink: pulse[5]", In: float64(n)}},
 	}}
 	s.Load.Vertices = []flink.VertexLoad{{ID: "s", Parallelism: 2}, {ID: "w", Parallelism: 2, Busy: 0.2, MostBusy: 0.2}}
+	s.TopicEnds = map[string]float64{}
 	source, window := &s.Vertices[0], &s.Vertices[1]
 	for _, change := range changes {
-		change(minute{float64(n), source, window, &source.Operators[0], &window.Operators[0], &window.Operators[1], &s.Load.Vertices[0], &s.Load.Vertices[1], &s.Checkpoints})
+		change(minute{float64(n), source, window, &source.Operators[0], &window.Operators[0], &window.Operators[1], &s.Load.Vertices[0], &s.Load.Vertices[1], &s.Checkpoints, s.TopicEnds})
 	}
 	return s
 }
@@ -148,6 +150,19 @@ func TestASinkThatAnEditLeavesWithoutRowsIsNamed(t *testing.T) {
 	seldom := watch(diagnose.Watch{}, 1, 9, noWindow, func(m minute) { m.written.In = min(m.n, 7) })
 	if got := told(watch(seldom, 2, 15, noWindow, unwritten)); got != nil {
 		t.Errorf("found %q for a sink that seldom got rows", got)
+	}
+}
+
+// The lag that a slow source counts falls between its fetches, as that of a backfill does.
+func TestTheEndOfTheTopicTellsASlowJobFromABackfill(t *testing.T) {
+	written := func(eachMinute float64) func(minute) {
+		return func(m minute) { m.topicEnds["s"] = 1e6 + eachMinute*m.n }
+	}
+	if got := told(watch(diagnose.Watch{}, 1, 3, allFull, backfill, written(800))); !reflect.DeepEqual(got, []string{"SlowStep/ line 3 pulse "}) {
+		t.Errorf("a job that reads 100 of 800 records: found %q", got)
+	}
+	if got := told(watch(diagnose.Watch{}, 1, 3, allFull, backfill, written(20))); got != nil {
+		t.Errorf("a job that reads five times what is written: found %q", got)
 	}
 }
 

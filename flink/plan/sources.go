@@ -70,7 +70,7 @@ func (r *SourcesRecord) note(c *RunRecord, a *flink.SourcesObserved, now time.Ti
 		if source.Slot != "" || source.Retention > 0 {
 			known = append(known, source.Source)
 		}
-		isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.Position == source.Position })
+		isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.Position == source.Position && s.Cause == source.Gap.Cause })
 		isHarmless := source.Gap.Cause == flink.CauseSlotAhead && !c.Sources.GoesBack
 		if source.Gap.Kind != "" && !isKnown && !isHarmless {
 			skip := Skip{diagnose.AtSource(source.Gap, c.Spec.SQL, source.Operator), source.Position}

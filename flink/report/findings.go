@@ -99,6 +99,9 @@ func figuresOf(f flink.Finding) string {
 	case flink.CheckpointsStall:
 		return fmt.Sprintf("no checkpoint has passed it%s. Failed so far: %.0f", since, f.Count)
 	case flink.SlowStep:
+		if f.Of == 0 {
+			return fmt.Sprintf("it is full at %.0f records a second, and its sources fall behind", f.Count)
+		}
 		return fmt.Sprintf("it is full at %.0f records a second, and at least %.0f wait in front of its sources", f.Count, f.Of)
 	case flink.Skew:
 		return fmt.Sprintf("one task is %.0f %% busy, and the others %.0f %%", f.Count, f.Of)

@@ -26,13 +26,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the systems that a job reads whether they still have its position, each time that Flink restores the job. A system that
- * gives no answer blocks nothing. As a tool it answers with what is known, and takes the job's id.
+ * gives no answer blocks nothing. As a tool it answers with what is known, and takes the job's id. With the
+ * further argument "ends", it answers with the ends of the job's topics.
  */
 public final class Sources {
     private static final Logger LOG = LoggerFactory.getLogger(Sources.class);
     private static final Map<JobID, Sources> OF_JOBS = new ConcurrentHashMap<>();
     /** The job is down while a restore waits. */
     private static final Duration RESTORE_WAITS = Duration.ofSeconds(5);
+
+    private static final Duration TOOL_WAITS = Duration.ofSeconds(3);
 
     /** By the ids of their operators. */
     private final Map<String, AskedSource> sources;
@@ -52,7 +55,31 @@ public final class Sources {
 
     public static void main(String[] args) throws Exception {
         Sources job = OF_JOBS.get(JobID.fromHexString(args[0]));
-        Answer.give(job == null ? Map.of() : job.answer());
+        Answer.give(job == null ? Map.of() : args.length > 1 ? job.ends() : job.answer());
+    }
+
+    /** By vertex. A source whose Kafka does not answer in time is left out. */
+    private Map<String, Object> ends() throws InterruptedException {
+        Map<String, Object> ends = new ConcurrentHashMap<>();
+        Thread thread =
+                Cluster.daemon(() -> sources.values().forEach(source -> askEnd(source, ends)), "waterwheel-source");
+        thread.setContextClassLoader(classes);
+        thread.start();
+        thread.join(TOOL_WAITS.toMillis());
+        thread.interrupt();
+        return new HashMap<>(ends);
+    }
+
+    private void askEnd(AskedSource source, Map<String, Object> ends) {
+        try {
+            if (source instanceof TopicSource && !Thread.currentThread().isInterrupted()) {
+                ends.put((String) source.facts().get("vertex"), ((TopicSource) source).end(classes));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception | LinkageError e) {
+            logSilence(source, e);
+        }
     }
 
     private synchronized Map<String, Object> answer() {
@@ -83,7 +110,8 @@ public final class Sources {
                     all.put(node.getUserHash() == null ? id : node.getUserHash(), source);
                 }
             }
-            boolean hasSavepoint = SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
+            boolean hasSavepoint =
+                    SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
             OF_JOBS.putIfAbsent(Jobs.idOf(config), new Sources(all, hasSavepoint, classes));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("It will not be known whether the sources of this job still have their positions", e);
@@ -130,10 +158,15 @@ public final class Sources {
     private void ask(AskedSource source, OperatorState saved, boolean isFirst) {
         try {
             source.ask(saved, isFirst, classes);
-        } catch (Exception | LinkageError e) { // only its class: a message can repeat a part of the login
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            LOG.info("A question about {} got no answer: {}", source.facts().get("operator"), cause.getClass());
+        } catch (Exception | LinkageError e) {
+            logSilence(source, e);
         }
+    }
+
+    /** Logs only the class of the failure: a message can repeat a part of the login. */
+    private static void logSilence(AskedSource source, Throwable failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        LOG.info("A question about {} got no answer: {}", source.facts().get("operator"), cause.getClass());
     }
 
     /** A shared Flink outlives its jobs. */

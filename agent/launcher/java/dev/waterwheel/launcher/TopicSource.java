@@ -15,8 +15,11 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 
 /** Flink's source for Kafka. It asks with the source's own login and client library, and reads only metadata. */
@@ -27,7 +30,7 @@ final class TopicSource extends AskedSource {
     private static final Duration AFTER_THE_START = Duration.ofSeconds(3);
 
     private final Properties client = new Properties();
-    private final Set<String> topics = new TreeSet<>();
+    private final Set<String> topics = new ConcurrentSkipListSet<>();
     private final String library;
     /** Without its position, the source continues at the end of a partition. */
     private final boolean jumpsToEnd;
@@ -61,12 +64,13 @@ final class TopicSource extends AskedSource {
         if (!jumpsToEnd || positions.isEmpty()) { // otherwise the end is wanted as the source finds it
             Thread.sleep(AFTER_THE_START.toMillis());
         }
-        Object admin = call(classes.loadClass(library + "clients.admin.Admin"), "create", client);
+        Object admin = connect(classes);
         try {
             Gap gap = new Gap();
             for (Map.Entry<String, Map<Integer, Long>> topic : positions.entrySet()) {
-                Map<Integer, Long> first = offsets(admin, topic, "earliest", classes);
-                Map<Integer, Long> end = offsets(admin, topic, "latest", classes);
+                Set<Integer> partitions = topic.getValue().keySet();
+                Map<Integer, Long> first = offsets(admin, topic.getKey(), partitions, "earliest", classes);
+                Map<Integer, Long> end = offsets(admin, topic.getKey(), partitions, "latest", classes);
                 topic.getValue()
                         .forEach((part, at) -> gap.add(topic.getKey(), part, at, first.get(part), end.get(part)));
             }
@@ -78,6 +82,30 @@ final class TopicSource extends AskedSource {
         } finally {
             call(admin, "close", Duration.ZERO);
         }
+    }
+
+    /** The sum of the end offsets of its partitions. It grows by one with each record that is written. */
+    long end(ClassLoader classes) throws Exception {
+        Object admin = connect(classes);
+        try {
+            long sum = 0;
+            Object described = call(call(admin, "describeTopics", new ArrayList<>(topics)), "allTopicNames");
+            for (Object topic : awaitFuture(described).values()) {
+                int count = ((List<?>) call(topic, "partitions")).size();
+                Set<Integer> partitions = IntStream.range(0, count).boxed().collect(Collectors.toSet());
+                for (long end : offsets(admin, (String) call(topic, "name"), partitions, "latest", classes)
+                        .values()) {
+                    sum += end;
+                }
+            }
+            return sum;
+        } finally {
+            call(admin, "close", Duration.ZERO);
+        }
+    }
+
+    private Object connect(ClassLoader classes) throws ReflectiveOperationException {
+        return call(classes.loadClass(library + "clients.admin.Admin"), "create", client);
     }
 
     /** What the partitions lack in which a saved position no longer exists. */
@@ -117,14 +145,13 @@ final class TopicSource extends AskedSource {
     }
 
     private Map<Integer, Long> offsets(
-            Object admin, Map.Entry<String, Map<Integer, Long>> topic, String which, ClassLoader classes)
-            throws Exception {
+            Object admin, String topic, Set<Integer> partitions, String which, ClassLoader classes) throws Exception {
         Constructor<?> partition =
                 classes.loadClass(library + "common.TopicPartition").getConstructor(String.class, int.class);
         Object spec = call(classes.loadClass(library + "clients.admin.OffsetSpec"), which);
         Map<Object, Object> asked = new HashMap<>();
-        for (int number : topic.getValue().keySet()) {
-            asked.put(partition.newInstance(topic.getKey(), number), spec);
+        for (int number : partitions) {
+            asked.put(partition.newInstance(topic, number), spec);
         }
         Map<Integer, Long> all = new HashMap<>();
         for (Map.Entry<?, ?> one : await(call(admin, "listOffsets", asked)).entrySet()) {
@@ -159,7 +186,11 @@ final class TopicSource extends AskedSource {
     }
 
     private static Map<?, ?> await(Object result) throws Exception {
-        return (Map<?, ?>) ((Future<?>) call(result, "all")).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return awaitFuture(call(result, "all"));
+    }
+
+    private static Map<?, ?> awaitFuture(Object future) throws Exception {
+        return (Map<?, ?>) ((Future<?>) future).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Calls a public method of an object, or a static one of a class. It has no argument or one. */
