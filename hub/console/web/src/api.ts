@@ -5,6 +5,7 @@ import { JobActionService } from "./gen/waterwheel/admin/v1/action_pb";
 import { ClusterService, JobService, RecoveryService, TenantService } from "./gen/waterwheel/admin/v1/admin_pb";
 import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
 import { DeletedJobService } from "./gen/waterwheel/admin/v1/deleted_pb";
+import { FindingService } from "./gen/waterwheel/admin/v1/finding_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
 import { GraphService } from "./gen/waterwheel/admin/v1/graph_pb";
 import { HistoryService } from "./gen/waterwheel/admin/v1/history_pb";
@@ -57,6 +58,7 @@ export const api = {
   audit: createClient(AuditService, transport),
   clusters: createClient(ClusterService, transport),
   deleted: createClient(DeletedJobService, transport),
+  findings: createClient(FindingService, transport),
   fleet: createClient(FleetService, transport),
   graphs: createClient(GraphService, transport),
   history: createClient(HistoryService, transport),

@@ -193,6 +193,8 @@ function clickOf(job: Job, r: Remedy): () => unknown {
     case "allow-change":
       if (r.stateChange?.state === "replay") return () => dialog.set(<Replay id={id} change={r.stateChange?.id} warning={r.warning} />);
       return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
+    case "acknowledge":
+      return confirmed(() => api.findings.acknowledgeSkippedRows(id));
     case "resume":
       return () => ask("Resume", [job]);
     case "move":
