@@ -20,7 +20,8 @@ const (
 	watermarkOut = "currentOutputWatermark"
 	lateSuffix   = "umLateRecordsDropped" // a window join counts each side
 
-	maxQuery = 3600 // bytes of names in one request; Flink refuses a request line above 4096
+	maxInMetrics = 80   // characters of an operator's name that Flink keeps
+	maxQuery     = 3600 // bytes of names in one request; Flink refuses a request line above 4096
 )
 
 // inMetrics is a name as Flink writes it into the name of a metric.
@@ -32,10 +33,15 @@ func operatorOf(vertexName, id string) string {
 	if rest == "" || strings.Contains(rest, ".") {
 		return ""
 	}
-	if at := strings.Index(inMetrics.Replace(vertexName), operator); at >= 0 {
-		return vertexName[at : at+len(operator)]
+	at := strings.Index(inMetrics.Replace(vertexName), operator)
+	if at < 0 {
+		return operator
 	}
-	return operator
+	if end := at + len(operator); len(operator) < maxInMetrics || !diagnose.IsSource(vertexName[at:]) {
+		return vertexName[at:end]
+	}
+	source, _, _ := strings.Cut(vertexName[at:], " -> ")
+	return source
 }
 
 // rowMetrics are the names that a sample asks a vertex for. Offsets are left out if they do not fit into the request.

@@ -33,3 +33,10 @@ func TestASampleHasTheOperatorsOfAChainAndNoWatermarkForTheLeastLong(t *testing.
 		t.Errorf("got %+v, %v", s.Vertices, err)
 	}
 }
+
+func TestASourceKeepsItsWholeNameWhereFlinkCutsIt(t *testing.T) {
+	const source = "Source: KafkaSource-default_catalog.default_database.payments_of_the_european_shops"
+	if got := operatorOf(source+" -> Calc[2]", inMetrics.Replace(source)[:maxInMetrics]+".numRecordsIn"); got != source {
+		t.Errorf("it is %q", got)
+	}
+}

@@ -49,9 +49,9 @@ func TestKafkaStatusNamesRowsThatDoNotFlow(t *testing.T) {
 	env.RunFails(t, "must be at most 2", job.Manifest(), "apply", "-f", "-")
 	job.Spec.Parallelism = 1
 
-	job.WaitWhy(t, "line 1, table beats, Source: beats[")
+	job.WaitWhy(t, "line 1, table beats, Source: ")
 	job.WaitWhy(t, "no record comes from beats-1")
-	job.WaitWhy(t, "line 10, table accounts, Source: accounts[")
+	job.WaitWhy(t, "line 10, table accounts, Source: ")
 	why := env.Run(t, "why", job.Name)
 	if t.Log(why, env.Run(t, "get", "jobs")); strings.Contains(why, "quiet") {
 		t.Error("an idle topic is a finding")

@@ -9,8 +9,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
-// tableOperator is the name that the planner gives to the source or sink of a table.
-var tableOperator = regexp.MustCompile(`^(?:Source: |Sink: )?(.+)\[\d+\](?:: Writer)?$`)
+// tableOperator is the name that the planner gives to the source or sink of a table. Kafka's connector names its sources itself.
+var tableOperator = regexp.MustCompile(`^(?:Source: |Sink: )?(.+)\[\d+\](?:: Writer)?$|^Source: KafkaSource-[^.]+\.[^.]+\.(.+)$`)
 
 // finding is one at an operator, or without its name at all operators of a vertex. In SQL it has the table of a source, or else
 // that of the first INSERT that its rows reach.
@@ -59,7 +59,7 @@ func (w *Watch) firstTableAfter(from Vertex) string {
 
 func tableOf(operator string) string {
 	if found := tableOperator.FindStringSubmatch(operator); found != nil {
-		return found[1]
+		return found[1] + found[2]
 	}
 	return ""
 }

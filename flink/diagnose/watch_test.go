@@ -16,6 +16,8 @@ const statements = `CREATE TABLE beats (ts TIMESTAMP(3), WATERMARK FOR ts AS ts)
 CREATE TABLE pulse (n BIGINT) WITH ('connector' = 'print');
 INSERT INTO pulse SELECT COUNT(*) FROM beats GROUP BY TUMBLE(ts, INTERVAL '1' MINUTE);`
 
+const kafkaSource = "Source: KafkaSource-default_catalog.default_database.beats"
+
 // minute is what a job with a source, a window and a sink has done after n minutes.
 type minute struct {
 	n              float64
@@ -32,9 +34,9 @@ func sample(n int, changes ...func(minute)) diagnose.Sample {
 	at, rows := start.Add(time.Duration(n)*time.Minute), float64(100*(n+1))
 	s := diagnose.Sample{At: at, Checkpoints: diagnose.Checkpoints{Completed: float64(n + 1), Took: time.Second}}
 	s.Vertices = []diagnose.Vertex{{
-		ID: "s", Name: "Source: beats[1] -> Calc[2]", Description: "[1]:TableSourceScan(table=[[beats, watermark=[ts]]])", Parallelism: 2,
+		ID: "s", Name: kafkaSource + " -> Calc[2]", Description: "[1]:TableSourceScan(table=[[beats, watermark=[ts]]])", Parallelism: 2,
 		Measured: true, Watermark: at, Partitions: 2, Offsets: map[string]float64{"beats-0": rows / 2, "beats-1": rows / 2},
-		Operators: []diagnose.Operator{{Name: "Source: beats[1]", In: rows, Out: rows}},
+		Operators: []diagnose.Operator{{Name: kafkaSource, In: rows, Out: rows}},
 	}, {
 		ID: "w", Name: "GroupWindowAggregate[4] -> Sink: pulse[5]", Description: "[4]:GroupWindowAggregate(window=[TumblingGroupWindow])",
 		Inputs: []string{"s"}, Parallelism: 2, Measured: true, Watermark: at,
