@@ -65,7 +65,8 @@ func TestKafkaRecordsThatRetentionDeletedAreNamed(t *testing.T) {
 	env.Run(t, "resume", job.Name, "--wait", timeout)
 	job.WaitWhy(t, "Kafka had deleted 3 unread records of topic tickets")
 	why := env.Run(t, "why", job.Name)
-	t.Log(why, env.Run(t, "get", "jobs"))
+	t.Log(why)
+	says(t, env.Run(t, "get", "jobs"), "Running (RowsSkipped)")
 	says(t, why, "line 1, table tickets", "at least 2 more", "--state replay", "waterwheel acknowledge")
 
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)

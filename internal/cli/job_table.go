@@ -62,8 +62,8 @@ func imageText(f *flinkv1.FlinkStatus, whole bool) string {
 
 func aging(s string) cell { return cell{text: s, ages: true} }
 
-// stateCell is the state, with how fresh it is when that is not now, and whether output may be missing. Only what
-// is known to be well now is green.
+// stateCell is the state, with how fresh it is when that is not now, whether output may be missing, and its findings. Only
+// what is known to be well now is green.
 func stateCell(s *flinkv1.JobStatus) cell {
 	state := orElse(s.GetState(), string(flink.Unknown))
 	live := s.GetFreshness() == freshnessLive
@@ -74,6 +74,11 @@ func stateCell(s *flinkv1.JobStatus) cell {
 	}
 	if condition(s, flink.ConditionPossibleLoss) != nil {
 		notes = append(notes, "possible loss")
+	}
+	for _, f := range s.GetFindings() {
+		if kind := f.GetKind(); live && !f.GetSilenced() && !slices.Contains(notes, kind) {
+			notes = append(notes, kind)
+		}
 	}
 	if len(notes) > 0 {
 		c.text = fmt.Sprintf("%s (%s)", state, strings.Join(notes, ", "))
