@@ -20,6 +20,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -34,7 +35,7 @@ const (
 	recordedSeeds  = 300
 )
 
-// TestMovesWriteWhatWasRecorded gives the hub random commands and reports, and compares all that it saves with a record.
+// TestMovesWriteWhatWasRecorded gives the hub random commands and reports, and compares all that it answers and saves with a record.
 func TestMovesWriteWhatWasRecorded(t *testing.T) {
 	recorded, err := os.ReadFile(recordedWrites)
 	if err != nil {
@@ -129,9 +130,9 @@ func (r *recording) play() {
 		switch n := r.rand.IntN(20); {
 		case j.UID == "":
 			return
-		case n < 6:
+		case n < 8:
 			r.command(j)
-		case n < 7:
+		case n < 9:
 			r.accident()
 		default:
 			r.agentsReport(j)
@@ -166,54 +167,16 @@ func (r *recording) changeCluster(uid string, change func(*store.Cluster)) {
 	must(r.t, err)
 }
 
-func (r *recording) command(j store.Job) {
-	ctx, who, to := r.t.Context(), "admin/ann", oneOf(r, "eu-1", "eu-2", "eu-3")
-	var err error
-	verb := oneOf(r, "move", "move", "failover", "failover", "check", "witness", "witness", "take over", "end witness", "cancel", "restart", "apply", "apply", "delete")
-	if j.Watched() && r.rand.IntN(2) == 0 {
-		verb = "take over"
-	}
-	switch verb {
-	case "move":
-		_, err = r.Move(ctx, who, j.Tenant, j.Name, to)
-	case "failover":
-		_, err = r.Rescue(ctx, who, j.Tenant, j.Name, to)
-	case "check":
-		_, err = r.Try(ctx, who, j.Tenant, j.Name, to)
-	case "witness":
-		_, err = r.Watch(ctx, "hub", j.Tenant, j.Name, to, time.Now().Add(oneOf(r, 10*time.Second, time.Hour)))
-	case "take over":
-		if j.Trial != nil {
-			err = r.TakeOver(ctx, j.Tenant, j.Name, j.Trial.ID, "silent")
-		}
-	case "end witness":
-		err = r.EndWatch(ctx, j.Tenant, j.Name, "enough")
-	case "cancel":
-		_, err = r.CancelMove(ctx, who, j.Tenant, j.Name)
-	case "restart":
-		_, err = r.Restart(ctx, who, j.Tenant, j.Name, oneOf(r, "", "", flink.FromNothing, "s3://archive/savepoint-1"))
-	case "apply":
-		want := j.Job
-		want.Spec.Parallelism, want.Spec.Cluster = oneOf[int32](r, 2, 3), oneOf(r, to, j.Spec.Cluster)
-		want.Spec.State = oneOf(r, flink.StateRunning, flink.StateRunning, flink.StateSuspended)
-		_, _, err = r.Apply(ctx, who, want, nil)
-	case "delete":
-		if r.rand.IntN(4) == 0 {
-			_, err = r.Delete(ctx, who, j.Tenant, j.Name, oneOf(r, "", flink.DeleteOrphan), nil)
-		}
-	}
-	fmt.Fprintf(&r.out, "$ %s %s: refused=%t\n", verb, to, err != nil)
-}
-
 func (r *recording) accident() {
-	cluster, what := oneOf(r, "c1", "c5", "c6"), oneOf(r, "removed", "banned", "unconfirmed", "older agent", "away", "well", "well", "well")
+	cluster, what := oneOf(r, "c1", "c5", "c6"), oneOf(r, "removed", "banned", "unconfirmed", "awaited", "unclear", "older agent", "away", "well", "well", "well", "well")
 	fmt.Fprintf(&r.out, "! %s is %s\n", cluster, what)
 	r.changeCluster(cluster, func(c *store.Cluster) {
-		c.Banned, c.Recovery = what == "banned", store.Recovery{Unconfirmed: what == "unconfirmed", Skipped: what == "unconfirmed"}
+		c.Banned, c.Recovery = what == "banned", store.Recovery{Unconfirmed: what == "unconfirmed" || what == "awaited", Skipped: what == "unconfirmed"}
 		if what == "removed" {
 			c.State = store.ClusterRemoved
 		}
 	})
+	r.setUnclear(what == "unclear")
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch r.features[cluster] = ^uint64(0); what {
@@ -222,6 +185,19 @@ func (r *recording) accident() {
 	case "away":
 		delete(r.features, cluster)
 	}
+}
+
+func (r *recording) setUnclear(isUnclear bool) {
+	_, err := r.store.Write(r.t.Context(), store.Audit{Who: "admin/test", Verb: "set up"}, func(txn *store.Txn) error {
+		if j, _ := txn.Job(r.uid); isUnclear != (j.Unclear != "") {
+			if j.Unclear = ""; isUnclear {
+				j.Unclear = recovery.Missing
+			}
+			txn.PutJob(j)
+		}
+		return nil
+	})
+	must(r.t, err)
 }
 
 // printWrites prints the audit records since the last call, and the rows that have changed.
@@ -337,7 +313,7 @@ func (r *recording) holderRuns(j store.Job) {
 		st.Settled = []int32{j.Generation}
 		st.Overrides = []flink.Override{{Field: flink.FieldParallelism, Spec: "2", Value: "8"}}
 	case 1:
-		if j.Move != nil && (j.Move.Canceled || r.rand.IntN(4) == 0) {
+		if j.Move != nil && j.Move.Canceled || r.rand.IntN(2) == 0 {
 			st.State, st.Situation = flink.Failed, "Fenced"
 		}
 	case 2:
