@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/console"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/jars"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/notify"
@@ -67,8 +69,7 @@ type Hub struct {
 	members   *ca.Members
 	sessions  *session.Server
 	live      func(string) session.Live   // of sessions, by cluster uid; tests play the agents
-	pins      func(context.Context) error // releases snapshots that other jobs no longer need
-	moves     func(context.Context) error // has the jobs that move between clusters go on
+	loops     []run.Task                  // of hub/jobs
 	backups   func(context.Context) error // writes scheduled backups; nil: there are none
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
@@ -137,33 +138,7 @@ func (h *Hub) wire(deps Deps) error {
 	if deps.NextMove != nil {
 		desired.Next = deps.NextMove
 	}
-	h.pins = func(ctx context.Context) error {
-		desired.Pins(ctx, func(err error) {
-			h.log.Error("the list of snapshots that other jobs need is out of date", telemetry.Err(err))
-		})
-
-		return nil
-	}
-	h.moves = func(ctx context.Context) error {
-		if err := desired.TellRules(ctx); err != nil && ctx.Err() == nil {
-			h.log.Error("some jobs do not have the new rules of their tenant yet: set them again", telemetry.Err(err))
-		}
-		var saving sync.WaitGroup
-		defer saving.Wait()
-		saving.Go(func() {
-			desired.SaveFallbacks(ctx, func(err error) { h.log.Error("the last good version cannot be saved yet", telemetry.Err(err)) })
-		})
-		saving.Go(func() {
-			desired.ForgetDeleted(ctx, func(err error) { h.log.Error("old deleted jobs cannot be forgotten yet", telemetry.Err(err)) })
-		})
-		saving.Go(func() { desired.KeepRenewing(ctx) })
-		saving.Go(func() {
-			desired.RollOut(ctx, func(err error) { h.log.Error("a rollout cannot continue yet", telemetry.Err(err)) })
-		})
-		desired.Moves(ctx, func(err error) { h.log.Error("a move cannot continue yet", telemetry.Err(err)) })
-
-		return nil
-	}
+	h.loops = h.loopsOf(desired)
 	h.traces = h.newTraces(deps.Tracer)
 	desired.Moved = h.traces.Moved
 	h.members = ca.NewMembers(h.authority, h.store, h.cfg.CertificateLife,
@@ -195,7 +170,7 @@ func (h *Hub) wire(deps Deps) error {
 		l := h.sessions.Brief(clusterUID)
 
 		return jobs.Presence{
-			Disconnected:  !l.Up || time.Since(l.LastSeen) > admin.LiveFor,
+			Disconnected:  !isLive(l),
 			FlinkVersions: l.FlinkVersions, MemoryTotal: l.MemoryTotal, MemoryUsed: l.MemoryUsed, Policy: l.Policy,
 		}
 	}
@@ -257,6 +232,10 @@ func (h *Hub) wire(deps Deps) error {
 	callers.Protect(h.people, console.HasSession)
 
 	return h.cfg.Access.ShowPublicCertificate(h.people.TLSConfig, h.log)
+}
+
+func isLive(l session.Live) bool {
+	return presence.Agent{Up: l.Up, LastSeen: l.LastSeen, Now: time.Now()}.IsLive()
 }
 
 // session is what the admin API shows of a cluster's session.
@@ -374,8 +353,6 @@ func (h *Hub) Run(ctx context.Context) error {
 func (h *Hub) serve(ctx context.Context) error {
 	tasks := []run.Task{
 		{Name: "agents", Run: func(ctx context.Context) error { return serveAgents(ctx, h.agents, h.agentsPort, h.drain) }},
-		{Name: "moves", Run: h.moves},
-		{Name: "pins", Run: h.pins},
 		{Name: "fleet", Run: h.fleet.Run},
 		{Name: "jars", Run: h.jars.Run},
 		{Name: "garbage", Run: collect},
@@ -385,7 +362,7 @@ func (h *Hub) serve(ctx context.Context) error {
 	if h.backups != nil {
 		tasks = append(tasks, run.Task{Name: "backups", Run: h.backups})
 	}
-	tasks = append(tasks, h.follow...)
+	tasks = slices.Concat(tasks, h.loops, h.follow)
 	for _, s := range h.watch {
 		tasks = append(tasks, run.Task{Name: "telemetry", Run: s.Run})
 	}

@@ -4,7 +4,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"fmt"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/notify"
@@ -23,7 +22,7 @@ func (h *Hub) newWebhooks(deps Deps, api admin.Config) (*notify.Service, error) 
 		Contact: func(clusterUID string) notify.Contact {
 			l := h.live(clusterUID)
 
-			return notify.Contact{Connected: l.Up && time.Since(l.LastSeen) <= admin.LiveFor, LastSeen: l.LastSeen}
+			return notify.Contact{Connected: isLive(l), LastSeen: l.LastSeen}
 		},
 	})
 }

@@ -17,6 +17,7 @@ type Facts struct {
 	Auto    AutoFailover
 	Lag     Lag
 	Caller  Rights
+	Accepts *Commands // nil: not known, and guessed from the other facts
 	Now     time.Time
 
 	reported flink.Status // Status before the hub's conditions
@@ -132,17 +133,36 @@ func AllRights() Rights {
 	return Rights{Operator: true, Admin: true, HubViewer: true, HubOperator: true, HubAdmin: true}
 }
 
-// isChangeable reports whether the hub accepts an edit or a rollback now, and that can help.
-func (f *Facts) isChangeable() bool {
-	hasPlace := !f.Move.isUnderWay() && f.Cluster.Freshness != Frozen
-	return hasPlace && !f.Job.Deleting && f.Restore == nil
+// Commands are those that the hub accepts for a job now.
+type Commands struct{ Edit, Restart, Move, FailOver, CancelMove, Delete bool }
+
+func (f *Facts) accepts() Commands {
+	if f.Accepts != nil {
+		return *f.Accepts
+	}
+	staysHere := !f.Move.isUndecided() && !f.Job.Deleting && f.Cluster.Freshness != Frozen
+	return Commands{
+		Edit: f.Restore == nil && !f.Job.Deleting, Restart: f.Restore == nil && (staysHere || f.Move.awaitsTarget()),
+		Move: true, FailOver: true, CancelMove: true, Delete: true,
+	}
 }
 
-// isRestartable reports whether the hub accepts a restart now.
-func (f *Facts) isRestartable() bool {
-	staysHere := !f.Move.isUndecided() && !f.Job.Deleting && f.Cluster.Freshness != Frozen
-	return f.Restore == nil && (staysHere || f.Move.awaitsTarget())
+// refuses reports whether the hub would refuse a remedy.
+func (f *Facts) refuses(form Form) bool {
+	a := f.accepts()
+	isAccepted, isCommand := map[string]bool{
+		"edit": a.Edit, "rollback": a.Edit, "allow-change": a.Edit, "resume": a.Edit, "restart": a.Restart, "move": a.Move,
+		"failover": a.FailOver, "cancel-move": a.CancelMove, "delete": a.Delete,
+	}[form.Action]
+	return f.Accepts != nil && isCommand && !isAccepted
 }
+
+// isChangeable reports whether the hub accepts an edit or a rollback now, and that can help.
+func (f *Facts) isChangeable() bool {
+	return f.accepts().Edit && !f.Move.isUnderWay() && f.Cluster.Freshness != Frozen
+}
+
+func (f *Facts) isRestartable() bool { return f.accepts().Restart }
 
 // knowsNewestOrder reports whether the agent has recorded the newest spec and the last restart.
 func (f *Facts) knowsNewestOrder() bool {

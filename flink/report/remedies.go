@@ -127,7 +127,7 @@ func advise(f *Facts, remedies []flink.Remedy) (all []Advice, referral string) {
 		form := forms[r.Kind]
 		form.Needs = f.whoMay(form)
 		switch {
-		case slices.Contains(remedies[:i], r), len(all) == maxRemedies:
+		case slices.Contains(remedies[:i], r), len(all) == maxRemedies, f.refuses(form):
 		case f.Caller.holds(form.Needs):
 			all = append(all, f.adviceOf(r))
 		case r.Kind != flink.RemedyResume && !slices.Contains(referred, form.Needs):

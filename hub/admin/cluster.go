@@ -175,7 +175,7 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 		return "Not connected since the hub started" + askDoctor
 	case !s.Up:
 		return "Not connected since " + s.LastSeen.UTC().Format(time.RFC3339) + askDoctor
-	case now.Sub(s.LastSeen) > LiveFor:
+	case !s.agent(time.Time{}, now).IsLive():
 		return fmt.Sprintf("No message since %s", s.LastSeen.UTC().Format(time.RFC3339))
 	default:
 		return ""

@@ -9,14 +9,13 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
-
-// lostAfter is how long a cluster may be without a connection until its jobs warn. A healthy agent connects again sooner.
-const lostAfter = 10 * time.Second
 
 // jobFacts are the facts of a job's report, and what else its status shows.
 type jobFacts struct {
@@ -52,6 +51,9 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.RolloutWaitsUntil = s.cfg.Jobs.RolloutWaitsUntil(view, job)
 	}
 	known.Move, known.Restore = s.factsOfMove(view, job, c, known.Now), s.factsOfRestore(view, job)
+	if known.Move != nil || known.Restore != nil || job.Deleting || command.IsRemoved(c) { // else the job takes each remedy
+		known.Accepts = command.WorldOf(view, s.cfg.Store, job).Accepted()
+	}
 	if row, said := s.cfg.Store.Status(job.UID); said && row.Term >= a.Term { // the last holder's word is not this one's
 		known.row = row
 	}
@@ -103,7 +105,7 @@ func (s *service) factsOfCluster(c store.Cluster, now time.Time) report.Cluster 
 	if c.State != store.ClusterJoined {
 		return f
 	}
-	if silence := min(now.Sub(session.LastSeen), now.Sub(s.cfg.Started), now.Sub(c.JoinedAt)); f.Freshness == report.Stale && silence >= lostAfter {
+	if f.Freshness == report.Stale && session.agent(s.cfg.Started, now).IsMissed(c.JoinedAt, presence.JobsWarnAfter) {
 		f.Lost, f.LastSeen = true, session.LastSeen
 	}
 	switch f.Refusal = needsPerson(c, session, now); {

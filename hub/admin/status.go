@@ -10,6 +10,8 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -25,14 +27,18 @@ const (
 )
 
 // LiveFor is how old the last frame of a session may be for its statuses to be live.
-const LiveFor = time.Minute
+const LiveFor = presence.StatusIsLiveFor
+
+func (s Session) agent(hubStarted, now time.Time) presence.Agent {
+	return presence.Agent{Up: s.Up, LastSeen: s.LastSeen, HubStarted: hubStarted, Now: now}
+}
 
 // Freshness says how much the statuses of a cluster are worth at now.
 func Freshness(c store.Cluster, s Session, now time.Time) string {
 	switch {
-	case c.State == store.ClusterRemoved || c.Banned:
+	case command.IsRemoved(c):
 		return Frozen
-	case s.Up && now.Sub(s.LastSeen) <= LiveFor:
+	case s.agent(time.Time{}, now).IsLive():
 		return Live
 	default:
 		return Stale

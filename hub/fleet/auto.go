@@ -11,6 +11,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -113,7 +115,7 @@ func (f *Fleet) silentJob(view *store.View, j store.Job, clusterUID string) fail
 	if w, sign := j.Trial, f.sign(j); j.Watched() {
 		s.Witness = &failover.Witness{
 			ByHub: w.By == "hub", Sign: sign, ReadsCopy: w.Ready && w.Storage == flink.StorageCopy,
-			Outdated:  j.Moving() || w.Term != a.Term || f.silence(w.To) > awayAfter,
+			Outdated:  command.Takes(view, j, command.CancelMove) || w.Term != a.Term || f.silence(w.To) > presence.GetsNoJobsAfter,
 			AfterFail: slices.ContainsFunc(f.failedSince(j, clusterUID), func(h store.Home) bool { return time.Since(h.At) < sign.Age }),
 		}
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -64,9 +66,6 @@ func New(cfg Config) *Fleet {
 	return &Fleet{Config: cfg, began: time.Now(), idle: map[string]time.Time{}, silent: map[string]time.Time{}}
 }
 
-// awayAfter is how long an agent may be silent until nothing new is given to its cluster.
-const awayAfter = time.Minute
-
 // Rhythms.
 const (
 	lookEvery  = time.Second
@@ -109,7 +108,7 @@ func (f *Fleet) failed(what string, j store.Job, err error) {
 // reader is a view, or a write under way.
 type reader interface {
 	Clusters() []store.Cluster
-	Cluster(uid string) (store.Cluster, bool)
+	command.Clusters
 	ClusterByName(name string) (store.Cluster, bool)
 	JobsOf(clusterUID string) []string
 	Job(uid string) (store.Job, bool)
@@ -121,7 +120,7 @@ type reader interface {
 func (f *Fleet) clusters(r reader) []place.Cluster {
 	var out []place.Cluster
 	for _, c := range r.Clusters() {
-		if c.State == store.ClusterRemoved || c.Banned {
+		if command.IsRemoved(c) {
 			continue
 		}
 		l := f.Live(c.UID)
@@ -135,7 +134,7 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 			p.Away = "its agent has not joined yet"
 		case c.Awaited():
 			p.Away = "it has not confirmed its jobs since the hub was restored"
-		case f.away(l):
+		case f.agent(l).GetsNoJobs():
 			p.Away = "it is not connected"
 		}
 		out = append(out, p)
@@ -144,13 +143,10 @@ func (f *Fleet) clusters(r reader) []place.Cluster {
 }
 
 // Away reports whether a cluster has been silent for too long to get jobs.
-func (f *Fleet) Away(clusterUID string) bool { return f.away(f.Live(clusterUID)) }
+func (f *Fleet) Away(clusterUID string) bool { return f.agent(f.Live(clusterUID)).GetsNoJobs() }
 
-func (f *Fleet) away(l Live) bool {
-	if l.LastSeen.IsZero() {
-		return !l.Up && time.Since(f.began) >= reconnectWithin
-	}
-	return !l.Up && time.Since(l.LastSeen) > awayAfter
+func (f *Fleet) agent(l Live) presence.Agent {
+	return presence.Agent{Up: l.Up, LastSeen: l.LastSeen, HubStarted: f.began, Now: time.Now()}
 }
 
 // census is the world of now, and the jobs in it.
@@ -197,13 +193,11 @@ func (f *Fleet) jobOf(r reader, j store.Job, at string) place.Job {
 		p.StandsBy = j.Trial.To
 	}
 	held := row.Status.Condition(flink.ConditionHeld)
-	switch {
-	case j.Deleting:
-		p.Held = "the job is being deleted"
-	case j.Unclear != "":
-		p.Held = "the job is unclear since the hub was restored: see `waterwheel recover`"
-	case j.Moving():
-		p.Held = "the job is already moving"
+	switch stage := command.StageOf(r, j, row); {
+	case stage == command.Unclear:
+		p.Held = "the job " + string(stage) + ": see `waterwheel recover`"
+	case command.Admit(stage, command.Upkeep) == command.Refused:
+		p.Held = "the job " + string(stage)
 	case held.Status == flink.True:
 		p.Held = held.Message
 	case row.Status.State == flink.Finished:

@@ -9,6 +9,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -24,7 +26,7 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 	}
 	w, all := f.census(&view)
 	for i := range all {
-		if j, _ := view.Job(all[i].UID); j.Moving() && !j.Deleting {
+		if j, _ := view.Job(all[i].UID); !command.Takes(view, j, command.Upkeep) && command.Takes(view, j, command.FailOver) {
 			all[i].Held = "" // that move does not come to its end
 		}
 		if j, _ := view.Job(all[i].UID); j.Spec.Failover.Auto() {
@@ -38,21 +40,15 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 	return out, nil
 }
 
-// silentAfter is how long a connected agent must not have been heard of for its cluster to be taken for lost. It speaks more often.
-const silentAfter = 30 * time.Second
-
-// reconnectWithin is how long after the hub's start a healthy agent may need to connect: an attempt hangs for up to 30 s, and the
-// agent waits up to a minute before the next.
-const reconnectWithin = 90 * time.Second
-
 // CheckReconnect refuses to take a cluster for lost whose agent has not had the time to connect since the hub started.
 func (f *Fleet) CheckReconnect(c store.Cluster) error {
-	up := time.Since(f.began).Truncate(time.Second)
-	if c.State != store.ClusterJoined || up >= reconnectWithin || !f.Live(c.UID).LastSeen.IsZero() {
+	left := f.agent(f.Live(c.UID)).ExpectedFor()
+	if c.State != store.ClusterJoined || left == 0 {
 		return nil
 	}
+	up := (presence.ReconnectsWithin - left).Truncate(time.Second)
 	return &flink.Conflict{Field: "cluster " + c.Name, Want: "known to be down", Have: "still expected to reconnect", Remedy: fmt.Sprintf(
-		"the hub started %s ago, and a healthy agent needs up to %s to connect. If the cluster is down, try again in %s", up, reconnectWithin, reconnectWithin-up)}
+		"the hub started %s ago, and a healthy agent needs up to %s to connect. If the cluster is down, try again in %s", up, presence.ReconnectsWithin, presence.ReconnectsWithin-up)}
 }
 
 // FailOver has the jobs of a cluster continue elsewhere, each from its newest complete snapshot. A person has confirmed that the
@@ -63,10 +59,10 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 		return nil, err
 	}
 	_, err = f.change(ctx, store.Audit{Who: who, Verb: "cluster.fail-over", Object: name, Detail: "to " + list(to)}, name, func(t *store.Txn, c *store.Cluster) error {
-		if l := f.Live(c.UID); l.Up && time.Since(l.LastSeen) < silentAfter {
+		if a := f.agent(f.Live(c.UID)); a.IsSpeaking() {
 			return &flink.Conflict{Field: "cluster " + name, Want: "down", Have: "connected", Remedy: fmt.Sprintf(
 				"its agent last reported %s ago. To move its jobs, use `waterwheel drain %s`. If it was lost just now, try again in %s",
-				time.Since(l.LastSeen).Round(time.Second), name, silentAfter-time.Since(l.LastSeen).Truncate(time.Second))}
+				a.Quiet().Round(time.Second), name, presence.MayFailOverAfter-a.Quiet().Truncate(time.Second))}
 		}
 		if err := f.CheckReconnect(*c); err != nil {
 			return err
@@ -119,7 +115,7 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		row, _ := f.Store.Status(uid)
 		unknown := had != now.UID || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
 		again := j.Move != nil && j.Move.Began.After(now.JoinedAt)
-		if j.Deleting || j.Unclear != "" || j.Moving() || again || !unknown || row.LastWords().State == flink.Finished {
+		if !command.Takes(r, j, command.Upkeep) || again || !unknown || row.LastWords().State == flink.Finished {
 			continue
 		}
 		if had != now.UID && !inherits(r, now, had, j.Tenant) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
@@ -15,18 +16,8 @@ import (
 
 // silence is how long a cluster's agent has not been heard of; 0: it is connected, or may be about to.
 func (f *Fleet) silence(clusterUID string) time.Duration {
-	l := f.Live(clusterUID)
-	switch since := time.Since(l.LastSeen); {
-	case l.LastSeen.IsZero() && !l.Up && time.Since(f.began) >= reconnectWithin:
-		if c, _ := f.Store.View().Cluster(clusterUID); !c.SilentSince.IsZero() {
-			return max(time.Since(c.SilentSince), time.Since(f.began))
-		}
-		return time.Since(f.began)
-	case l.LastSeen.IsZero(), l.Up && since < silentAfter+5*time.Second:
-		return 0
-	default:
-		return max(since, time.Nanosecond)
-	}
+	c, _ := f.Store.View().Cluster(clusterUID)
+	return f.agent(f.Live(clusterUID)).Silence(c.SilentSince)
 }
 
 // saveSilences saves the start of a silence that is longer than a healthy agent needs to connect. Shorter ones are saved with it:
@@ -37,9 +28,9 @@ func (f *Fleet) saveSilences(ctx context.Context) {
 		if c.State != store.ClusterJoined || !c.SilentSince.IsZero() {
 			continue
 		}
-		if silence := f.silence(c.UID); silence >= silentAfter {
+		if silence := f.silence(c.UID); silence >= presence.MayFailOverAfter {
 			starts[c.UID] = time.Now().Add(-silence).UTC()
-			due = due || silence >= reconnectWithin
+			due = due || silence >= presence.ReconnectsWithin
 		}
 	}
 	if due {
@@ -51,7 +42,7 @@ func (f *Fleet) saveSilences(ctx context.Context) {
 func (f *Fleet) endSilences(ctx context.Context) {
 	ended := map[string]time.Time{}
 	for _, c := range f.Store.View().Clusters() {
-		if !c.SilentSince.IsZero() && f.Live(c.UID).LastSeen.Sub(c.SilentSince) >= silentAfter {
+		if f.agent(f.Live(c.UID)).HasEnded(c.SilentSince) {
 			ended[c.UID] = time.Time{}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -40,7 +41,7 @@ func (f *Fleet) Witness(ctx context.Context, who, name string, to []string) ([]p
 		p := &plan[i]
 		j, _ := view.JobByName(p.Tenant, p.Name)
 		target, _ := view.ClusterByName(p.To)
-		if p.To == "" || !p.Fenced || j.Watched() || j.Moving() || j.Spec.State == flink.StateSuspended {
+		if p.To == "" || !p.Fenced || j.Watched() || !command.Takes(view, j, command.Request) || j.Spec.State == flink.StateSuspended {
 			continue
 		}
 		if why := f.failedLately(j, c.UID)[target.UID]; why != "" {

@@ -9,6 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
@@ -26,42 +27,37 @@ func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect 
 	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want), needsJars: true}
 	var job store.Job // written in the committer's turn: read only after a nil error
 	var result Result
-	audit := store.Audit{Who: who, Verb: "job.apply", Object: object(want.Tenant, want.Name)}
-	_, err = s.store.Write(ctx, audit, func(t *store.Txn) error {
+	_, err = s.store.Write(ctx, store.Audit{Who: who, Verb: "job.apply", Object: object(want.Tenant, want.Name)}, func(t *store.Txn) error {
 		did, err := s.check(t, &c)
-		switch {
-		case err != nil:
-			return err
-		case did.same:
-			job, result = did.have, Unchanged
-		case did.have.AwaitsTarget():
-			result = Configured
-			job, err = s.correct(t, did, c.want, who)
-		case did.moves:
-			result = Configured
-			if err := s.free(did.have); err != nil {
-				return err
-			}
-			job, err = s.relocate(t, did, c, who)
-		case did.exists:
-			result = Configured
-			t.Did(verbOfEdit(did.have.Spec, c.want.Spec))
-			job, err = s.configure(t, did.have, c.want, c.heard)
-		default:
-			result = Created
-			j := newJob(t, uid, c.want)
-			j.Predecessor = PredecessorOf(t.DeletedJobs(want.Tenant, want.Name), want.Spec).UID
-			job, err = s.create(t, j, did.home)
+		if err == nil {
+			result = did.result()
+			job, err = s.saveEdit(t, did, c, who, uid)
 		}
 		return err
 	})
 	if err != nil {
 		return store.Job{}, "", fmt.Errorf("apply job %s: %w", object(want.Tenant, want.Name), err)
 	}
-	if job.Moving() {
-		s.look(job.UID)
-	}
+	s.lookAtMoves(job)
 	return job, result, nil
+}
+
+// saveEdit saves what check has accepted. uid is for a new job.
+func (s *Service) saveEdit(t *store.Txn, did outcome, c change, who, uid string) (store.Job, error) {
+	switch {
+	case did.same:
+		return did.have, nil
+	case did.corrects:
+		return s.correct(t, did, c.want, who)
+	case did.moves:
+		return s.relocate(t, did, c, who)
+	case did.exists:
+		t.Did(verbOfEdit(did.have.Spec, c.want.Spec))
+		return s.configure(t, did.have, c.want, c.heard)
+	}
+	j := newJob(t, uid, c.want)
+	j.Predecessor = PredecessorOf(t.DeletedJobs(j.Tenant, j.Name), j.Spec).UID
+	return s.create(t, j, did.home)
 }
 
 // change is what somebody applies.
@@ -83,7 +79,18 @@ type outcome struct {
 	moves  bool          // the job goes to another cluster
 	home   store.Cluster // where it is then
 
+	corrects  bool   // the job's failover, which waits
 	displaced string // why it does not go where the spec says
+}
+
+func (o outcome) result() Result {
+	switch {
+	case o.same:
+		return Unchanged
+	case o.exists:
+		return Configured
+	}
+	return Created
 }
 
 // check says whether a job may be applied, and what that changes. If the job is displaced, it changes c to where the job is.
@@ -95,13 +102,17 @@ func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 	}
 	c.faults = slices.Concat(c.faults, pinSecrets(t, c, have))
 	c.want.Annotations = withOwner(c.want.Annotations, have.Annotations)
-	if have.AwaitsTarget() {
+	d, refusal := s.admit(t, have, command.Command{Verb: command.Edit})
+	if d.Action == command.CorrectsFailover {
 		return s.checkCorrection(t, c, have)
 	}
 	if o.displaced = s.displaced(t, have, c.want.Spec); o.displaced != "" {
 		c.want.Spec.Cluster, c.want.Spec.Placement = have.Spec.Cluster, have.Spec.Placement
 	}
-	if have.Moving() {
+	if d.Stage == command.Deleting {
+		return o, refusal
+	}
+	if refusal != nil {
 		// Whoever applies its old spec again does not know of a move that somebody else asked for. But where the move came
 		// with another spec, the old one is a change of mind.
 		unaware := have.Move.Spec == nil && flink.SpecEqual(have.Spec, c.want.Spec)
@@ -109,23 +120,20 @@ func (s *Service) check(t *store.Txn, c *change) (o outcome, err error) {
 		if o.same {
 			return o, nil
 		}
-		return o, movingConflict(have)
+		return o, refusal
 	}
 	home, place := s.home(t, c.want, have)
 	o.home = home
-	if o.exists && !have.Deleting {
-		a, _ := t.Assignment(have.UID)
-		o.moves = home.UID != a.ClusterUID && len(place) == 0
-	}
+	o.moves = o.exists && home.UID != d.Holder.UID && len(place) == 0
 	// Where the cluster was removed it is no "unchanged": nobody carries the spec out.
-	if o.exists && !have.Deleting && !o.moves && len(place) == 0 && sameNotes(have.Job, c.want) && flink.SpecEqual(have.Spec, c.want.Spec) {
+	if o.exists && !o.moves && len(place) == 0 && sameNotes(have.Job, c.want) && flink.SpecEqual(have.Spec, c.want.Spec) {
 		o.same = true
 		return o, nil
 	}
-	if o.exists && have.Deleting {
-		return o, deletingConflict()
+	if err := s.refusal(t, o, *c, place); err != nil || !o.moves {
+		return o, err
 	}
-	return o, s.refusal(t, o, *c, place)
+	return o, d.MayLeave()
 }
 
 // refusal is what stands against a change, with the faults of its cluster; nil: nothing.

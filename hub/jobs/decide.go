@@ -132,7 +132,7 @@ func (s *Service) changeMove(ctx context.Context, who, verb, tenant, name string
 	if err != nil {
 		return store.Job{}, fmt.Errorf("move job %s: %w", object(tenant, name), err)
 	}
-	s.look(job.UID)
+	s.lookAtMoves(job)
 	return job, nil
 }
 

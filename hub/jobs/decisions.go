@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -26,16 +27,8 @@ const undoWithin = 7 * 24 * time.Hour
 // advised, the job gets the values by that.
 func (s *Service) Accept(ctx context.Context, who, tenant, name string, decision int32) (job store.Job, changes []flink.Change, err error) {
 	audit := store.Audit{Who: who, Verb: "job.accept-decision", Object: object(tenant, name)}
-	_, err = s.store.Write(ctx, audit, func(t *store.Txn) error {
-		j, ok := t.JobByName(tenant, name)
-		switch {
-		case !ok:
-			return ErrNotFound
-		case j.Deleting:
-			return deletingConflict()
-		case j.Moving():
-			return movingConflict(j)
-		}
+	_, err = s.store.Write(ctx, audit, s.turn(tenant, name, command.Command{Verb: command.Request}, func(t *store.Txn, d *decided) error {
+		j := d.Job
 		heard := s.tuned(t, j)
 		var err error
 		if changes, err = acceptable(j, heard, decision); err != nil {
@@ -54,7 +47,7 @@ func (s *Service) Accept(ctx context.Context, who, tenant, name string, decision
 		job, err = s.configure(t, j, want, heard)
 		t.Note(fmt.Sprintf("accepted %s as generation %d: %v", decisionText(decision), job.Generation, flink.Diff(j.Spec, want.Spec)))
 		return err
-	})
+	}))
 	if err != nil {
 		return store.Job{}, nil, fmt.Errorf("accept decisions about job %s: %w", object(tenant, name), err)
 	}

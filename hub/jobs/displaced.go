@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -62,7 +63,7 @@ func (s *Service) unavailable(r clusterReader, name string) string {
 // Notes say of a job that Apply returned for a spec that it moves, or why it does not.
 func (s *Service) Notes(j store.Job, want flink.Spec) []string {
 	view := s.store.View()
-	if m := j.Move; j.Moving() && m.Phase != move.Returning && !m.Replaces() {
+	if m := j.Move; command.Takes(view, j, command.CancelMove) && m.Phase != move.Returning && !m.Replaces() {
 		from, _ := view.Cluster(m.From)
 		to, _ := view.Cluster(m.To)
 		return []string{fmt.Sprintf("The job moves from %s to %s.", from.Name, to.Name)}

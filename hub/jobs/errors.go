@@ -5,8 +5,6 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/move"
-	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
 // ErrNotFound: no job has this name.
@@ -38,36 +36,4 @@ func generationConflict(want, have int32) *Conflict {
 		c.Remedy = "the job was changed in the meantime: get it again and repeat your change"
 	}
 	return c
-}
-
-func finishedConflict(name string, state flink.JobState) *Conflict {
-	return &Conflict{
-		Field: "status.state", Want: "a state to continue from", Have: string(state),
-		Remedy: fmt.Sprintf("the job's state ended with it. To run it again from the start: `waterwheel restart %s --empty`; from a snapshot: `waterwheel restart %s --from PATH`", name, name),
-	}
-}
-
-func deletingConflict() *Conflict {
-	return &Conflict{
-		Field: "status.state", Want: "there to be changed", Have: string(flink.Deleting),
-		Remedy: "the job is being deleted; wait until it is gone, or use another name",
-	}
-}
-
-func movingConflict(j store.Job) *Conflict {
-	remedy := "the job is moving to another cluster; wait until it is there, or run `waterwheel move %s --cancel`"
-	if j.AwaitsTarget() || j.Move.Phase == move.Returning { // to cancel would not make it run
-		remedy = "the job is moving between two clusters; `waterwheel why %s` says what it waits for and what you can do"
-	}
-	return &Conflict{Field: "status.move", Want: "over", Have: string(j.Move.Phase), Remedy: fmt.Sprintf(remedy, j.Name)}
-}
-
-func nothingToCancel(j move.Job) *Conflict {
-	if j.FailsOver() {
-		return &Conflict{
-			Field: "status.move", Want: string(move.Preparing), Have: string(j.Move.Phase),
-			Remedy: "the other cluster has the job already: you can change, move or delete it there",
-		}
-	}
-	return &Conflict{Field: "status.move", Want: "under way", Have: "over", Remedy: "there is nothing to cancel"}
 }

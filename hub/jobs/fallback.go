@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
@@ -79,13 +80,13 @@ func (s *Service) saveFallback(ctx context.Context, uid string) error {
 // jobReader is a view, or a write under way.
 type jobReader interface {
 	Job(uid string) (store.Job, bool)
-	Assignment(uid string) (flink.Assignment, bool)
+	command.Clusters
 }
 
 // newFallback is a job with the fallback that its last report shows, and whether its order has to say so.
 func (s *Service) newFallback(r jobReader, uid string) (j store.Job, changed bool) {
 	j, ok := r.Job(uid)
-	if !ok || j.Deleting || j.Unclear != "" || j.Moving() { // the phases of a move write its orders
+	if !ok || !command.Takes(r, j, command.Upkeep) { // the phases of a move write its orders
 		return j, false
 	}
 	a, _ := r.Assignment(uid)

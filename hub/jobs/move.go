@@ -8,96 +8,65 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
 // Move has a job go to another cluster, with its state. If its cluster was removed, it continues from its newest snapshot.
 func (s *Service) Move(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
-	return s.changeMove(ctx, who, "job.move", tenant, name, func(t *store.Txn, j *store.Job) error {
-		switch {
-		case j.AwaitsTarget():
-			if err := s.targetIdle(t, *j); err != nil {
-				return err
-			}
-			return s.redirect(t, j, who, to)
-		case removed(holderOf(t, *j)): // neither its hold nor its part in a move can end
-			return s.failOver(t, j, who, to)
-		}
-		target, err := s.target(t, *j, to)
-		if err = cmp.Or(err, s.free(*j)); err != nil {
-			return err
-		}
-		return s.decide(t, j, move.Depart{To: target.UID, By: who}, target.UID)
-	})
+	return s.carryOut(ctx, "job.move", tenant, name, command.Command{Verb: command.Move, By: who}, s.saveEvent, to)
+}
+
+// Rescue has a job continue in another cluster from its newest snapshot. Its cluster is taken for lost, and is not
+// asked. to may be the name of the job's own cluster, whose agent was replaced.
+func (s *Service) Rescue(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
+	return s.carryOut(ctx, "job.rescue", tenant, name, command.Command{Verb: command.FailOver, By: who}, s.saveEvent, to)
+}
+
+// CancelMove has a job that is moving stay where it was, or go back.
+func (s *Service) CancelMove(ctx context.Context, who, tenant, name string) (store.Job, error) {
+	return s.carryOut(ctx, "job.move-cancel", tenant, name, command.Command{Verb: command.CancelMove, By: who}, s.saveEvent)
 }
 
 // Try has a cluster check whether it can take a job over. The job stays where it is.
 func (s *Service) Try(ctx context.Context, who, tenant, name, to string) (store.Job, error) {
-	return s.changeMove(ctx, who, "job.try", tenant, name, func(t *store.Txn, j *store.Job) error {
-		target, err := s.target(t, *j, to)
-		switch {
-		case err != nil:
-			return err
+	return s.carryOut(ctx, "job.try", tenant, name, command.Command{Verb: command.Request, By: who}, func(t *store.Txn, d *decided) error {
+		switch j := d.Job; {
 		case j.Watched():
 			return &Conflict{Field: "status.trial", Want: "over", Have: string(j.Trial.Phase), Remedy: "the job's cluster is silent, and a run stands by for it in " + clusterName(t, j.Trial.To)}
 		case j.Trial != nil && j.Trial.Phase == move.Preparing:
 			return &Conflict{Field: "status.trial", Want: "over", Have: string(j.Trial.Phase), Remedy: "another cluster is being checked for the job; try again in a minute"}
 		}
-		return s.decide(t, j, move.StartCheck{To: target.UID, By: who}, target.UID)
-	})
+		return s.decide(t, &d.Job, move.StartCheck{To: d.To.UID, By: who}, d.To.UID)
+	}, to)
 }
 
-// target is the cluster that a job is to go to.
-func (s *Service) target(t *store.Txn, j store.Job, to string) (store.Cluster, error) {
-	switch {
-	case j.Deleting:
-		return store.Cluster{}, deletingConflict()
-	case j.Moving():
-		return store.Cluster{}, movingConflict(j)
-	}
-	c, faults := s.movesTo(t, j, to)
-	if len(faults) > 0 {
-		return store.Cluster{}, &Invalid{Faults: faults}
-	}
-	return c, nil
-}
-
-// free refuses to move a job that the owner of its cluster holds: nobody would stop it there.
-func (s *Service) free(j store.Job) error {
-	row, _ := s.store.Status(j.UID)
-	held := row.Status.Condition(flink.ConditionHeld)
-	if held.Status != flink.True {
-		return nil
-	}
-	return &Conflict{Field: "job " + j.Name, Want: "free to leave", Have: "held", Remedy: held.Message + ". Ask the owner of the cluster to remove the hold"}
-}
-
-// movesTo is the cluster that a job can move to, or what stands against it.
-func (s *Service) movesTo(t *store.Txn, j store.Job, to string) (c store.Cluster, faults []flink.Fault) {
+// targetOf is the cluster of a name, and what stands against a move of a job there.
+func (s *Service) targetOf(t *store.Txn, j store.Job, to string) (target command.Target) {
+	target.Cluster, _ = t.ClusterByName(to)
+	_, target.HasOrder = t.Order(target.UID, j.UID)
 	clusters := seenBy(t, j.Tenant)
 	c, ok := clusters.ClusterByName(to)
 	var remedy string
-	switch {
+	switch holder := holderOf(t, j); {
 	case to == "":
 		remedy = "is required: the name of a cluster"
 	case !ok:
 		remedy = clusterRemedy(clusters, to)
-	case holderOf(t, j).UID == c.UID:
+	case holder.UID == c.UID:
 		remedy = "the job is there already"
 	default:
 		remedy = cmp.Or(takesNone(c, j.Spec.Placement), s.unserved(c, j.Tenant),
-			t.CannotOpen(c, j.Tenant, j.Spec, s.store.Reported(j, holderOf(t, j).UID).RunningSpec()), s.takesNoUploads(c, j.UID, j.Spec))
+			t.CannotOpen(c, j.Tenant, j.Spec, s.store.Reported(j, holder.UID).RunningSpec()), s.takesNoUploads(c, j.UID, j.Spec))
 	}
 	if remedy == "" && stillThere(t, j, c) {
-		remedy = cleansUp
+		remedy = command.CleansUp
 	}
 	if remedy != "" {
-		faults = append(faults, flink.Fault{Field: "cluster", Value: to, Remedy: remedy})
+		target.Unfit = &Invalid{Faults: []flink.Fault{{Field: "cluster", Value: to, Remedy: remedy}}}
 	}
-	return c, faults
+	return target
 }
-
-const cleansUp = "the cluster is still cleaning up after an earlier run of the job: try again in a few seconds, or when it is connected"
 
 // takesNone is why a cluster gets no job with a placement; empty: it may.
 func takesNone(c store.Cluster, p flink.Placement) string {
@@ -120,17 +89,4 @@ func stillThere(t *store.Txn, j store.Job, c store.Cluster) bool {
 	checked := j.Trial != nil && j.Trial.Phase == move.Preparing && j.Trial.To == c.UID
 	takesPart := j.Moving() && (j.Move.From == c.UID || j.Move.To == c.UID)
 	return told && !checked && !takesPart
-}
-
-// CancelMove has a job that is moving stay where it was, or go back.
-func (s *Service) CancelMove(ctx context.Context, who, tenant, name string) (store.Job, error) {
-	return s.changeMove(ctx, who, "job.move-cancel", tenant, name, func(t *store.Txn, j *store.Job) error {
-		if !j.Moving() {
-			return nothingToCancel(movable(t, *j))
-		}
-		if !j.Move.CanBeCanceled() {
-			return movingConflict(*j)
-		}
-		return s.decide(t, j, move.Cancel{})
-	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -77,7 +78,7 @@ func (s *Service) goOn(ctx context.Context, uid string) (over bool, err error) {
 	if !ok || !underWay(j) {
 		return true, nil
 	}
-	if _, waits := firstAwaited(&view, moveEnds(j)...); waits {
+	if _, waits := command.FirstAwaited(&view, moveEnds(j)...); waits {
 		return false, nil
 	}
 	for i, m := range []*move.Move{j.Move, j.Trial} {
@@ -112,9 +113,11 @@ func verbOfStep(m move.Move, isCheck bool) string {
 	return "job.move"
 }
 
-// look has a job's moves looked at from now on.
-func (s *Service) look(uid string) {
+// lookAtMoves has a job's moves looked at from now on, if any is under way.
+func (s *Service) lookAtMoves(j store.Job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.moving[uid] = time.Now()
+	if underWay(j) {
+		s.moving[j.UID] = time.Now()
+	}
 }

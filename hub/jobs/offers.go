@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -177,7 +178,7 @@ func release(t *store.Txn, clusterUID string, holder flink.Assignment) {
 	c, _ := t.Cluster(clusterUID)
 	switch row, told := t.Order(clusterUID, holder.JobUID); {
 	case !told, clusterUID == holder.ClusterUID:
-	case removed(c):
+	case command.IsRemoved(c):
 		t.DropOrder(clusterUID, row.UID)
 	case !row.Deleted && (row.Term < holder.Term || !c.Recovery.Unconfirmed):
 		putTombstone(t, row, flink.DeleteCancel)
@@ -333,5 +334,5 @@ func (s *Service) passName(t *store.Txn, gone store.Job) {
 func queued(r reader, n store.Namesake) (store.FeedRow, bool) {
 	row, told := r.Order(n.ClusterUID, n.UID)
 	c, _ := r.Cluster(n.ClusterUID)
-	return row, told && !row.Deleted && !removed(c)
+	return row, told && !row.Deleted && !command.IsRemoved(c)
 }

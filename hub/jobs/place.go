@@ -2,9 +2,9 @@ package jobs
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -26,7 +26,7 @@ func (s *Service) home(t *store.Txn, want flink.Job, have store.Job) (c store.Cl
 		add("metadata.tenant", want.Tenant, "no such tenant"+flink.Meant(want.Tenant, names)+": create it first, with `waterwheel tenant create "+want.Tenant+"`, or use another")
 	}
 	holder := holderOf(t, have)
-	gone := holder.State == store.ClusterRemoved || holder.Banned
+	gone := command.IsRemoved(holder)
 	name := want.Spec.Cluster
 	switch {
 	case want.Spec.Placed() && holder.UID != "" && !gone && placedAt(holder, want.Spec.Placement):
@@ -55,7 +55,7 @@ func (s *Service) home(t *store.Txn, want flink.Job, have store.Job) (c store.Cl
 	case remedy != "":
 		add("spec.cluster", name, remedy)
 	case holder.UID != "" && stillThere(t, have, c):
-		add("spec.cluster", name, cleansUp)
+		add("spec.cluster", name, command.CleansUp)
 	}
 	return c, faults
 }
@@ -103,16 +103,4 @@ func clusterRemedy(v tenantView, name string) string {
 		return "no such cluster: there are none; add one with `waterwheel cluster invite NAME`"
 	}
 	return "no such cluster" + flink.Meant(name, names)
-}
-
-// homeless is why nothing can be done for a job where it is.
-func homeless(t *store.Txn, j store.Job) []flink.Fault {
-	switch c := holderOf(t, j); {
-	case c.State == store.ClusterRemoved:
-		return []flink.Fault{{Field: "spec.cluster", Value: c.Name, Remedy: fmt.Sprintf(
-			"the job's cluster was removed: run `waterwheel move %s --to CLUSTER`, and the job continues there from its newest snapshot", j.Name)}}
-	case c.Banned:
-		return []flink.Fault{{Field: "spec.cluster", Value: c.Name, Remedy: "the cluster is banned: move the job to another"}}
-	}
-	return nil
 }

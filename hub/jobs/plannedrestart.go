@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/rollout"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
@@ -38,19 +39,25 @@ func restartInForce(j store.Job, term int32) int32 {
 func (s *Service) restartPlanned(t *store.Txn, step rollout.Step) error {
 	j, exists := t.Job(step.UID)
 	a, _ := t.Assignment(step.UID)
-	if !exists || j.Deleting || j.Moving() || a.Term != step.Term || j.Generation != step.Generation || j.Restart+1 != step.Restart {
+	if !exists || !command.Takes(t, j, command.Upkeep) || a.Term != step.Term || j.Generation != step.Generation || j.Restart+1 != step.Restart {
 		return errOvertaken
 	}
 	j.Planned = flink.PlannedRestart{Term: a.Term, Restart: step.Restart, Before: restartInForce(j, a.Term)}
-	_, err := s.restartInPlace(t, j, s.heard(j.Tenant, j.Name), "", false)
-	return err
+	d, err := s.admit(t, j, command.Command{Verb: command.Restart})
+	if err == nil && d.Action != command.Accepted { // only a person begins a failover
+		return errOvertaken
+	}
+	if err != nil {
+		return err
+	}
+	return s.restartInPlace(t, &d)
 }
 
 // withdraw takes back the restart of a step, if that is still the job's last.
 func (s *Service) withdraw(t *store.Txn, step rollout.Step) error {
 	j, exists := t.Job(step.UID)
 	a, _ := t.Assignment(step.UID)
-	if !exists || j.Deleting || j.Moving() || j.Restart != step.Restart || !j.Planned.Is(a.Term, j.Restart) {
+	if !exists || !command.Takes(t, j, command.Upkeep) || j.Restart != step.Restart || !j.Planned.Is(a.Term, j.Restart) {
 		return nil
 	}
 	j.Planned.Withdrawn = true

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
@@ -32,7 +33,7 @@ func (s *Service) clusterNow(c store.Cluster) preview.Cluster {
 	now := preview.Cluster{Name: c.Name, FlinkVersions: p.FlinkVersions, MemoryTotal: p.MemoryTotal, MemoryUsed: p.MemoryUsed}
 	now.IsHost = p.Policy != nil && !p.Policy.Kubernetes
 	switch {
-	case removed(c):
+	case command.IsRemoved(c):
 		now.Absence = preview.Removed
 	case c.State == store.ClusterInvited:
 		now.Absence = preview.NotJoined
@@ -86,12 +87,10 @@ func (s *Service) Obstacles(j store.Job) (notes []string) {
 	view := s.store.View()
 	a, _ := view.Assignment(j.UID)
 	c, _ := view.Cluster(a.ClusterUID)
-	switch now := s.clusterNow(c); {
-	case j.AwaitsTarget():
-		return nil
-	case j.Moving() && now.Absence == preview.Disconnected && j.Move.From == c.UID && !j.Move.Canceled:
+	switch now, stage := s.clusterNow(c), command.StageOf(view, j, store.StatusRow{}); {
+	case stage == command.Moving && now.Absence == preview.Disconnected && j.Move.From == c.UID && !j.Move.Canceled:
 		return []string{preview.MoveDelay(c.Name)}
-	case j.Moving():
+	case command.Admit(stage, command.CancelMove) != command.Refused:
 		return nil
 	case now.Absence == preview.Disconnected:
 		notes = append(notes, now.Delay())

@@ -2,9 +2,9 @@ package jobs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -20,9 +20,6 @@ type Preview struct {
 	Lines   map[string]string // see preview.LineChanges
 	Outcome preview.Outcome
 }
-
-// errPreviewed ends a write that was to change nothing.
-var errPreviewed = errors.New("previewed")
 
 // restarts reports whether a change has a job that runs replaced by another run. The job may run with other values than those of
 // its spec.
@@ -72,13 +69,12 @@ func (c change) trial(before flink.Spec) *flink.Request {
 }
 
 // Preview says what Apply would do with the same arguments. It is refused for the same reasons, and changes nothing.
-func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expect *int32) (Preview, error) {
+func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect *int32) (Preview, error) {
 	want.Spec = flink.Default(want.Spec)
 	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	var p Preview
 	var before flink.Spec
-	audit := store.Audit{Who: who, Verb: "job.preview", Object: object(want.Tenant, want.Name)}
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
+	err := s.store.Rehearse(func(t *store.Txn) error {
 		o, err := s.check(t, &c)
 		switch {
 		case err != nil:
@@ -95,12 +91,13 @@ func (s *Service) Preview(ctx context.Context, who string, want flink.Job, expec
 		if o.exists && !o.same {
 			p.Result, before = Configured, o.have.Spec
 		}
-		return errPreviewed
+		_, err = s.saveEdit(t, o, c, who, strings.Repeat("0", 32))
+		return err
 	})
-	if !errors.Is(err, errPreviewed) {
+	if err != nil {
 		return Preview{}, fmt.Errorf("preview job %s: %w", object(want.Tenant, want.Name), err)
 	}
-	if p.Result == Configured { // outside the committer's turn: long texts take time
+	if p.Result == Configured {
 		p.Changes, p.Lines = flink.Changes(before, c.want.Spec), preview.LineChanges(before, c.want.Spec)
 	}
 	if p.Result != Unchanged {
@@ -122,8 +119,8 @@ func (s *Service) editOf(t *store.Txn, o outcome, c change) preview.Edit {
 			from = namedPath{}
 		}
 	}
-	if o.moves || o.have.AwaitsTarget() {
-		e.From, from = new(s.sourceNow(t, o.have)), snapshotOf(e.Job)
+	if o.moves {
+		e.From, from = new(s.sourceNow(holderOf(t, o.have), o.corrects)), snapshotOf(e.Job)
 	}
 	e.Forbidden = s.forbidden(t, o.home.UID, c.want.Tenant, e.Want, from)
 	return e

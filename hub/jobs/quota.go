@@ -92,8 +92,8 @@ func (s *Service) taken(r quotaReader, tenant store.Tenant, j store.Job) int64 {
 		return 0
 	}
 	most := j.Spec.QuotaMemory(tenant.HealingRules)
-	if j.Moving() && j.Move.Spec != nil {
-		most = max(most, j.Move.Spec.QuotaMemory(tenant.HealingRules))
+	if spec := j.OtherSpec(); spec != nil {
+		most = max(most, spec.QuotaMemory(tenant.HealingRules))
 	}
 	if j.Generation == 1 {
 		return most

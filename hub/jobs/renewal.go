@@ -7,13 +7,11 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
 const renewEvery = 10 * time.Second
-
-// errFinished keeps a new value from running a job a second time.
-var errFinished = &Conflict{Field: "status.state", Want: "Running", Have: string(flink.Finished), Remedy: "the job gets the new value after its next restart"}
 
 // secretReader is a view, or a write under way.
 type secretReader interface {
@@ -40,23 +38,20 @@ func (s *Service) RenewSecrets(ctx context.Context, j store.Job) error {
 	if by == "" || j.Deleting {
 		return nil
 	}
-	heard := s.heard(j.Tenant, j.Name)
-	if heard.State == flink.Finished {
-		return errFinished
-	}
 	_, err := s.store.Write(ctx, store.Audit{Who: by, Verb: "job.apply", Object: object(j.Tenant, j.Name)}, func(t *store.Txn) error {
 		j, ok := t.Job(j.UID)
 		want := j.Job
 		if want.Spec, by = renewed(t, j); !ok || by == "" || j.Deleting {
 			return nil
 		}
-		if j.Moving() {
-			return movingConflict(j)
+		d, err := s.admit(t, j, command.Command{Verb: command.Renew})
+		if err != nil {
+			return err
 		}
 		if faults := unopenable(t, holderOf(t, j), j.Tenant, want.Spec); len(faults) > 0 {
 			return &Invalid{Faults: faults}
 		}
-		_, err := s.configure(t, j, want, heard)
+		_, err = s.configure(t, j, want, d.Heard)
 		return err
 	})
 	return err

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -55,35 +55,18 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 		}
 		return []flink.Request{*r}, nil
 	})
-	if errors.Is(err, errPreviewed) {
-		return "", nil
-	}
 	return id, err
 }
 
 // ask adds requests to a job's order. Those that are done or too late go.
 func (s *Service) ask(ctx context.Context, audit store.Audit, tenant, name string, what func(*store.Txn, store.Job) ([]flink.Request, error)) error {
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
-		j, ok := t.JobByName(tenant, name)
-		switch err := changeable(t, j, ""); {
-		case !ok:
-			return ErrNotFound
-		case err != nil:
-			return err
-		case j.Deleting:
-			return deletingConflict()
-		case j.Moving():
-			return movingConflict(j)
-		}
+	_, err := s.carryOut(ctx, audit.Verb, tenant, name, command.Command{Verb: command.Request, By: audit.Who}, func(t *store.Txn, d *decided) error {
+		j := d.Job
 		more, err := what(t, j)
-		if err != nil {
+		if err != nil || len(more) == 0 {
 			return err
 		}
-		if len(more) == 0 {
-			return errPreviewed
-		}
-		row, _ := s.store.Status(j.UID)
-		j.Requests = append(open(j.Requests, more, row.Status, t.Now()), due(more, t.Now())...)
+		j.Requests = append(open(j.Requests, more, d.Heard, t.Now()), due(more, t.Now())...)
 		if len(j.Requests) > maxRequests {
 			return &Conflict{
 				Field: "requests", Want: fmt.Sprintf("at most %d", maxRequests), Have: fmt.Sprint(len(j.Requests)),
@@ -93,10 +76,7 @@ func (s *Service) ask(ctx context.Context, audit store.Audit, tenant, name strin
 		_, err = s.rewrite(t, j)
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("job %s: %w", object(tenant, name), err)
-	}
-	return nil
+	return err
 }
 
 // due are the requests whose time is not over. One that is over from the start only ends an earlier one.

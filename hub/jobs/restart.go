@@ -1,13 +1,12 @@
 package jobs
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -27,82 +26,50 @@ func (s *Service) restart(ctx context.Context, who, tenant, name, from string, u
 	if err := checkFrom(from); err != nil {
 		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
 	}
-	heard := s.heard(tenant, name)
-	var job store.Job // written in the committer's turn: read only after a nil error
-	audit := store.Audit{Who: who, Verb: "job.restart", Object: object(tenant, name)}
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) (err error) {
-		j, ok := t.JobByName(tenant, name)
-		switch err = cmp.Or(changeable(t, j, ""), s.ownPath(t, j, "from", from)); {
-		case !ok:
-			return ErrNotFound
-		case err != nil:
-			return err
-		case j.Deleting:
-			return deletingConflict()
-		case j.AwaitsTarget():
-			t.Note("restart of its failover" + restartText(from, false))
-			err = s.decide(t, &j, move.Correct{From: &from})
-			job = j
-			return err
-		case j.Moving():
-			return movingConflict(j)
-		case s.world(t, j, t.Now()).WasTakenOver() && len(homeless(t, j)) == 0:
-			err = s.decide(t, &j, move.FailOver{To: holderOf(t, j).UID, By: who, From: from})
-			t.Note("as a failover, since its term was fenced" + restartText(from, false))
-			job = j
-			return err
-		}
-		job, err = s.restartInPlace(t, j, heard, from, unsaved)
-		return err
-	})
-	if err != nil {
-		return store.Job{}, fmt.Errorf("restart job %s: %w", object(tenant, name), err)
+	return s.carryOut(ctx, "job.restart", tenant, name, command.Command{Verb: command.Restart, By: who, From: from, Unsaved: unsaved}, s.saveRestart)
+}
+
+func (s *Service) saveRestart(t *store.Txn, d *decided) error {
+	cluster := d.Holder.UID
+	if d.Action == command.CorrectsFailover {
+		cluster = d.Job.Move.To
 	}
-	if job.Moving() {
-		s.look(job.UID)
+	if faults := s.border(t, d.Job.Tenant, cluster).Path("from", d.From); len(faults) > 0 {
+		return &Invalid{Faults: faults}
 	}
-	return job, nil
+	if d.Action == command.Accepted {
+		return s.restartInPlace(t, d)
+	}
+	err := s.saveEvent(t, d)
+	how := map[command.Action]string{command.CorrectsFailover: "restart of its failover", command.BecomesFailover: "as a failover, since its term was fenced"}
+	t.Note(how[d.Action] + restartText(d.From, false))
+	return err
 }
 
 // restartInPlace asks the cluster that has a job for a new run.
-func (s *Service) restartInPlace(t *store.Txn, j store.Job, heard flink.Status, from string, unsaved bool) (store.Job, error) {
-	if err := restartable(t, j, heard, from); err != nil {
-		return j, err
-	}
-	restart := move.Restarted{Named: from != ""}
-	if first := s.world(t, j, t.Now()).ArrivedWith(); from == "" && first != "" {
-		if s.tuned(t, j).State != flink.Failed { // the start is under way, and may be further than the hub knows
-			return j, nil
+func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
+	j, from, unsaved := &d.Job, d.From, d.Unsaved
+	if first := s.world(t, *j, t.Now()).ArrivedWith(); from == "" && first != "" {
+		if s.tuned(t, *j).State != flink.Failed { // the start is under way, and may be further than the hub knows
+			return nil
 		}
 		from, unsaved = first, false
 	}
-	j = s.store.Reported(j, holderOf(t, j).UID)
-	j.Fallback = restarted(j.Fallback, from, heard)
-	j.Restart = recovery.CountOn(j.Restart, heard.RecordedRestart)
+	*j = s.store.Reported(*j, d.Holder.UID)
+	j.Fallback = restarted(j.Fallback, from, d.Heard)
+	j.Restart = recovery.CountOn(j.Restart, d.Heard.RecordedRestart)
 	j.RestartFrom, j.Unsaved, j.ReturnsTo = from, unsaved, 0
 	j.UpdatedAt = t.Now()
 	if from != "" {
 		j.Predecessor = ""
 	}
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
-	err := s.decide(t, &j, restart)
-	return j, err
+	return s.saveEvent(t, d)
 }
 
 func checkFrom(from string) error {
 	if faults := flink.ValidateSnapshot("from", from); from != "" && from != flink.FromNothing && len(faults) > 0 {
 		return &Invalid{Faults: faults}
-	}
-	return nil
-}
-
-// restartable refuses a restart in the cluster that has a job, if no run could follow.
-func restartable(t *store.Txn, j store.Job, heard flink.Status, from string) error {
-	if faults := homeless(t, j); len(faults) > 0 {
-		return &Invalid{Faults: faults}
-	}
-	if from == "" && leftNothing(j, heard) {
-		return finishedConflict(j.Name, heard.State)
 	}
 	return nil
 }
@@ -118,11 +85,4 @@ func restartText(from string, unsaved bool) string {
 		return " without state"
 	}
 	return " from " + from
-}
-
-// leftNothing reports whether the job's agent says that it is done and left no state to start from, by all that the hub asked
-// for.
-func leftNothing(j store.Job, heard flink.Status) bool {
-	return heard.Condition(flink.ConditionReady).Reason == flink.ReasonNoStateLeft &&
-		heard.RecordedGeneration == j.Generation && heard.RecordedRestart >= j.Restart
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/rollout"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 )
@@ -44,7 +45,7 @@ func (s *Service) RolloutJobs(view *store.View) func(rollout.Step) rollout.Job {
 			clusters[a.ClusterUID] = known
 		}
 		known.Job, known.Term, known.InForce = j.Job, a.Term, restartInForce(j, a.Term)
-		known.Busy = j.Moving() || changeable(view, j, "") != nil
+		known.Busy = !j.Deleting && !command.Takes(view, j, command.Upkeep)
 		if row, _ := s.store.Status(j.UID); row.Term >= a.Term {
 			known.Status = row.Status
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
 )
@@ -36,7 +37,7 @@ func (s *Service) SealingClusters(r sealingReader, tenant string, withOpen bool)
 	all := r.Clusters()
 	return slices.DeleteFunc(slices.Clone(all), func(c store.Cluster) bool {
 		isUsedOpenOne := withOpen && c.Open() && (mayName(all, c, tenant) || len(r.JobNamesOf(c.UID, tenant)) > 0)
-		return removed(c) || s.unserved(c, tenant) != "" || !c.OwnedBy(tenant) && !isUsedOpenOne
+		return command.IsRemoved(c) || s.unserved(c, tenant) != "" || !c.OwnedBy(tenant) && !isUsedOpenOne
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/place"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
@@ -160,7 +161,7 @@ func (s *Service) endChecks(ctx context.Context) error {
 			c, _ := t.Cluster(key.clusterUID)
 			switch justOrdered = told && !ordered; {
 			case !told, justOrdered, row.Deleted:
-			case removed(c):
+			case command.IsRemoved(c):
 				t.DropOrder(c.UID, row.UID)
 			default:
 				t.Note(fmt.Sprintf("answered: %t, passed: %t", result.Done, result.Passed))

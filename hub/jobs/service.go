@@ -13,6 +13,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -85,63 +86,32 @@ func (s *Service) Delete(ctx context.Context, who, tenant, name string, policy f
 	if err := checkPolicy(policy); err != nil {
 		return store.Job{}, fmt.Errorf("delete job %s: %w", object(tenant, name), err)
 	}
-	var job store.Job // written in the committer's turn: read only after a nil error
-	audit := store.Audit{Who: who, Verb: "job.delete", Object: object(tenant, name)}
-	_, err := s.store.Write(ctx, audit, func(t *store.Txn) error {
-		j, ok := t.JobByName(tenant, name)
-		switch {
-		case !ok:
-			return ErrNotFound
-		case expect != nil && *expect != j.Generation:
-			return generationConflict(*expect, j.Generation)
-		case j.AwaitsTarget() && policy != flink.DeleteOrphan:
-			policy = flink.DeleteCancel // nothing runs that could take a savepoint
+	return s.carryOut(ctx, "job.delete", tenant, name, command.Command{Verb: command.Delete, By: who, Policy: policy}, func(t *store.Txn, d *decided) error {
+		if expect != nil && *expect != d.Job.Generation {
+			return generationConflict(*expect, d.Job.Generation)
 		}
-		if err := changeable(t, j, ""); err != nil {
-			return err
-		}
-		if err := s.endMoves(t, &j, policy); err != nil {
-			return err
-		}
-		policy := policyFor(j, policy)
-		if !j.Deleting {
-			j.DeletedAt, j.DeletedAs = t.Now(), s.heard(tenant, name).State
-		}
-		same := j.Deleting && j.Policy == policy
-		j.Deleting, j.Policy = true, policy
-		a, _ := t.Assignment(j.UID)
-		if c, ok := t.Cluster(a.ClusterUID); !ok || c.State != store.ClusterJoined || c.Banned {
-			t.Note("deleted at once: its cluster never joined or was removed" + s.dropDeleted(t, j, ok && c.JoinedAt.IsZero()))
-			job = j
-			return nil
-		}
-		if same {
-			job = j
-			return nil
-		}
-		j.UpdatedAt = t.Now()
-		t.Note("policy " + string(policy))
-		var err error
-		job, err = s.rewrite(t, j)
-		return err
+		return s.saveDeletion(t, d)
 	})
-	if err != nil {
-		return store.Job{}, fmt.Errorf("delete job %s: %w", object(tenant, name), err)
-	}
-	return job, nil
 }
 
-// policyFor is the policy that a deletion of j gets when asked is asked for.
-func policyFor(j store.Job, asked flink.DeletePolicy) flink.DeletePolicy {
-	switch {
-	case asked != "":
-		return asked
-	case j.Deleting:
-		return j.Policy
-	case !j.RunningSpec().Stateful():
-		return flink.DeleteCancel
+func (s *Service) saveDeletion(t *store.Txn, d *decided) (err error) {
+	if err := s.saveEvent(t, d); err != nil {
+		return err
 	}
-	return flink.DeleteSavepoint
+	j, policy := &d.Job, d.Decision.Policy
+	if !j.Deleting {
+		j.DeletedAt, j.DeletedAs = t.Now(), d.Heard.State
+	}
+	same := j.Deleting && j.Policy == policy
+	j.Deleting, j.Policy = true, policy
+	if c := holderOf(t, *j); c.State != store.ClusterJoined || c.Banned {
+		t.Note("deleted at once: its cluster never joined or was removed" + s.dropDeleted(t, *j, c.UID != "" && c.JoinedAt.IsZero()))
+	} else if !same {
+		j.UpdatedAt = t.Now()
+		t.Note("policy " + string(policy))
+		*j, err = s.rewrite(t, *j)
+	}
+	return err
 }
 
 func checkPolicy(p flink.DeletePolicy) error {

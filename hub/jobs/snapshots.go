@@ -76,8 +76,8 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 	err = s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		row, _ := s.store.Status(j.UID)
 		i := slices.IndexFunc(row.Status.Inventory.Stored, func(p flink.Stored) bool { return p.Name == snapshot })
-		if err := s.ownPath(t, j, "to", to); err != nil {
-			return nil, err
+		if faults := s.border(t, tenant, holderOf(t, j).UID).Path("to", to); len(faults) > 0 {
+			return nil, &Invalid{Faults: faults}
 		}
 		uid, _, _ := flink.PartOf(to)
 		if _, managed := t.Job(uid); managed {

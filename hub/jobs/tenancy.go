@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -48,7 +49,7 @@ func (v tenantView) Clusters() []store.Cluster {
 // mayName reports whether the hub may bring up a cluster in an answer about a tenant's job: it is the tenant's own, or it is open and
 // the tenant has none.
 func mayName(all []store.Cluster, c store.Cluster, tenant string) bool {
-	return c.OwnedBy(tenant) || c.Open() && !slices.ContainsFunc(all, func(o store.Cluster) bool { return o.OwnedBy(tenant) && !removed(o) })
+	return c.OwnedBy(tenant) || c.Open() && !slices.ContainsFunc(all, func(o store.Cluster) bool { return o.OwnedBy(tenant) && !command.IsRemoved(o) })
 }
 
 // unserved says that the agent of a cluster would refuse a tenant's job; empty: it would not, or that is not known.
@@ -65,18 +66,6 @@ func (s *Service) border(t *store.Txn, tenant, clusterUID string) flink.Border {
 		_, ok := t.Tenant(name)
 		return ok
 	}}
-}
-
-// ownPath refuses a path of another tenant in a request about a job.
-func (s *Service) ownPath(t *store.Txn, j store.Job, field, path string) error {
-	cluster := holderOf(t, j).UID
-	if j.AwaitsTarget() {
-		cluster = j.Move.To
-	}
-	if faults := s.border(t, j.Tenant, cluster).Path(field, path); len(faults) > 0 {
-		return &Invalid{Faults: faults}
-	}
-	return nil
 }
 
 // tenantsChange is a change of the tenants that own a cluster.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -63,7 +64,7 @@ func tenantInUse(t *store.Txn, name string) error {
 			return err
 		}
 		switch {
-		case removed(c):
+		case command.IsRemoved(c):
 		case c.OnlyOwner() == name:
 			return inUse("the owner of cluster "+c.Name, fmt.Sprintf("run `waterwheel cluster remove %s` first", c.Name))
 		case c.OwnedBy(name):

@@ -11,18 +11,9 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
-
-// firstAwaited is the first of some clusters that the hub waits for.
-func firstAwaited(r clusterReader, uids ...string) (store.Cluster, bool) {
-	for _, uid := range uids {
-		if c, _ := r.Cluster(uid); c.Awaited() {
-			return c, true
-		}
-	}
-	return store.Cluster{}, false
-}
 
 // changeable refuses a change of a job that is unclear, or that concerns a cluster which the hub waits for. Its order would be newer
 // than any that the hub lost, and overrule them. to is the cluster that gets the order; empty: the job's own.
@@ -30,20 +21,10 @@ func changeable(r clusterReader, j store.Job, to string) error {
 	if j.Unclear != "" {
 		return recovery.Refusal(unclearJob(r, j).Message())
 	}
-	if c, ok := awaitedFor(r, j, to); ok {
+	if c, ok := command.Awaited(r, j, to); ok {
 		return recovery.Refusal(recovery.Awaited(c.Name))
 	}
 	return nil
-}
-
-// awaitedFor is the first cluster that a change of a job concerns, and that the hub waits for.
-func awaitedFor(r clusterReader, j store.Job, to string) (store.Cluster, bool) {
-	a, _ := r.Assignment(j.UID)
-	concerned := []string{a.ClusterUID, to}
-	if j.Moving() {
-		concerned = append(concerned, j.Move.From, j.Move.To)
-	}
-	return firstAwaited(r, concerned...)
 }
 
 // RestoreFacts is Blocked as data; nil: the job can be changed.
@@ -56,7 +37,7 @@ func RestoreFacts(view *store.View, j store.Job) *report.Restore {
 		}
 		return &report.Restore{Unclear: string(u.Reason), Missing: u.Reason == recovery.Missing, Why: why, Remedies: u.Remedies()}
 	}
-	if c, ok := awaitedFor(view, j, ""); ok {
+	if c, ok := command.Awaited(view, j, ""); ok {
 		return &report.Restore{Why: recovery.WaitsFor(c.Name), Remedies: []flink.Remedy{{Kind: flink.RemedySkipCluster, Target: c.Name}}}
 	}
 	return nil
@@ -116,7 +97,7 @@ func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) rec
 	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, Reason: j.Unclear}
 	for _, c := range clusters {
 		_, has := c.Recovery.Unverified[j.UID]
-		if has = has && !removed(c); (has || c.Awaited()) && !mayName(clusters, c, j.Tenant) {
+		if has = has && !command.IsRemoved(c); (has || c.Awaited()) && !mayName(clusters, c, j.Tenant) {
 			u.Obstacle = cmp.Or(u.Obstacle, othersAwaited)
 			continue
 		}
@@ -148,7 +129,7 @@ func (s *Service) Unclear() (all []recovery.Unclear) {
 			}
 		}
 	}
-	for _, c := range slices.DeleteFunc(clusters, removed) {
+	for _, c := range slices.DeleteFunc(clusters, command.IsRemoved) {
 		for _, uid := range slices.Sorted(maps.Keys(c.Recovery.Unverified)) {
 			j, _ := view.Job(uid)
 			all = append(all, recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: uid, Cluster: c.Name, Reason: recovery.Unverified})
@@ -226,12 +207,12 @@ func (s *Service) DiscardUnclear(ctx context.Context, who, tenant, id string) (s
 			holder := holderOf(t, j)
 			row, told := t.Order(holder.UID, j.UID)
 			s.drop(t, j)
-			if told && !removed(holder) {
+			if told && !command.IsRemoved(holder) {
 				putTombstone(t, row, flink.DeleteCancel)
 			}
 			return nil
 		}
-		for _, c := range slices.DeleteFunc(t.Clusters(), removed) {
+		for _, c := range slices.DeleteFunc(t.Clusters(), command.IsRemoved) {
 			if s.discardOrder(t, c, id) {
 				next = "cluster " + c.Name + " deletes it"
 			}
@@ -261,7 +242,7 @@ func (s *Service) discardOrder(t *store.Txn, c store.Cluster, uid string) bool {
 		return false
 	}
 	order, _ := s.verified(row)
-	putTombstone(t, row, policyFor(store.Job{Job: flink.Job{Spec: order.Spec}}, ""))
+	putTombstone(t, row, command.UsualPolicy(order.Spec))
 	return true
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -16,11 +17,11 @@ func (s *Service) Watch(ctx context.Context, who, tenant, name, to string, until
 		if err := s.decide(t, j, move.DropCheck{}); err != nil {
 			return err
 		}
-		target, err := s.target(t, *j, to)
+		d, err := s.admit(t, *j, command.Command{Verb: command.Request}, to)
 		if err != nil {
 			return err
 		}
-		if err := s.decide(t, j, move.StartWitness{To: target.UID, By: who, Until: until}, target.UID); err != nil || j.Watched() {
+		if err := s.decide(t, j, move.StartWitness{To: d.To.UID, By: who, Until: until}, d.To.UID); err != nil || j.Watched() {
 			return err
 		}
 		return &Conflict{Field: "job " + name, Want: "running with a fence", Have: "without a heartbeat", Remedy: "upgrade the agents of both clusters, and restart the job"}
@@ -40,11 +41,14 @@ func (s *Service) TakeOver(ctx context.Context, tenant, name, watch, why string)
 	_, err := s.changeMove(ctx, "hub", "job.rescue", tenant, name, func(t *store.Txn, j *store.Job) error {
 		a, _ := t.Assignment(j.UID)
 		sameWitness := j.Watched() && j.Trial.ID == watch && j.Trial.Term == a.Term
-		if !sameWitness || j.Moving() || !j.Spec.Failover.Auto() {
+		if !sameWitness || !command.Takes(t, *j, command.Upkeep) || !j.Spec.Failover.Auto() {
 			return nil
 		}
 		to := clusterName(t, j.Trial.To)
-		err := s.failOver(t, j, "hub", to)
+		d, err := s.admit(t, *j, command.Command{Verb: command.FailOver, By: "hub"}, to)
+		if err == nil {
+			err = s.decide(t, j, d.Event, d.To.UID)
+		}
 		t.Note("to " + to + ", automatically: " + why)
 		return err
 	})

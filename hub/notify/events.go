@@ -11,6 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -33,9 +34,6 @@ var eventTypes = []string{
 	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, clusterLost,
 	clusterBack, rolloutStarted, rolloutHalted, rolloutFinished,
 }
-
-// lostAfter is how long a cluster must be silent. A healthy agent can need that long to reconnect, also after the hub's start.
-const lostAfter = 90 * time.Second
 
 const (
 	byHub   = "hub"
@@ -90,7 +88,7 @@ func failoverEvents(told *store.Notice, j jobFacts, at moment) (events []store.E
 		add(failoverStarted, m.Began, "")
 	}
 	// After the hub's start, each target is disconnected for a moment.
-	certain := cmp.Or(m.Why, m.UnusableWhy) != "" || at.now.Sub(at.hubStart) >= lostAfter
+	certain := cmp.Or(m.Why, m.UnusableWhy) != "" || at.now.Sub(at.hubStart) >= presence.ReconnectsWithin
 	if j.AwaitsTarget() && j.Reason == report.MoveBlocked && certain && !told.Blocked {
 		told.Blocked = true
 		add(failoverBlocked, at.now, j.Message)
@@ -193,7 +191,7 @@ func clusterEvents(told store.Notice, c clusterFacts, at moment) (store.Notice, 
 		return []store.Event{{ID: digest(c.tenant, c.UID, typ, at.now.UnixNano()), Type: typ, At: at.now, Cluster: c.Name, Message: message}}
 	}
 	concerns := c.OwnedBy(c.tenant) || c.hasJobs
-	silent := !c.Connected && min(at.now.Sub(c.LastSeen), at.now.Sub(at.hubStart), at.now.Sub(c.JoinedAt)) >= lostAfter
+	silent := !c.Connected && presence.Agent{LastSeen: c.LastSeen, HubStarted: at.hubStart, Now: at.now}.IsMissed(c.JoinedAt, presence.WebhooksTellAfter)
 	switch {
 	case c.State != store.ClusterJoined:
 		return store.Notice{}, nil

@@ -25,10 +25,18 @@ func (j Job) DirectoriesOf(checksum string) (directories []string) {
 // Specs are all that a run of the job may start from without another edit.
 func (j Job) Specs() []flink.Spec {
 	specs := flink.Order{Spec: j.Spec, Fallback: j.Fallback, Requests: j.Requests}.Specs()
-	if j.Moving() && j.Move.Spec != nil {
-		specs = append(specs, *j.Move.Spec)
+	if spec := j.OtherSpec(); spec != nil {
+		specs = append(specs, *spec)
 	}
 	return specs
+}
+
+// OtherSpec is the spec that a job has at the other end of its move; nil: it has only one.
+func (j Job) OtherSpec() *flink.Spec {
+	if j.Moving() {
+		return j.Move.Spec
+	}
+	return nil
 }
 
 func (j Job) isSupplied() bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // shared are the parts that other parts of the same parent may see.
-var shared = []string{"hub/store", "agent/launcher", "agent/records", "agent/render"}
+var shared = []string{"hub/store", "hub/internal", "agent/launcher", "agent/records", "agent/render"}
 
 // adminAPI is above the other parts of the hub: it imports what it calls, and none of them imports it.
 const adminAPI = "hub/admin"

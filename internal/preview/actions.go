@@ -6,6 +6,7 @@ import "github.com/waterwheel-io/waterwheel/flink"
 type RestartRequest struct {
 	From        string // a snapshot, or flink.FromNothing; empty: the newest one
 	NoSavepoint bool
+	AsFailover  bool   // a failover that the hub does not know has fenced the job
 	Forbidden   string // by the owner of the cluster
 }
 
@@ -13,6 +14,14 @@ type RestartRequest struct {
 func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
 	o := Outcome{Action: Restart, Check: Check{State: NotNeeded}, Warnings: SourcesAtOlderSnapshot(j.Status, r.From)}
 	switch {
+	case r.AsFailover && r.Forbidden == "":
+		o.Action = FailOver
+		o.addDelays(j, c)
+		o.warn("This restart is a failover, since another failover has fenced the job. It fences each other run of the job, also in another cluster.")
+		if o.sayNamedStart(r.From); r.From == "" {
+			o.say("The job continues in %s from the newest snapshot in the state storage.", c.Name)
+		}
+		return o
 	case j.isSuspended():
 		o.Action = Nothing
 		o.warn("The job is suspended, and a restart does not start it. Resume it to start it.")

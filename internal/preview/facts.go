@@ -67,12 +67,13 @@ type Action string
 
 // The actions.
 const (
-	Nothing Action = "None"
-	Start   Action = "Start"
-	Restart Action = "Restart"
-	Stop    Action = "Stop"
-	Move    Action = "Move"
-	Refuse  Action = "Refuse" // the cluster will start no run of the spec
+	Nothing  Action = "None"
+	Start    Action = "Start"
+	Restart  Action = "Restart"
+	Stop     Action = "Stop"
+	Move     Action = "Move"
+	FailOver Action = "FailOver" // by a restart
+	Refuse   Action = "Refuse"   // the cluster will start no run of the spec
 )
 
 // CheckState is how far a cluster has checked a spec.

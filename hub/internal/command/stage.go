@@ -1,0 +1,82 @@
+package command
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+)
+
+// Stage is what decides which commands a job takes. Its value completes the sentence "the job …".
+type Stage string
+
+// The stages. A job has the first that fits.
+const (
+	Unclear       Stage = "is unclear since the hub was restored"
+	AwaitsRestore Stage = "waits for a cluster to confirm its jobs after a restore"
+	Deleting      Stage = "is being deleted"
+	AwaitsTarget  Stage = "is failing over"
+	Stranded      Stage = "was moving when its cluster was removed"
+	Moving        Stage = "is already moving"
+	HolderRemoved Stage = "is in a cluster that was removed"
+	TakenOver     Stage = "was fenced by a failover that the hub does not know"
+	Steady        Stage = "is in its cluster"
+)
+
+// Clusters is a view, or a write under way.
+type Clusters interface {
+	Assignment(jobUID string) (flink.Assignment, bool)
+	Cluster(uid string) (store.Cluster, bool)
+}
+
+// StageOf takes the last report of the job's cluster. Without it, a job that was taken over is Steady.
+func StageOf(r Clusters, j store.Job, report store.StatusRow) Stage {
+	a, _ := r.Assignment(j.UID)
+	holder, known := r.Cluster(a.ClusterUID)
+	_, isAwaited := Awaited(r, j, "")
+	switch isRemoved := known && IsRemoved(holder); {
+	case j.Unclear != "":
+		return Unclear
+	case isAwaited:
+		return AwaitsRestore
+	case j.Deleting:
+		return Deleting
+	case j.AwaitsTarget():
+		return AwaitsTarget
+	case j.Moving() && isRemoved:
+		return Stranded
+	case j.Moving():
+		return Moving
+	case isRemoved:
+		return HolderRemoved
+	case move.IsFenced(report.Status) && wasTakenOver(j, a, report):
+		return TakenOver
+	}
+	return Steady
+}
+
+func wasTakenOver(j store.Job, holder flink.Assignment, report store.StatusRow) bool {
+	said := move.Cluster{Report: move.Report{Term: report.Term, Status: report.Status}}
+	return move.World{Job: move.Job{Job: j.Job, Holder: holder, Move: j.Move}, Clusters: map[string]move.Cluster{holder.ClusterUID: said}}.WasTakenOver()
+}
+
+// IsRemoved reports whether a cluster will never answer again.
+func IsRemoved(c store.Cluster) bool { return c.State == store.ClusterRemoved || c.Banned }
+
+// Awaited is the first cluster that a change of a job concerns, and that a restored hub waits for. to gets an order too; empty: none.
+func Awaited(r Clusters, j store.Job, to string) (store.Cluster, bool) {
+	a, _ := r.Assignment(j.UID)
+	if j.Moving() {
+		return FirstAwaited(r, a.ClusterUID, to, j.Move.From, j.Move.To)
+	}
+	return FirstAwaited(r, a.ClusterUID, to)
+}
+
+// FirstAwaited is the first of some clusters that a restored hub waits for.
+func FirstAwaited(r Clusters, uids ...string) (store.Cluster, bool) {
+	for _, uid := range uids {
+		if c, _ := r.Cluster(uid); c.Awaited() {
+			return c, true
+		}
+	}
+	return store.Cluster{}, false
+}
