@@ -65,8 +65,8 @@ func (q Quote) String() string {
 // Remedy is one thing that a person can do about a job. Package report has its command and who may run it.
 type Remedy struct {
 	Kind RemedyKind
-	// Target is the snapshot of RemedyRestartFromSnapshot and RemedyRestartFromDeleted, the secret of RemedySetSecret and
-	// RemedySealAgain, the cluster of RemedySkipCluster, or the job of RemedyDiscard.
+	// Target is the snapshot of RemedyRestartFromSnapshot and RemedyRestartFromDeleted, the secret of RemedySetSecret,
+	// RemedyNewValue and RemedySealAgain, the cluster of RemedySkipCluster, or the job of RemedyDiscard.
 	Target string      `json:",omitzero"`
 	Change StateChange `json:",omitzero"` // of AllowChange
 }
@@ -107,6 +107,7 @@ const (
 
 	RemedyRestartFromDeleted RemedyKind = "restart-from-deleted"
 	RemedySetSecret          RemedyKind = "set-secret"
+	RemedyNewValue           RemedyKind = "new-value"
 	RemedySealAgain          RemedyKind = "seal-again"
 )
 

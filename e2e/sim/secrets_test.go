@@ -48,7 +48,7 @@ func TestANewValueIsAnEditThatCanBeRolledBack(t *testing.T) {
 		f.applies(sized(f.fleet, "default/clicks", "north", withPassword, manual), cli.ExitOK, "unchanged")
 		f.shows("rollback clicks")
 		f.clicksHasPassword("north", "first")
-		f.shows("secret list", "clicks (version 1)")
+		f.shows("secret list", "clicks (runs version 1)")
 		f.refused("secret delete kafka", "used by job clicks")
 		f.shows("secret list --tenant acme", "has no secrets")
 	})

@@ -259,11 +259,23 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Sentence: "a system that the job reads or writes denies it access: the credentials for that system are wrong, expired or lack rights; renew them",
 	},
 	{
+		ID:       "service-denied",
+		Texts:    []string{"password authentication failed for user", "Access denied for user", "Login failed for user", "ORA-01017"},
+		Kind:     Permanent,
+		Sentence: "a database that the job reads or writes refuses its login: the user or the password is wrong; correct them",
+	},
+	{
 		ID:       "service-no-bucket",
 		Classes:  []string{"UnknownStoreException", "NoSuchBucketException"},
 		By:       flink.ByJob,
 		Kind:     Permanent,
 		Sentence: "a bucket that the program reads or writes does not exist; create it, or correct its name in the program",
+	},
+	{
+		ID:       "service-denied",
+		Texts:    []string{"password authentication failed for user", "Access denied for user", "Login failed for user", "ORA-01017"},
+		Kind:     Permanent,
+		Sentence: "a database that the job reads or writes refuses its login: the user or the password is wrong; correct them",
 	},
 	{
 		ID:       "service-no-bucket",

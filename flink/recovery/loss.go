@@ -62,6 +62,7 @@ func (l Loss) ToRepeat() []string {
 		"changes of jobs that had not reached an agent, spec.placement and spec.priority: apply your manifests again",
 		"spec.failover, unless the job's agent has returned it: apply your manifests again",
 		"moves and failovers whose target was not starting the job yet",
+		"values of secrets that no job uses, and uploaded jars of jobs without state: set them again, and apply your manifests again",
 		"new tokens, webhooks and tenants without jobs, labels of clusters, and healing rules of tenants",
 	)
 }

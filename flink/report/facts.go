@@ -35,7 +35,8 @@ type Job struct {
 	LeftState string
 	// PlainPassword is a variable whose value stands in the spec, and that is used as a password; empty: none.
 	PlainPassword string
-	// ClosedSecret is a secret of the job that is not sealed for the key of its cluster; empty: none.
+	Secrets       []string // their names
+	// ClosedSecret is a secret of the job that is not sealed for the key of the cluster of its next run; empty: none.
 	ClosedSecret string
 	// RolloutWaitsUntil is when the window of its cluster opens, if a rollout waits for that; zero: none does.
 	RolloutWaitsUntil time.Time
@@ -78,6 +79,7 @@ type Move struct {
 	Since           time.Time // in this phase
 	Failover        bool
 	AfterRestore    bool // the failover is for terms that a restored hub has lost, and not for a lost cluster
+	Replaced        bool // the failover is to the agent or cluster that took the place of a lost one
 	Undecided       bool // it is not certain yet in which cluster the job stays
 	Cancelable      bool
 	TargetIsLive    bool

@@ -84,7 +84,8 @@ var forms = map[flink.RemedyKind]Form{
 		Title: "Save a new password as a secret", Command: "secret set TARGET",
 		Warning: "Then replace the variable's value by sealed: and the name of the secret. Earlier versions of the job still show the old password.",
 	},
-	flink.RemedySealAgain:    {Title: "Set the secret again", Command: "secret set TARGET"},
+	flink.RemedySealAgain:    {Title: "Set the secret again", Command: "secret set TARGET", Action: "set-secret"},
+	flink.RemedyNewValue:     {Title: "Set the secret", Command: "secret set TARGET", Action: "set-secret"},
 	flink.RemedyResume:       {Title: "Resume", Command: "resume JOB", Action: "resume"},
 	flink.RemedyMove:         {Title: "Move to another cluster", Command: "move JOB --to CLUSTER", Action: "move", Input: "cluster"},
 	flink.RemedyCancelMove:   {Title: "Cancel the move", Command: "move JOB --cancel", Action: "cancel-move"},
@@ -150,6 +151,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 	a.Command = "waterwheel " + strings.Join(words, " ")
 	if r.Kind == flink.RemedyCancelMove && f.Move.Failover {
 		a.Title = "Cancel the failover"
+	}
+	if r.Kind == flink.RemedyNewValue {
+		a.Title = "Set secret " + r.Target
 	}
 	if r.Kind == flink.RemedyReplay {
 		a.Warning = f.requestWarning()

@@ -113,7 +113,11 @@ func mayPass(f *Facts, e *flink.Explanation, since time.Time) bool {
 func (r *Report) tell(f *Facts, found []finding) {
 	var remedies []flink.Remedy
 	for _, one := range found {
-		remedies = append(remedies, one.remedies...)
+		if one.leads {
+			remedies = slices.Concat(one.remedies, remedies)
+		} else {
+			remedies = append(remedies, one.remedies...)
+		}
 	}
 	r.Advice, r.Referral = advise(f, remedies)
 

@@ -33,6 +33,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	failoverWaits,
 	agentRefusedOrder,
 	agentReported,
+	loginIsRefused,
 	changeLacksOldRow,
 	outputMayBeLost,
 	hubRefusesAgent,
@@ -62,6 +63,7 @@ type finding struct {
 	place    place
 	quote    flink.Quote
 	remedies []flink.Remedy
+	leads    bool // its remedies come before those of earlier rules
 	final    bool // later rules would only mislead
 }
 
@@ -111,7 +113,7 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 	case !m.TargetIsLive:
 		found.reason, found.since, found.remedies = MoveBlocked, m.Since, flink.Remedies(flink.RemedyMove)
 	default:
-		found.reason, found.since, found.remedies = MoveBlocked, m.Since, waysToUnblock(f)
+		found.reason, found.since, found.remedies = MoveBlocked, m.Since, append(f.sealAgain(), waysToUnblock(f)...)
 	}
 	return found, true
 }
@@ -131,6 +133,9 @@ func waysToUnblock(f *Facts) []flink.Remedy {
 func failoverCause(m *Move) string {
 	if m.AfterRestore {
 		return "the job may have run elsewhere before the hub was restored"
+	}
+	if m.Replaced {
+		return "cluster " + m.From + " was replaced"
 	}
 	return "cluster " + m.From + " is lost"
 }
@@ -353,7 +358,7 @@ func secretIsClosed(f *Facts, _ *flink.Explanation) (finding, bool) {
 	}
 	return finding{
 		says:     fmt.Sprintf("Its cluster has a new key, and cannot open secret %s for the job's next run", f.Job.ClosedSecret),
-		remedies: []flink.Remedy{{Kind: flink.RemedySealAgain, Target: f.Job.ClosedSecret}},
+		remedies: f.sealAgain(),
 	}, true
 }
 

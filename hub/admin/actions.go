@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"maps"
 	"strconv"
 
 	"connectrpc.com/connect/v2"
@@ -128,8 +129,21 @@ func (s *service) rolledBack(ctx context.Context, req rollbackRequest) (*flinkv1
 	if err != nil {
 		return nil, 0, Refusal{Kind: missing, Text: err.Error()}
 	}
+	s.dropClosedValues(want, have.GetStatus().GetCluster())
 
 	return want, generation, nil
+}
+
+// dropClosedValues has a job get the newest value of a secret in place of one that its cluster cannot open, or that is no longer kept.
+func (s *service) dropClosedValues(want *flinkv1.Job, cluster string) {
+	view := s.cfg.Store.View()
+	c, _ := view.ClusterByName(cluster)
+	maps.DeleteFunc(want.GetSpec().GetSecretVersions(), func(name string, number int32) bool {
+		secret, exists := view.Secret(want.GetMetadata().GetTenant(), name)
+		v, _ := secret.Version(number)
+
+		return exists && !v.OpensIn(c)
+	})
 }
 
 // PlanSnapshotPrune implements JobActionService.

@@ -41,11 +41,8 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	if plain := job.Spec.PlainPasswords(); len(plain) > 0 {
 		known.Job.PlainPassword = plain[0].Name
 	}
-	for _, name := range job.Spec.SecretNames() {
-		secret, _ := view.Secret(job.Tenant, name)
-		if v, _ := secret.Version(job.Spec.SecretVersions[name]); c.SealingKey.ID != "" && !v.OpensIn(c) {
-			known.Job.ClosedSecret = name
-		}
+	if known.Job.Secrets = job.Spec.SecretNames(); len(known.Job.Secrets) > 0 || job.OtherSpec() != nil {
+		known.Job.ClosedSecret = closedSecret(view, job, c)
 	}
 	if s.cfg.Jobs != nil {
 		known.Job.RolloutWaitsUntil = s.cfg.Jobs.RolloutWaitsUntil(view, job)
@@ -74,6 +71,19 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	}
 
 	return known
+}
+
+// closedSecret is a secret that the cluster of a job's next run cannot open, although it has a key; empty: there is none.
+func closedSecret(view *store.View, job store.Job, next store.Cluster) string {
+	if command.StageOf(view, job, store.StatusRow{}) == command.AwaitsTarget {
+		next, _ = view.Cluster(job.Move.To)
+		job.Spec = *cmp.Or(job.Move.Spec, &job.Spec)
+	}
+	if next.SealingKey.ID == "" {
+		return ""
+	}
+
+	return view.ClosedSecret(next, job.Tenant, view.NeededIn(next, job)...)
 }
 
 func rightsOf(p access.Principal, tenant string) report.Rights {
@@ -129,6 +139,7 @@ func (s *service) factsOfMove(view *store.View, job store.Job, holder store.Clus
 	return &report.Move{
 		From: from.Name, To: to.Name, Phase: string(m.Phase), Since: m.Since,
 		Failover: m.IsFailover(), AfterRestore: m.LostTerms && s.cfg.Session(m.From).Up,
+		Replaced:  m.IsFailover() && m.By == "hub" && from.Name == to.Name && !m.LostTerms,
 		Undecided: job.Moving(), Cancelable: m.CanBeCanceled(),
 		TargetIsLive: Freshness(to, s.cfg.Session(m.To), now) == Live, TargetHasJob: holder.UID == m.To,
 		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)),

@@ -65,9 +65,10 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 		p.SetTrial(showMove(view, *t))
 	}
 	var homes []*flinkv1.Home
+	supplies := s.suppliesOf(view, job)
 	for _, h := range job.Homes {
 		if c, ok := view.Cluster(h.ClusterUID); ok && c.State != store.ClusterRemoved && c.Serves(job.Tenant) {
-			if why := view.CannotOpen(c, job.Tenant, job.Spec); why != "" {
+			if why := supplies.lackIn(c); why != "" {
 				h.Ready, h.Why = false, why
 			}
 			if h.Copy && h.Why == "" {
@@ -79,7 +80,13 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 			}.Build())
 		}
 	}
-	p.SetHomes(append(homes, closedHomes(view, job)...))
+	for _, c := range supplies.clusters() {
+		isChecked := slices.ContainsFunc(job.Homes, func(h store.Home) bool { return h.ClusterUID == c.UID })
+		if why := supplies.lackIn(c); why != "" && !isChecked {
+			homes = append(homes, flinkv1.Home_builder{Cluster: c.Name, Message: why}.Build())
+		}
+	}
+	p.SetHomes(homes)
 	if job.Move == nil {
 		return
 	}
@@ -122,23 +129,4 @@ func showMove(view *store.View, m move.Move) *flinkv1.Move {
 	}
 
 	return b.Build()
-}
-
-// closedHomes are the clusters of a job's tenant that cannot open its secrets. That is known without a check.
-func closedHomes(view *store.View, job store.Job) (homes []*flinkv1.Home) {
-	if len(job.Spec.SecretVersions) == 0 {
-		return nil
-	}
-	for _, c := range view.Clusters() {
-		isChecked := slices.ContainsFunc(job.Homes, func(h store.Home) bool { return h.ClusterUID == c.UID })
-		mayTakeIt := c.OwnedBy(job.Tenant) || c.Open() && !view.SeveralTenants() // else the tenant may not see open ones
-		if c.State != store.ClusterJoined || !mayTakeIt || isChecked {
-			continue
-		}
-		if why := view.CannotOpen(c, job.Tenant, job.Spec); why != "" {
-			homes = append(homes, flinkv1.Home_builder{Cluster: c.Name, Message: why}.Build())
-		}
-	}
-
-	return homes
 }

@@ -42,6 +42,10 @@ func (s *service) GetOverview(ctx context.Context, req *adminv1.GetOverviewReque
 		Jobs: one.showAll(ctx, worst, true), JobCounts: counts, ClusterCounts: countClusters(clusters), Tenants: clamp(len(sheets)),
 		WatchToken: s.boards.token(at),
 	}
+	for _, sheet := range sheets {
+		resp.FailoverObstacles = append(resp.FailoverObstacles, s.failoverObstacles(&view, sheet.tenant, true)...)
+	}
+	resp.FailoverObstacles = resp.FailoverObstacles[:min(len(resp.FailoverObstacles), overviewJobs)]
 	clusters = slices.DeleteFunc(clusters, func(c *adminv1.Cluster) bool { return c.GetState() != store.ClusterJoined || c.GetMessage() == "" })
 	slices.SortStableFunc(clusters, func(a, b *adminv1.Cluster) int { return cmp.Compare(b.GetRows(), a.GetRows()) })
 	resp.Clusters = clusters[:min(len(clusters), overviewClusters)]

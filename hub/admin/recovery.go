@@ -35,6 +35,9 @@ func (s *service) GetRecovery(context.Context, *adminv1.GetRecoveryRequest) (*ad
 	}
 	if loss := view.Loss(); loss.IsRecent(time.Now()) {
 		resp.Lost = adminv1.LostChanges_builder{FoundAt: stamp(loss.FoundAt), Message: loss.Message(), Repeat: loss.ToRepeat()}.Build()
+		if s.cfg.Jobs != nil {
+			resp.Secrets = s.secretsToSetAgain(&view)
+		}
 	}
 	unclear := s.cfg.Recovery.Unclear()
 	for _, u := range unclear[:min(len(unclear), maxUnclear)] {

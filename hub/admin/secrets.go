@@ -1,10 +1,12 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
@@ -58,7 +60,7 @@ func (s *service) SetSecret(ctx context.Context, req *adminv1.SetSecretRequest) 
 	}
 	resp, end := adminv1.SetSecretResponse_builder{}, time.Now().Add(renewWithin)
 	for _, j := range s.cfg.Store.View().Supplied(tenant) {
-		if j.Spec.SecretVersions[req.GetName()] == 0 || j.Deleting {
+		if other := cmp.Or(j.OtherSpec(), &j.Spec); j.Spec.SecretVersions[req.GetName()]+other.SecretVersions[req.GetName()] == 0 || j.Deleting {
 			continue
 		}
 		edit := adminv1.SecretEdit_builder{Job: j.Name, Notes: s.cfg.Jobs.RenewalNotes(j)}
@@ -85,7 +87,9 @@ func (s *service) ListSecrets(ctx context.Context, req *adminv1.ListSecretsReque
 		return nil, err
 	}
 
-	return adminv1.ListSecretsResponse_builder{Items: s.showSecrets(ctx, view, tenant, view.Secrets(tenant))}.Build(), nil
+	return adminv1.ListSecretsResponse_builder{
+		Items: s.showSecrets(ctx, view, tenant, view.Secrets(tenant)), FailoverObstacles: s.failoverObstacles(&view, tenant, false),
+	}.Build(), nil
 }
 
 // DeleteSecret implements SecretService.
@@ -99,19 +103,25 @@ func (s *service) DeleteSecret(ctx context.Context, req *adminv1.DeleteSecretReq
 }
 
 func (s *service) showSecrets(ctx context.Context, view store.View, tenant string, secrets []store.Secret) (shown []*adminv1.Secret) {
-	users := map[string]map[string]int32{}
-	for _, j := range view.Supplied(tenant) {
-		for name, version := range j.Spec.SecretVersions {
-			if users[name] == nil {
-				users[name] = map[string]int32{}
+	users, running := map[string]map[string]int32{}, map[string]map[string]int32{}
+	add := func(to map[string]map[string]int32, job string, spec flink.Spec) {
+		for name, version := range spec.SecretVersions {
+			if to[name] == nil {
+				to[name] = map[string]int32{}
 			}
-			users[name][j.Name] = version
+			to[name][job] = version
 		}
+	}
+	for _, j := range view.Supplied(tenant) {
+		a, _ := view.Assignment(j.UID)
+		holder, _ := view.Cluster(a.ClusterUID)
+		add(users, j.Name, j.Spec)
+		add(running, j.Name, view.JobIn(holder, s.cfg.Store.Reported(j, holder.UID)).RunningSpec())
 	}
 	clusters := s.cfg.Jobs.SealingClusters(view, tenant, mayUseOpenClusters(ctx))
 	for _, secret := range secrets {
 		v := secret.Newest()
-		p := adminv1.Secret_builder{Name: secret.Name, Version: v.Number, SetAt: stamp(v.At), SetBy: v.By, Jobs: users[secret.Name]}
+		p := adminv1.Secret_builder{Name: secret.Name, Version: v.Number, SetAt: stamp(v.At), SetBy: v.By, Jobs: users[secret.Name], Running: running[secret.Name]}
 		for _, c := range clusters {
 			if v.OpensIn(c) {
 				p.Clusters = append(p.Clusters, c.Name)

@@ -114,6 +114,7 @@ type reader interface {
 	Job(uid string) (store.Job, bool)
 	OwnsClusters(tenant string) bool
 	CannotOpen(c store.Cluster, tenant string, specs ...flink.Spec) string
+	NeededIn(c store.Cluster, j store.Job) []flink.Spec
 }
 
 // clusters are those that are not removed, as they are now.
@@ -171,15 +172,15 @@ func (f *Fleet) census(r reader) (*place.World, []place.Job) {
 }
 
 // placeable is a job for which the clusters are unfit that cannot open its secrets.
-func placeable(r reader, j flink.Job, at string) place.Job {
-	p := place.JobOf(j, at)
+func placeable(r reader, j store.Job, at string) place.Job {
+	p := place.JobOf(j.Job, at)
 	if len(j.Spec.SecretVersions)+len(j.RunningSpec().SecretVersions) == 0 {
 		return p
 	}
 	p.Unfit = map[string]string{}
 	for _, c := range r.Clusters() {
 		if c.Serves(j.Tenant) {
-			p.Unfit[c.UID] = r.CannotOpen(c, j.Tenant, j.Spec, j.RunningSpec())
+			p.Unfit[c.UID] = r.CannotOpen(c, j.Tenant, r.NeededIn(c, j)...)
 		}
 	}
 	return p
@@ -187,7 +188,7 @@ func placeable(r reader, j flink.Job, at string) place.Job {
 
 // jobOf is a job as it is placed, and why it cannot leave.
 func (f *Fleet) jobOf(r reader, j store.Job, at string) place.Job {
-	p := placeable(r, f.Store.Reported(j, at).Job, at)
+	p := placeable(r, f.Store.Reported(j, at), at)
 	row, _ := f.Store.Status(j.UID)
 	if j.Watched() {
 		p.StandsBy = j.Trial.To
@@ -215,7 +216,7 @@ func (f *Fleet) Choose(t *store.Txn, want flink.Job, at string) (store.Cluster, 
 		f.world, _ = f.census(t)
 		f.of, f.made = now, time.Now()
 	}
-	j := placeable(t, want, at)
+	j := placeable(t, store.Job{Job: want, SecretsChosen: t.Revision()}, at)
 	if c, ok := f.world.Place(&j); ok {
 		found, _ := t.Cluster(c.UID)
 		return found, ""

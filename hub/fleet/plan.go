@@ -141,7 +141,7 @@ func (f *Fleet) Explain(j store.Job) []place.Verdict {
 			return w.Explain(p)
 		}
 	}
-	return w.Explain(placeable(&view, j.Job, "")) // its cluster was removed
+	return w.Explain(placeable(&view, j, "")) // its cluster was removed
 }
 
 // known refuses names of clusters that are none.

@@ -223,6 +223,10 @@ func (s *Service) create(t *store.Txn, j store.Job, c store.Cluster) (store.Job,
 }
 
 func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard flink.Status) (store.Job, error) {
+	return s.rewrite(t, s.configured(t, j, want, heard))
+}
+
+func (s *Service) configured(t *store.Txn, j store.Job, want flink.Job, heard flink.Status) store.Job {
 	what := "labels and annotations"
 	if diff := flink.Diff(j.Spec, want.Spec); !flink.SpecEqual(j.Spec, want.Spec) {
 		j.Fallback = s.edited(j, want.Spec, heard)
@@ -234,7 +238,7 @@ func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard fli
 	}
 	j.Labels, j.Annotations, j.Spec, j.UpdatedAt = want.Labels, want.Annotations, want.Spec, t.Now()
 	t.Note("configured " + what)
-	return s.rewrite(t, j)
+	return j
 }
 
 // verbOfEdit tells a change of nothing but the state from other edits.

@@ -53,16 +53,21 @@ func (s *Service) carryOut(ctx context.Context, verb, tenant, name string, c com
 		return err
 	}, to...))
 	if err != nil {
-		return store.Job{}, fmt.Errorf("%s %s: %w", doing(c.Verb), object(tenant, name), err)
+		return store.Job{}, fmt.Errorf("%s %s: %w", doing(verb), object(tenant, name), err)
 	}
 	s.lookAtMoves(job)
 	return job, nil
 }
 
 // doing begins the error of a command.
-func doing(v command.Verb) string {
-	words := map[command.Verb]string{command.Restart: "restart", command.Delete: "delete", command.Move: "move", command.FailOver: "move", command.CancelMove: "move"}
-	return strings.TrimSpace(words[v] + " job")
+func doing(verb string) string {
+	switch verb {
+	case "job.restart", "job.delete":
+		return strings.TrimPrefix(verb, "job.") + " job"
+	case "job.move", "job.rescue", "job.move-cancel", "job.try":
+		return "move job"
+	}
+	return "job"
 }
 
 // saveEvent saves a command that only concerns the job's moves.

@@ -1,11 +1,14 @@
 package jobs_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
 )
@@ -19,11 +22,56 @@ func (r *recording) command(j store.Job) {
 	}
 	to := oneOf(r, "eu-1", "eu-2", "eu-3")
 	foresee, do := r.commandOf(j, verb, to)
+	w := command.WorldOf(r.store.View(), r.store, j)
+	var foreseen preview.Outcome
+	var refusal error
 	if foresee != nil {
-		o, err := foresee()
-		r.printAnswer(fmt.Sprintf("? %s %s: %s %q %q", verb, to, o.Action, o.Warnings, o.Effects), err)
+		foreseen, refusal = foresee()
+		r.printAnswer(fmt.Sprintf("? %s %s: %s %q %q", verb, to, foreseen.Action, foreseen.Warnings, foreseen.Effects), refusal)
 	}
-	r.printAnswer(fmt.Sprintf("$ %s %s", verb, to), do())
+	err := do()
+	r.printAnswer(fmt.Sprintf("$ %s %s", verb, to), err)
+	if foresee != nil {
+		previewed[fmt.Sprintf("%s when the job %s", verb, w.Stage)] = true
+		r.wantAsForeseen(verb, w, foreseen, refusal, err)
+	}
+	if a := w.Accepted(); foresee != nil || verb == "failover" || verb == "cancel" {
+		isOffered := map[string]bool{"apply": a.Edit, "restart": a.Restart, "move": a.Move, "delete": a.Delete, "failover": a.FailOver, "cancel": a.CancelMove}[verb]
+		if conflict, _ := errors.AsType[*flink.Conflict](err); isOffered && conflict != nil && verb != "apply" || isOffered && w.Stage == command.Unclear {
+			r.t.Errorf("%s is offered as a remedy when the job %s, and is refused: %v", verb, w.Stage, err)
+		}
+	}
+}
+
+// previewed are the commands whose preview was compared, each with the stage of its job.
+var previewed = map[string]bool{}
+
+// wantAsForeseen compares a command with its preview: both are refused or neither, and only a move or a failover begins one.
+func (r *recording) wantAsForeseen(verb string, before command.World, foreseen preview.Outcome, refusal, err error) {
+	if fmt.Sprint(errors.Unwrap(refusal)) != fmt.Sprint(errors.Unwrap(err)) {
+		r.t.Errorf("%s when the job %s: the preview says %v, and the command %v", verb, before.Stage, refusal, err)
+	}
+	was, now := before.Job.Move, r.job().Move
+	hasBegun := now != nil && (was == nil || was.ID != now.ID || was.Arrival != now.Arrival)
+	saysSo := foreseen.Action == preview.Move || foreseen.Action == preview.FailOver
+	if err == nil && before.Stage != command.AwaitsTarget && hasBegun != saysSo {
+		r.t.Errorf("%s when the job %s: the preview says %s, and a move has begun: %t", verb, before.Stage, foreseen.Action, hasBegun)
+	}
+}
+
+func wantEachStagePreviewed(t *testing.T) {
+	t.Helper()
+	stages := []command.Stage{
+		command.Unclear, command.AwaitsRestore, command.Deleting, command.AwaitsTarget, command.Stranded, command.Moving,
+		command.HolderRemoved, command.TakenOver, command.Steady,
+	}
+	for _, stage := range stages {
+		for _, verb := range []string{"apply", "restart", "move", "delete"} {
+			if what := fmt.Sprintf("%s when the job %s", verb, stage); !previewed[what] {
+				t.Errorf("no seed has drawn %s", what)
+			}
+		}
+	}
 }
 
 func (r *recording) printAnswer(line string, err error) {

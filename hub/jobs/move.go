@@ -57,7 +57,7 @@ func (s *Service) targetOf(t *store.Txn, j store.Job, to string) (target command
 		remedy = "the job is there already"
 	default:
 		remedy = cmp.Or(takesNone(c, j.Spec.Placement), s.unserved(c, j.Tenant),
-			t.CannotOpen(c, j.Tenant, j.Spec, s.store.Reported(j, holder.UID).RunningSpec()), s.takesNoUploads(c, j.UID, j.Spec))
+			t.CannotOpen(c, j.Tenant, t.NeededIn(c, s.store.Reported(j, holder.UID))...), s.takesNoUploads(c, j.UID, j.Spec))
 	}
 	if remedy == "" && stillThere(t, j, c) {
 		remedy = command.CleansUp

@@ -22,7 +22,9 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	if j.Spec.Cluster == "" {
 		j.Spec.Cluster = clusterName(t, a.ClusterUID) // an agent gets no job without
 	}
-	order := flink.OrderFor(j, a)
+	saved, _ := t.Job(j.UID)
+	cluster, _ := t.Cluster(a.ClusterUID)
+	order := flink.OrderFor(t.JobIn(cluster, store.Job{Job: j, SecretsChosen: saved.SecretsChosen}), a)
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
 	}
@@ -36,7 +38,6 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	if err != nil {
 		return fmt.Errorf("encode the order: %w", err)
 	}
-	saved, _ := t.Job(j.UID)
 	t.PutOrder(store.FeedRow{
 		ClusterUID: a.ClusterUID, UID: j.UID, Generation: order.Generation, Term: order.Term,
 		Deleted: order.Deleted, Policy: order.Policy, Body: body, Schema: OrderSchema, MayHaveRun: saved.MayHaveRun == a.Term,

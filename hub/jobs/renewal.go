@@ -1,12 +1,14 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -18,10 +20,9 @@ type secretReader interface {
 	Secret(tenant, name string) (store.Secret, bool)
 }
 
-// renewed is the spec of a job with the newest version of each secret that was set since its versions were last chosen, and who set
-// one of them; empty: none was.
-func renewed(r secretReader, j store.Job) (spec flink.Spec, by string) {
-	spec = j.Spec
+// renewed is a spec of a job with the newest version of each secret that was set since the job's versions were last chosen, and who
+// set one of them; empty: none was.
+func renewed(r secretReader, j store.Job, spec flink.Spec) (_ flink.Spec, by string) {
 	spec.SecretVersions = maps.Clone(spec.SecretVersions)
 	for _, name := range spec.SecretNames() {
 		secret, ok := r.Secret(j.Tenant, name)
@@ -32,44 +33,68 @@ func renewed(r secretReader, j store.Job) (spec flink.Spec, by string) {
 	return spec, by
 }
 
+// renewedBy is who has set a value that a job waits for, also in the spec that corrects its failover; empty: it waits for none.
+func renewedBy(r secretReader, j store.Job) (by string) {
+	if other := j.OtherSpec(); other != nil {
+		_, by = renewed(r, j, *other)
+	}
+	_, own := renewed(r, j, j.Spec)
+	return cmp.Or(own, by)
+}
+
 // RenewSecrets edits a job whose secrets have new values, in the name of whoever set them. An error says why it cannot be edited now.
 func (s *Service) RenewSecrets(ctx context.Context, j store.Job) error {
-	_, by := renewed(s.store.View(), j)
+	by := renewedBy(s.store.View(), j)
 	if by == "" || j.Deleting {
 		return nil
 	}
 	_, err := s.store.Write(ctx, store.Audit{Who: by, Verb: "job.apply", Object: object(j.Tenant, j.Name)}, func(t *store.Txn) error {
 		j, ok := t.Job(j.UID)
-		want := j.Job
-		if want.Spec, by = renewed(t, j); !ok || by == "" || j.Deleting {
+		if !ok || renewedBy(t, j) == "" || j.Deleting {
 			return nil
 		}
 		d, err := s.admit(t, j, command.Command{Verb: command.Renew})
 		if err != nil {
 			return err
 		}
-		if faults := unopenable(t, holderOf(t, j), j.Tenant, want.Spec); len(faults) > 0 {
-			return &Invalid{Faults: faults}
-		}
-		_, err = s.configure(t, j, want, d.Heard)
-		return err
+		return s.saveRenewal(t, d)
 	})
+	return err
+}
+
+func (s *Service) saveRenewal(t *store.Txn, d decided) error {
+	j, want, runsIn := d.Job, d.Job.Job, d.Holder
+	want.Spec, _ = renewed(t, j, j.Spec)
+	var correction move.Correct
+	if d.Action == command.CorrectsFailover {
+		runsIn, _ = t.Cluster(j.Move.To)
+		if other := j.OtherSpec(); other != nil {
+			spec, _ := renewed(t, j, *other)
+			correction.Spec = &spec
+		}
+	}
+	if faults := unopenable(t, runsIn, j.Tenant, *cmp.Or(correction.Spec, &want.Spec)); len(faults) > 0 && !command.IsRemoved(runsIn) {
+		return &Invalid{Faults: faults}
+	}
+	j = s.configured(t, j, want, d.Heard)
+	j.SecretsChosen = t.Revision()
+	if d.Action == command.CorrectsFailover { // the lost cluster gets no order
+		return s.decide(t, &j, correction)
+	}
+	_, err := s.rewrite(t, j)
 	return err
 }
 
 // RenewalNotes say what a new value of a secret does not do for a job.
 func (s *Service) RenewalNotes(before store.Job) []string {
 	a, _ := s.store.View().Assignment(before.UID)
-	f := s.store.Reported(before, a.ClusterUID).Fallback
-	if !f.IsRefused() {
+	before = s.store.Reported(before, a.ClusterUID)
+	f := before.Fallback
+	if !f.IsRefused() || before.RefusesOnlyValues() {
 		return nil
 	}
-	ran := f.Running.Spec
-	if ran.SecretVersions = before.Spec.SecretVersions; flink.SameRun(ran, before.Spec) {
-		return nil // only a value was refused
-	}
-	return []string{fmt.Sprintf("Its spec was refused, and is tried again with the new value. If it is refused again, generation %d keeps running with the old value.",
-		f.Running.Generation)}
+	return []string{fmt.Sprintf("Its spec was refused, and is tried again with the new value. If it is refused again, generation %d keeps running with the old value. "+
+		"To give it the new one, run `waterwheel rollback %s`.", f.Running.Generation, before.Name)}
 }
 
 // KeepRenewing edits the jobs that could not take a new value at once, until ctx ends.

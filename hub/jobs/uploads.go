@@ -90,6 +90,9 @@ func (s *Service) OrderedJar(clusterUID, uid, checksum string) (tenant string, d
 	j, _ := s.store.View().JobByName(order.Tenant, name)
 	directories = j.DirectoriesOf(checksum)
 	isEarlierVersion := j.UID == uid && len(directories) > 0 // the agent remembers versions that no order has
+	if len(directories) == 0 {
+		directories = s.besideSnapshots(j)
+	}
 	return order.Tenant, directories, isEarlierVersion || slices.Contains(flink.UploadChecksums(order.Specs()...), checksum)
 }
 

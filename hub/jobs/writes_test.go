@@ -57,6 +57,9 @@ func TestMovesWriteWhatWasRecorded(t *testing.T) {
 			must(t, os.WriteFile(filepath.Join(*transcripts, fmt.Sprint(seed)), transcript, 0o600))
 		}
 	}
+	if seeds == recordedSeeds {
+		wantEachStagePreviewed(t)
+	}
 	switch {
 	case *update:
 		must(t, os.WriteFile(recordedWrites, []byte(strings.Join(digests, "")), 0o600))

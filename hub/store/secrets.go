@@ -75,15 +75,23 @@ func (r reads) SizeOfSecrets(tenant string) (secrets, bytes int) {
 
 // CannotOpen says which secret of a tenant's specs a cluster cannot open, why, and what to do; empty: it can open all.
 func (r reads) CannotOpen(c Cluster, tenant string, specs ...flink.Spec) string {
+	switch name := r.ClosedSecret(c, tenant, specs...); {
+	case name == "":
+		return ""
+	case c.SealingKey.ID == "":
+		return fmt.Sprintf("it cannot open secret %s: %s", name, c.WhyNoSealingKey())
+	default:
+		return fmt.Sprintf("it cannot open secret %s, which was not sealed for its key: run `waterwheel secret set %[1]s` again", name)
+	}
+}
+
+// ClosedSecret is the first secret of a tenant's specs that a cluster cannot open; empty: there is none.
+func (r reads) ClosedSecret(c Cluster, tenant string, specs ...flink.Spec) string {
 	for _, s := range specs {
 		for _, name := range s.SecretNames() {
 			secret, _ := r.Secret(tenant, name)
-			switch v, _ := secret.Version(s.SecretVersions[name]); {
-			case v.OpensIn(c):
-			case c.SealingKey.ID == "":
-				return fmt.Sprintf("it cannot open secret %s: %s", name, c.WhyNoSealingKey())
-			default:
-				return fmt.Sprintf("it cannot open secret %s, which was not sealed for its key: run `waterwheel secret set %[1]s` again", name)
+			if v, _ := secret.Version(s.SecretVersions[name]); !v.OpensIn(c) {
+				return name
 			}
 		}
 	}

@@ -66,7 +66,26 @@ func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVer
 		}
 		last = next
 	}
-	return spec
+	return withPresentValues(spec, wire.SpecFromProto(j.GetSpec()))
+}
+
+// withPresentValues keeps the values of secrets that a job has now, since an old password may be revoked. They go back only if
+// nothing else does. A secret that the job no longer names gets its newest value.
+func withPresentValues(earlier, now flink.Spec) flink.Spec {
+	kept := earlier
+	kept.SecretVersions = nil
+	for _, name := range earlier.SecretNames() {
+		if version := now.SecretVersions[name]; version > 0 {
+			if kept.SecretVersions == nil {
+				kept.SecretVersions = map[string]int32{}
+			}
+			kept.SecretVersions[name] = version
+		}
+	}
+	if undoesOnlyValues := flink.SameRun(kept, now) && kept.Parallelism == now.Parallelism; undoesOnlyValues {
+		return earlier
+	}
+	return kept
 }
 
 func version(versions []*adminv1.JobVersion, generation int32) *adminv1.JobVersion {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -57,6 +58,12 @@ func (a *app) showRecovery(cmd *cobra.Command, h *hub, _ []string) error {
 		for _, change := range lost.GetRepeat() {
 			say(cmd, "  - %s", oneLine(change))
 		}
+	}
+	if len(open.GetSecrets()) > 0 {
+		say(cmd, "\nThese secrets do not open in all clusters, so their jobs cannot move or fail over there. Set them again:")
+	}
+	for _, s := range open.GetSecrets() {
+		say(cmd, "  waterwheel secret set %s --tenant %s    # not in %s", s.GetName(), s.GetTenant(), strings.Join(s.GetCannotOpen(), ", "))
 	}
 	return nil
 }

@@ -2,11 +2,8 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"maps"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -186,6 +183,7 @@ func (a *app) secretListCmd() *cobra.Command {
 				return form.one(cmd.OutOrStdout(), got)
 			case len(got.GetItems()) == 0:
 				say(cmd, "Tenant %s has no secrets. Create one with waterwheel secret set NAME", h.tenant)
+				a.sayObstacles(cmd, got.GetFailoverObstacles())
 				return nil
 			}
 			t := newTable("NAME", "VERSION", "AGE", "SET-BY", "CLUSTERS", "CANNOT-OPEN", "JOBS")
@@ -193,21 +191,12 @@ func (a *app) secretListCmd() *cobra.Command {
 				t.add(plain(s.GetName()), number(s.GetVersion()), plain(age(a.now(), s.GetSetAt())), plain(caller(s.GetSetBy())),
 					plain(strings.Join(s.GetClusters(), ",")), cell{text: strings.Join(s.GetCannotOpen(), ","), colour: yellow}, plain(usersOf(s)))
 			}
+			defer a.sayObstacles(cmd, got.GetFailoverObstacles())
 			return t.write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
 		}),
 	}
 	cmd.Flags().StringVarP((*string)(&form), "output", "o", "", "json or yaml")
 	return cmd
-}
-
-func usersOf(s *adminv1.Secret) string {
-	names := slices.Sorted(maps.Keys(s.GetJobs()))
-	for i, name := range names {
-		if version := s.GetJobs()[name]; version != s.GetVersion() {
-			names[i] = fmt.Sprintf("%s (version %d)", name, version)
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 func (a *app) secretDeleteCmd() *cobra.Command {

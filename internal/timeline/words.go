@@ -238,6 +238,9 @@ func (f Facts) moveEntry(m move.Move) Entry {
 		kind = Failover
 	}
 	e := said.entry(kind, m.Began, fmt.Sprintf("%s from %s to %s.", kind, name(m.From), name(m.To)))
+	if isReplacement := m.IsFailover() && m.By == "hub" && name(m.From) == name(m.To) && !m.LostTerms; isReplacement {
+		e = said.entry(kind, m.Began, fmt.Sprintf("Cluster %s was replaced.", name(m.To)))
+	}
 	if e.By = m.By; isDecided(m) {
 		e.EndedAt = cmp.Or(m.RunsAt, m.Since)
 	}

@@ -80,7 +80,7 @@ func Decide(w World, c Command) (d Decision, err error) {
 		d.Policy = w.policy(c.Policy)
 		d.Event = move.Delete{Policy: d.Policy}
 	case Renew:
-		d.Event, err = w.renew(d.Action)
+		err = w.mayRenew(d.Action)
 	case Request:
 		if c.To != nil {
 			err = c.To.Unfit
@@ -150,16 +150,14 @@ func (w World) MayRedirect(to Target, isDown bool) error {
 	return to.Unfit
 }
 
-func (w World) renew(action Action) (move.Event, error) {
+func (w World) mayRenew(action Action) error {
 	switch {
-	case action != CorrectsFailover && w.Heard.State == flink.Finished:
-		return nil, errFinished
-	case action != CorrectsFailover:
-		return nil, nil
-	case w.Job.Move.Canceled: // to ask the target again would withdraw that
-		return nil, movingConflict(w.Job)
+	case action == Accepted && w.Heard.State == flink.Finished:
+		return errFinished
+	case action == CorrectsFailover && w.Job.Move.Canceled: // to ask the target again would withdraw that
+		return movingConflict(w.Job)
 	}
-	return move.Correct{}, nil
+	return nil
 }
 
 // policy is the one that a deletion gets. Asked again without one, it keeps the one that stands.

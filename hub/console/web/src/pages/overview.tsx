@@ -9,6 +9,7 @@ import { Ago, Badge, Bar, Card, ClusterLink, Empty, Head, Sentence, Show } from 
 import { CauseBlock } from "../parts/cause";
 import { ClusterState } from "../parts/cluster";
 import { OtherFindings } from "../parts/findings";
+import { FailoverObstacles } from "../parts/obstacles";
 import { headlineOf, State, toneOfState } from "../parts/status";
 import { Referral } from "../parts/summary";
 import { clusterPath, idOf, jobPath } from "../route";
@@ -29,6 +30,7 @@ export function Overview() {
           <>
             <Tiles of={o} />
             <Needs of={o} />
+            <FailoverObstacles of={o.failoverObstacles} />
             {o.jobCounts && <States counts={o.jobCounts} />}
           </>
         )}

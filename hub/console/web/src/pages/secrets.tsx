@@ -5,6 +5,7 @@ import type { Secret, SetSecretResponse } from "../gen/waterwheel/admin/v1/secre
 import { useLoad } from "../live";
 import { Ago, Badge, Button, Card, Empty, Head, Input, Notice, Select, Sentence, Show, Table } from "../parts/basics";
 import { Ask, dialog } from "../parts/dialog";
+import { FailoverObstacles } from "../parts/obstacles";
 import { go, jobPath, useAddress, withQuery } from "../route";
 
 const maxBytes = 32 << 10;
@@ -106,11 +107,12 @@ function SecretRow({ tenant, secret }: { tenant: string; secret: Secret }) {
         {secret.clusters.join(", ")} {secret.cannotOpen.length > 0 && <Badge tone="warn">not {secret.cannotOpen.join(", ")}</Badge>}
       </td>
       <td>
-        {Object.entries(secret.jobs)
+        {Object.entries({ ...secret.jobs, ...secret.running })
           .sort()
           .map(([name, version]) => (
             <div key={name}>
-              <a href={jobPath({ tenant, name })}>{name}</a> {version !== secret.version && <Badge tone="warn">version {version}</Badge>}
+              <a href={jobPath({ tenant, name })}>{name}</a>{" "}
+              {version !== secret.version && <Badge tone="warn">runs version {version}</Badge>}
             </div>
           ))}
       </td>
@@ -134,8 +136,9 @@ function SecretTable({ tenant }: { tenant: string }) {
   const list = useLoad([tenant], (call) => api.secrets.listSecrets({ tenant }, call), { every: 10 });
   return (
     <Show of={list}>
-      {({ items }) => (
-        <Card>
+      {({ items, failoverObstacles }) => (
+        <>
+<Card>
           {items.length === 0 ? (
             <Empty title={`${tenant} has no secrets`}>
               <p>
@@ -150,6 +153,8 @@ function SecretTable({ tenant }: { tenant: string }) {
             </Table>
           )}
         </Card>
+<FailoverObstacles of={failoverObstacles} />
+</>
       )}
     </Show>
   );

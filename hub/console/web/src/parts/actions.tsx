@@ -193,6 +193,8 @@ function clickOf(job: Job, r: Remedy): () => unknown {
     case "allow-change":
       if (r.stateChange?.state === "replay") return () => dialog.set(<Replay id={id} change={r.stateChange?.id} warning={r.warning} />);
       return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
+    case "set-secret":
+      return () => go(`/secrets?tenant=${encodeURIComponent(id.tenant)}`);
     case "acknowledge":
       return confirmed(() => api.findings.acknowledgeSkippedRows(id));
     case "resume":

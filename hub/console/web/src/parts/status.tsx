@@ -25,7 +25,9 @@ export function FenceBadge({ on }: { on: boolean }) {
 }
 
 export function State({ job }: { job: Job }) {
-  const { state = "Unknown", freshness, summary, move } = job.status ?? {};
+  const { state: reported = "Unknown", freshness, summary, move } = job.status ?? {};
+  const standsBy = reported === "Suspended" && !summary?.suspended && isMoving(move); // its owner has not suspended it
+  const state = standsBy ? "Stopped" : reported;
   const reason = summary?.reason === "MoveBlocked" && move?.failover ? "FailoverBlocked" : (summary?.reason ?? "");
   const old = freshness === "stale" || freshness === "frozen";
   const more = summary?.needsPerson && reason !== state ? words(reason).toLowerCase() : old ? freshness : "";

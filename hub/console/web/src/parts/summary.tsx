@@ -111,6 +111,13 @@ function LastMove({ job, move }: { job: Job; move: Move }) {
 /** Such as: Failover from eu-1 to eu-2, by admin/ann */
 export function MoveRoute({ move }: { move: Move }) {
   const automatic = move.failover && move.by === "hub";
+  if (automatic && move.from === move.to) {
+    return (
+      <>
+        <strong>Failover</strong> within <ClusterLink name={move.to} />, which was replaced
+      </>
+    );
+  }
   return (
     <>
       <strong>{automatic ? "Automatic failover" : move.failover ? "Failover" : "Move"}</strong> from <ClusterLink name={move.from} /> to{" "}

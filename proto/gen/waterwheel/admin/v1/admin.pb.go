@@ -1020,6 +1020,7 @@ type GetRecoveryResponse struct {
 	xxx_hidden_Jobs     *[]*UnclearJob         `protobuf:"bytes,2,rep,name=jobs"`
 	xxx_hidden_MoreJobs int32                  `protobuf:"varint,3,opt,name=more_jobs,json=moreJobs"`
 	xxx_hidden_Lost     *LostChanges           `protobuf:"bytes,4,opt,name=lost"`
+	xxx_hidden_Secrets  *[]*SecretToSet        `protobuf:"bytes,5,rep,name=secrets"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -1081,6 +1082,15 @@ func (x *GetRecoveryResponse) GetLost() *LostChanges {
 	return nil
 }
 
+func (x *GetRecoveryResponse) GetSecrets() []*SecretToSet {
+	if x != nil {
+		if x.xxx_hidden_Secrets != nil {
+			return *x.xxx_hidden_Secrets
+		}
+	}
+	return nil
+}
+
 func (x *GetRecoveryResponse) SetClusters(v []*UnconfirmedCluster) {
 	x.xxx_hidden_Clusters = &v
 }
@@ -1095,6 +1105,10 @@ func (x *GetRecoveryResponse) SetMoreJobs(v int32) {
 
 func (x *GetRecoveryResponse) SetLost(v *LostChanges) {
 	x.xxx_hidden_Lost = v
+}
+
+func (x *GetRecoveryResponse) SetSecrets(v []*SecretToSet) {
+	x.xxx_hidden_Secrets = &v
 }
 
 func (x *GetRecoveryResponse) HasLost() bool {
@@ -1118,6 +1132,8 @@ type GetRecoveryResponse_builder struct {
 	MoreJobs int32
 	// Unset if the hub has found no loss in the last 30 days.
 	Lost *LostChanges
+	// Set together with lost. At most 100.
+	Secrets []*SecretToSet
 }
 
 func (b0 GetRecoveryResponse_builder) Build() *GetRecoveryResponse {
@@ -1128,6 +1144,93 @@ func (b0 GetRecoveryResponse_builder) Build() *GetRecoveryResponse {
 	x.xxx_hidden_Jobs = &b.Jobs
 	x.xxx_hidden_MoreJobs = b.MoreJobs
 	x.xxx_hidden_Lost = b.Lost
+	x.xxx_hidden_Secrets = &b.Secrets
+	return m0
+}
+
+// SecretToSet is a secret whose newest value does not open in all clusters of its tenant. An agent returns only its own form of it.
+type SecretToSet struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant     string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Name       string                 `protobuf:"bytes,2,opt,name=name"`
+	xxx_hidden_CannotOpen []string               `protobuf:"bytes,3,rep,name=cannot_open,json=cannotOpen"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *SecretToSet) Reset() {
+	*x = SecretToSet{}
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SecretToSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SecretToSet) ProtoMessage() {}
+
+func (x *SecretToSet) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SecretToSet) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *SecretToSet) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *SecretToSet) GetCannotOpen() []string {
+	if x != nil {
+		return x.xxx_hidden_CannotOpen
+	}
+	return nil
+}
+
+func (x *SecretToSet) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *SecretToSet) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *SecretToSet) SetCannotOpen(v []string) {
+	x.xxx_hidden_CannotOpen = v
+}
+
+type SecretToSet_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Tenant     string
+	Name       string
+	CannotOpen []string
+}
+
+func (b0 SecretToSet_builder) Build() *SecretToSet {
+	m0 := &SecretToSet{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_CannotOpen = b.CannotOpen
 	return m0
 }
 
@@ -1143,7 +1246,7 @@ type LostChanges struct {
 
 func (x *LostChanges) Reset() {
 	*x = LostChanges{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1155,7 +1258,7 @@ func (x *LostChanges) String() string {
 func (*LostChanges) ProtoMessage() {}
 
 func (x *LostChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[14]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1244,7 +1347,7 @@ type UnconfirmedCluster struct {
 
 func (x *UnconfirmedCluster) Reset() {
 	*x = UnconfirmedCluster{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1256,7 +1359,7 @@ func (x *UnconfirmedCluster) String() string {
 func (*UnconfirmedCluster) ProtoMessage() {}
 
 func (x *UnconfirmedCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[15]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1349,7 +1452,7 @@ type UnclearJob struct {
 
 func (x *UnclearJob) Reset() {
 	*x = UnclearJob{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1361,7 +1464,7 @@ func (x *UnclearJob) String() string {
 func (*UnclearJob) ProtoMessage() {}
 
 func (x *UnclearJob) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[16]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1476,7 +1579,7 @@ type SettleJobRequest struct {
 
 func (x *SettleJobRequest) Reset() {
 	*x = SettleJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1488,7 +1591,7 @@ func (x *SettleJobRequest) String() string {
 func (*SettleJobRequest) ProtoMessage() {}
 
 func (x *SettleJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[17]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1562,7 +1665,7 @@ type SettleJobResponse struct {
 
 func (x *SettleJobResponse) Reset() {
 	*x = SettleJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1574,7 +1677,7 @@ func (x *SettleJobResponse) String() string {
 func (*SettleJobResponse) ProtoMessage() {}
 
 func (x *SettleJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[18]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1620,7 +1723,7 @@ type SkipClusterRequest struct {
 
 func (x *SkipClusterRequest) Reset() {
 	*x = SkipClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1632,7 +1735,7 @@ func (x *SkipClusterRequest) String() string {
 func (*SkipClusterRequest) ProtoMessage() {}
 
 func (x *SkipClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[19]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1676,7 +1779,7 @@ type SkipClusterResponse struct {
 
 func (x *SkipClusterResponse) Reset() {
 	*x = SkipClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1688,7 +1791,7 @@ func (x *SkipClusterResponse) String() string {
 func (*SkipClusterResponse) ProtoMessage() {}
 
 func (x *SkipClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[20]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1747,7 +1850,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1759,7 +1862,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[21]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2251,7 +2354,7 @@ type AgentUpgrade struct {
 
 func (x *AgentUpgrade) Reset() {
 	*x = AgentUpgrade{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2263,7 +2366,7 @@ func (x *AgentUpgrade) String() string {
 func (*AgentUpgrade) ProtoMessage() {}
 
 func (x *AgentUpgrade) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[22]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2340,7 +2443,7 @@ type Drain struct {
 
 func (x *Drain) Reset() {
 	*x = Drain{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2352,7 +2455,7 @@ func (x *Drain) String() string {
 func (*Drain) ProtoMessage() {}
 
 func (x *Drain) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[23]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2476,7 +2579,7 @@ type PlannedMove struct {
 
 func (x *PlannedMove) Reset() {
 	*x = PlannedMove{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2488,7 +2591,7 @@ func (x *PlannedMove) String() string {
 func (*PlannedMove) ProtoMessage() {}
 
 func (x *PlannedMove) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[24]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2738,7 +2841,7 @@ type UpdateClusterRequest struct {
 
 func (x *UpdateClusterRequest) Reset() {
 	*x = UpdateClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2750,7 +2853,7 @@ func (x *UpdateClusterRequest) String() string {
 func (*UpdateClusterRequest) ProtoMessage() {}
 
 func (x *UpdateClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[25]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2852,7 +2955,7 @@ type UpdateClusterResponse struct {
 
 func (x *UpdateClusterResponse) Reset() {
 	*x = UpdateClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2864,7 +2967,7 @@ func (x *UpdateClusterResponse) String() string {
 func (*UpdateClusterResponse) ProtoMessage() {}
 
 func (x *UpdateClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[26]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2925,7 +3028,7 @@ type DrainClusterRequest struct {
 
 func (x *DrainClusterRequest) Reset() {
 	*x = DrainClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2937,7 +3040,7 @@ func (x *DrainClusterRequest) String() string {
 func (*DrainClusterRequest) ProtoMessage() {}
 
 func (x *DrainClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[27]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3052,7 +3155,7 @@ type DrainClusterResponse struct {
 
 func (x *DrainClusterResponse) Reset() {
 	*x = DrainClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3064,7 +3167,7 @@ func (x *DrainClusterResponse) String() string {
 func (*DrainClusterResponse) ProtoMessage() {}
 
 func (x *DrainClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[28]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3140,7 +3243,7 @@ type FailOverClusterRequest struct {
 
 func (x *FailOverClusterRequest) Reset() {
 	*x = FailOverClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3152,7 +3255,7 @@ func (x *FailOverClusterRequest) String() string {
 func (*FailOverClusterRequest) ProtoMessage() {}
 
 func (x *FailOverClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[29]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3253,7 +3356,7 @@ type FailOverClusterResponse struct {
 
 func (x *FailOverClusterResponse) Reset() {
 	*x = FailOverClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3265,7 +3368,7 @@ func (x *FailOverClusterResponse) String() string {
 func (*FailOverClusterResponse) ProtoMessage() {}
 
 func (x *FailOverClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[30]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3313,7 +3416,7 @@ type RebalanceClustersRequest struct {
 
 func (x *RebalanceClustersRequest) Reset() {
 	*x = RebalanceClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3325,7 +3428,7 @@ func (x *RebalanceClustersRequest) String() string {
 func (*RebalanceClustersRequest) ProtoMessage() {}
 
 func (x *RebalanceClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[31]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3384,7 +3487,7 @@ type RebalanceClustersResponse struct {
 
 func (x *RebalanceClustersResponse) Reset() {
 	*x = RebalanceClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3396,7 +3499,7 @@ func (x *RebalanceClustersResponse) String() string {
 func (*RebalanceClustersResponse) ProtoMessage() {}
 
 func (x *RebalanceClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[32]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3549,7 @@ type InviteClusterRequest struct {
 
 func (x *InviteClusterRequest) Reset() {
 	*x = InviteClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3458,7 +3561,7 @@ func (x *InviteClusterRequest) String() string {
 func (*InviteClusterRequest) ProtoMessage() {}
 
 func (x *InviteClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[33]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3555,7 +3658,7 @@ type InviteClusterResponse struct {
 
 func (x *InviteClusterResponse) Reset() {
 	*x = InviteClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3567,7 +3670,7 @@ func (x *InviteClusterResponse) String() string {
 func (*InviteClusterResponse) ProtoMessage() {}
 
 func (x *InviteClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[34]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3757,7 +3860,7 @@ type ListClustersRequest struct {
 
 func (x *ListClustersRequest) Reset() {
 	*x = ListClustersRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3769,7 +3872,7 @@ func (x *ListClustersRequest) String() string {
 func (*ListClustersRequest) ProtoMessage() {}
 
 func (x *ListClustersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[35]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3801,7 +3904,7 @@ type ListClustersResponse struct {
 
 func (x *ListClustersResponse) Reset() {
 	*x = ListClustersResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3813,7 +3916,7 @@ func (x *ListClustersResponse) String() string {
 func (*ListClustersResponse) ProtoMessage() {}
 
 func (x *ListClustersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[36]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3861,7 +3964,7 @@ type GetClusterRequest struct {
 
 func (x *GetClusterRequest) Reset() {
 	*x = GetClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3873,7 +3976,7 @@ func (x *GetClusterRequest) String() string {
 func (*GetClusterRequest) ProtoMessage() {}
 
 func (x *GetClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[37]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3933,7 +4036,7 @@ type GetClusterResponse struct {
 
 func (x *GetClusterResponse) Reset() {
 	*x = GetClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3945,7 +4048,7 @@ func (x *GetClusterResponse) String() string {
 func (*GetClusterResponse) ProtoMessage() {}
 
 func (x *GetClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[38]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4023,7 +4126,7 @@ type ClusterEvent struct {
 
 func (x *ClusterEvent) Reset() {
 	*x = ClusterEvent{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4035,7 +4138,7 @@ func (x *ClusterEvent) String() string {
 func (*ClusterEvent) ProtoMessage() {}
 
 func (x *ClusterEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[39]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4172,7 +4275,7 @@ type RemoveClusterRequest struct {
 
 func (x *RemoveClusterRequest) Reset() {
 	*x = RemoveClusterRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4184,7 +4287,7 @@ func (x *RemoveClusterRequest) String() string {
 func (*RemoveClusterRequest) ProtoMessage() {}
 
 func (x *RemoveClusterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[40]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4241,7 +4344,7 @@ type RemoveClusterResponse struct {
 
 func (x *RemoveClusterResponse) Reset() {
 	*x = RemoveClusterResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4253,7 +4356,7 @@ func (x *RemoveClusterResponse) String() string {
 func (*RemoveClusterResponse) ProtoMessage() {}
 
 func (x *RemoveClusterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[41]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4285,7 +4388,7 @@ type ApplyJobRequest struct {
 
 func (x *ApplyJobRequest) Reset() {
 	*x = ApplyJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4297,7 +4400,7 @@ func (x *ApplyJobRequest) String() string {
 func (*ApplyJobRequest) ProtoMessage() {}
 
 func (x *ApplyJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[42]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4355,7 +4458,7 @@ type ApplyJobResponse struct {
 
 func (x *ApplyJobResponse) Reset() {
 	*x = ApplyJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4367,7 +4470,7 @@ func (x *ApplyJobResponse) String() string {
 func (*ApplyJobResponse) ProtoMessage() {}
 
 func (x *ApplyJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[43]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4451,7 +4554,7 @@ type ApplyJobsRequest struct {
 
 func (x *ApplyJobsRequest) Reset() {
 	*x = ApplyJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4463,7 +4566,7 @@ func (x *ApplyJobsRequest) String() string {
 func (*ApplyJobsRequest) ProtoMessage() {}
 
 func (x *ApplyJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[44]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4510,7 +4613,7 @@ type ApplyJobsResponse struct {
 
 func (x *ApplyJobsResponse) Reset() {
 	*x = ApplyJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4522,7 +4625,7 @@ func (x *ApplyJobsResponse) String() string {
 func (*ApplyJobsResponse) ProtoMessage() {}
 
 func (x *ApplyJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[45]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4571,7 +4674,7 @@ type ApplyJobsAnswer struct {
 
 func (x *ApplyJobsAnswer) Reset() {
 	*x = ApplyJobsAnswer{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4583,7 +4686,7 @@ func (x *ApplyJobsAnswer) String() string {
 func (*ApplyJobsAnswer) ProtoMessage() {}
 
 func (x *ApplyJobsAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[46]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4667,7 +4770,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4679,7 +4782,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[47]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4753,7 +4856,7 @@ type PreviewJobRequest struct {
 
 func (x *PreviewJobRequest) Reset() {
 	*x = PreviewJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4765,7 +4868,7 @@ func (x *PreviewJobRequest) String() string {
 func (*PreviewJobRequest) ProtoMessage() {}
 
 func (x *PreviewJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[48]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4830,7 +4933,7 @@ type PreviewJobResponse struct {
 
 func (x *PreviewJobResponse) Reset() {
 	*x = PreviewJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4842,7 +4945,7 @@ func (x *PreviewJobResponse) String() string {
 func (*PreviewJobResponse) ProtoMessage() {}
 
 func (x *PreviewJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[49]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5031,7 +5134,7 @@ type CheckJobRequest struct {
 
 func (x *CheckJobRequest) Reset() {
 	*x = CheckJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5043,7 +5146,7 @@ func (x *CheckJobRequest) String() string {
 func (*CheckJobRequest) ProtoMessage() {}
 
 func (x *CheckJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[50]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5138,7 +5241,7 @@ type CheckJobResponse struct {
 
 func (x *CheckJobResponse) Reset() {
 	*x = CheckJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5150,7 +5253,7 @@ func (x *CheckJobResponse) String() string {
 func (*CheckJobResponse) ProtoMessage() {}
 
 func (x *CheckJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[51]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5200,7 +5303,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5212,7 +5315,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[52]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5300,7 +5403,7 @@ type GetJobRequest struct {
 
 func (x *GetJobRequest) Reset() {
 	*x = GetJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5312,7 +5415,7 @@ func (x *GetJobRequest) String() string {
 func (*GetJobRequest) ProtoMessage() {}
 
 func (x *GetJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[53]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5370,7 +5473,7 @@ type GetJobResponse struct {
 
 func (x *GetJobResponse) Reset() {
 	*x = GetJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5382,7 +5485,7 @@ func (x *GetJobResponse) String() string {
 func (*GetJobResponse) ProtoMessage() {}
 
 func (x *GetJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[54]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5444,7 +5547,7 @@ type ListJobsRequest struct {
 
 func (x *ListJobsRequest) Reset() {
 	*x = ListJobsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5456,7 +5559,7 @@ func (x *ListJobsRequest) String() string {
 func (*ListJobsRequest) ProtoMessage() {}
 
 func (x *ListJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[55]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5605,7 +5708,7 @@ type JobFilter struct {
 
 func (x *JobFilter) Reset() {
 	*x = JobFilter{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5617,7 +5720,7 @@ func (x *JobFilter) String() string {
 func (*JobFilter) ProtoMessage() {}
 
 func (x *JobFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[56]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5777,7 +5880,7 @@ type ListJobsResponse struct {
 
 func (x *ListJobsResponse) Reset() {
 	*x = ListJobsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5789,7 +5892,7 @@ func (x *ListJobsResponse) String() string {
 func (*ListJobsResponse) ProtoMessage() {}
 
 func (x *ListJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[57]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5895,7 +5998,7 @@ type JobCounts struct {
 
 func (x *JobCounts) Reset() {
 	*x = JobCounts{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5907,7 +6010,7 @@ func (x *JobCounts) String() string {
 func (*JobCounts) ProtoMessage() {}
 
 func (x *JobCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[58]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6035,7 +6138,7 @@ type ListJobVersionsRequest struct {
 
 func (x *ListJobVersionsRequest) Reset() {
 	*x = ListJobVersionsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6047,7 +6150,7 @@ func (x *ListJobVersionsRequest) String() string {
 func (*ListJobVersionsRequest) ProtoMessage() {}
 
 func (x *ListJobVersionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[59]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6105,7 +6208,7 @@ type ListJobVersionsResponse struct {
 
 func (x *ListJobVersionsResponse) Reset() {
 	*x = ListJobVersionsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6117,7 +6220,7 @@ func (x *ListJobVersionsResponse) String() string {
 func (*ListJobVersionsResponse) ProtoMessage() {}
 
 func (x *ListJobVersionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[60]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6169,7 +6272,7 @@ type JobVersion struct {
 
 func (x *JobVersion) Reset() {
 	*x = JobVersion{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6181,7 +6284,7 @@ func (x *JobVersion) String() string {
 func (*JobVersion) ProtoMessage() {}
 
 func (x *JobVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[61]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6323,7 +6426,7 @@ type DeleteJobRequest struct {
 
 func (x *DeleteJobRequest) Reset() {
 	*x = DeleteJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6335,7 +6438,7 @@ func (x *DeleteJobRequest) String() string {
 func (*DeleteJobRequest) ProtoMessage() {}
 
 func (x *DeleteJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[62]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6438,7 +6541,7 @@ type DeleteJobResponse struct {
 
 func (x *DeleteJobResponse) Reset() {
 	*x = DeleteJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6450,7 +6553,7 @@ func (x *DeleteJobResponse) String() string {
 func (*DeleteJobResponse) ProtoMessage() {}
 
 func (x *DeleteJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[63]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6524,7 +6627,7 @@ type RestartJobRequest struct {
 
 func (x *RestartJobRequest) Reset() {
 	*x = RestartJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6536,7 +6639,7 @@ func (x *RestartJobRequest) String() string {
 func (*RestartJobRequest) ProtoMessage() {}
 
 func (x *RestartJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[64]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6638,7 +6741,7 @@ type RestartJobResponse struct {
 
 func (x *RestartJobResponse) Reset() {
 	*x = RestartJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6650,7 +6753,7 @@ func (x *RestartJobResponse) String() string {
 func (*RestartJobResponse) ProtoMessage() {}
 
 func (x *RestartJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[65]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6724,7 +6827,7 @@ type AnswerDecisionRequest struct {
 
 func (x *AnswerDecisionRequest) Reset() {
 	*x = AnswerDecisionRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6736,7 +6839,7 @@ func (x *AnswerDecisionRequest) String() string {
 func (*AnswerDecisionRequest) ProtoMessage() {}
 
 func (x *AnswerDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[66]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6852,7 +6955,7 @@ type AnswerDecisionResponse struct {
 
 func (x *AnswerDecisionResponse) Reset() {
 	*x = AnswerDecisionResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6864,7 +6967,7 @@ func (x *AnswerDecisionResponse) String() string {
 func (*AnswerDecisionResponse) ProtoMessage() {}
 
 func (x *AnswerDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[67]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6954,7 +7057,7 @@ type MoveJobRequest struct {
 
 func (x *MoveJobRequest) Reset() {
 	*x = MoveJobRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6966,7 +7069,7 @@ func (x *MoveJobRequest) String() string {
 func (*MoveJobRequest) ProtoMessage() {}
 
 func (x *MoveJobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[68]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7069,7 +7172,7 @@ type MoveJobResponse struct {
 
 func (x *MoveJobResponse) Reset() {
 	*x = MoveJobResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7081,7 +7184,7 @@ func (x *MoveJobResponse) String() string {
 func (*MoveJobResponse) ProtoMessage() {}
 
 func (x *MoveJobResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[69]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7177,7 +7280,7 @@ type ExplainPlacementRequest struct {
 
 func (x *ExplainPlacementRequest) Reset() {
 	*x = ExplainPlacementRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7189,7 +7292,7 @@ func (x *ExplainPlacementRequest) String() string {
 func (*ExplainPlacementRequest) ProtoMessage() {}
 
 func (x *ExplainPlacementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[70]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7247,7 +7350,7 @@ type ExplainPlacementResponse struct {
 
 func (x *ExplainPlacementResponse) Reset() {
 	*x = ExplainPlacementResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7259,7 +7362,7 @@ func (x *ExplainPlacementResponse) String() string {
 func (*ExplainPlacementResponse) ProtoMessage() {}
 
 func (x *ExplainPlacementResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[71]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7310,7 +7413,7 @@ type Candidate struct {
 
 func (x *Candidate) Reset() {
 	*x = Candidate{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7322,7 +7425,7 @@ func (x *Candidate) String() string {
 func (*Candidate) ProtoMessage() {}
 
 func (x *Candidate) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[72]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7410,7 +7513,7 @@ type GetJobFiguresRequest struct {
 
 func (x *GetJobFiguresRequest) Reset() {
 	*x = GetJobFiguresRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7422,7 +7525,7 @@ func (x *GetJobFiguresRequest) String() string {
 func (*GetJobFiguresRequest) ProtoMessage() {}
 
 func (x *GetJobFiguresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[73]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7483,7 +7586,7 @@ type GetJobFiguresResponse struct {
 
 func (x *GetJobFiguresResponse) Reset() {
 	*x = GetJobFiguresResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7598,7 @@ func (x *GetJobFiguresResponse) String() string {
 func (*GetJobFiguresResponse) ProtoMessage() {}
 
 func (x *GetJobFiguresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[74]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7592,7 +7695,7 @@ type ListSnapshotsRequest struct {
 
 func (x *ListSnapshotsRequest) Reset() {
 	*x = ListSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7604,7 +7707,7 @@ func (x *ListSnapshotsRequest) String() string {
 func (*ListSnapshotsRequest) ProtoMessage() {}
 
 func (x *ListSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[75]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7662,7 +7765,7 @@ type ListSnapshotsResponse struct {
 
 func (x *ListSnapshotsResponse) Reset() {
 	*x = ListSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7674,7 +7777,7 @@ func (x *ListSnapshotsResponse) String() string {
 func (*ListSnapshotsResponse) ProtoMessage() {}
 
 func (x *ListSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[76]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7733,7 +7836,7 @@ type CreateSnapshotRequest struct {
 
 func (x *CreateSnapshotRequest) Reset() {
 	*x = CreateSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7745,7 +7848,7 @@ func (x *CreateSnapshotRequest) String() string {
 func (*CreateSnapshotRequest) ProtoMessage() {}
 
 func (x *CreateSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[77]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7828,7 +7931,7 @@ type CreateSnapshotResponse struct {
 
 func (x *CreateSnapshotResponse) Reset() {
 	*x = CreateSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7840,7 +7943,7 @@ func (x *CreateSnapshotResponse) String() string {
 func (*CreateSnapshotResponse) ProtoMessage() {}
 
 func (x *CreateSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[78]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7890,7 +7993,7 @@ type ExportSnapshotRequest struct {
 
 func (x *ExportSnapshotRequest) Reset() {
 	*x = ExportSnapshotRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7902,7 +8005,7 @@ func (x *ExportSnapshotRequest) String() string {
 func (*ExportSnapshotRequest) ProtoMessage() {}
 
 func (x *ExportSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[79]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8013,7 +8116,7 @@ type ExportSnapshotResponse struct {
 
 func (x *ExportSnapshotResponse) Reset() {
 	*x = ExportSnapshotResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8025,7 +8128,7 @@ func (x *ExportSnapshotResponse) String() string {
 func (*ExportSnapshotResponse) ProtoMessage() {}
 
 func (x *ExportSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[80]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +8175,7 @@ type DeleteSnapshotsRequest struct {
 
 func (x *DeleteSnapshotsRequest) Reset() {
 	*x = DeleteSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8084,7 +8187,7 @@ func (x *DeleteSnapshotsRequest) String() string {
 func (*DeleteSnapshotsRequest) ProtoMessage() {}
 
 func (x *DeleteSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[81]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8155,7 +8258,7 @@ type DeleteSnapshotsResponse struct {
 
 func (x *DeleteSnapshotsResponse) Reset() {
 	*x = DeleteSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8167,7 +8270,7 @@ func (x *DeleteSnapshotsResponse) String() string {
 func (*DeleteSnapshotsResponse) ProtoMessage() {}
 
 func (x *DeleteSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[82]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8203,7 +8306,7 @@ type PruneSnapshotsRequest struct {
 
 func (x *PruneSnapshotsRequest) Reset() {
 	*x = PruneSnapshotsRequest{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8215,7 +8318,7 @@ func (x *PruneSnapshotsRequest) String() string {
 func (*PruneSnapshotsRequest) ProtoMessage() {}
 
 func (x *PruneSnapshotsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[83]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8326,7 +8429,7 @@ type PruneSnapshotsResponse struct {
 
 func (x *PruneSnapshotsResponse) Reset() {
 	*x = PruneSnapshotsResponse{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8338,7 +8441,7 @@ func (x *PruneSnapshotsResponse) String() string {
 func (*PruneSnapshotsResponse) ProtoMessage() {}
 
 func (x *PruneSnapshotsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[84]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8384,7 +8487,7 @@ type BadFields struct {
 
 func (x *BadFields) Reset() {
 	*x = BadFields{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8396,7 +8499,7 @@ func (x *BadFields) String() string {
 func (*BadFields) ProtoMessage() {}
 
 func (x *BadFields) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[85]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8445,7 +8548,7 @@ type BadField struct {
 
 func (x *BadField) Reset() {
 	*x = BadField{}
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[86]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8457,7 +8560,7 @@ func (x *BadField) String() string {
 func (*BadField) ProtoMessage() {}
 
 func (x *BadField) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[86]
+	mi := &file_waterwheel_admin_v1_admin_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8566,12 +8669,18 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04size\x18\x01 \x01(\x03R\x04size\x12\x16\n" +
 	"\x06sha256\x18\x02 \x01(\fR\x06sha256\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\"\x14\n" +
-	"\x12GetRecoveryRequest\"\xe2\x01\n" +
+	"\x12GetRecoveryRequest\"\x9e\x02\n" +
 	"\x13GetRecoveryResponse\x12C\n" +
 	"\bclusters\x18\x01 \x03(\v2'.waterwheel.admin.v1.UnconfirmedClusterR\bclusters\x123\n" +
 	"\x04jobs\x18\x02 \x03(\v2\x1f.waterwheel.admin.v1.UnclearJobR\x04jobs\x12\x1b\n" +
 	"\tmore_jobs\x18\x03 \x01(\x05R\bmoreJobs\x124\n" +
-	"\x04lost\x18\x04 \x01(\v2 .waterwheel.admin.v1.LostChangesR\x04lost\"v\n" +
+	"\x04lost\x18\x04 \x01(\v2 .waterwheel.admin.v1.LostChangesR\x04lost\x12:\n" +
+	"\asecrets\x18\x05 \x03(\v2 .waterwheel.admin.v1.SecretToSetR\asecrets\"Z\n" +
+	"\vSecretToSet\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1f\n" +
+	"\vcannot_open\x18\x03 \x03(\tR\n" +
+	"cannotOpen\"v\n" +
 	"\vLostChanges\x125\n" +
 	"\bfound_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\afoundAt\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
@@ -8978,7 +9087,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"AdminProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 90)
+var file_waterwheel_admin_v1_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 91)
 var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*CreateTenantRequest)(nil),       // 0: waterwheel.admin.v1.CreateTenantRequest
 	(*CreateTenantResponse)(nil),      // 1: waterwheel.admin.v1.CreateTenantResponse
@@ -8994,240 +9103,242 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*BackupSummary)(nil),             // 11: waterwheel.admin.v1.BackupSummary
 	(*GetRecoveryRequest)(nil),        // 12: waterwheel.admin.v1.GetRecoveryRequest
 	(*GetRecoveryResponse)(nil),       // 13: waterwheel.admin.v1.GetRecoveryResponse
-	(*LostChanges)(nil),               // 14: waterwheel.admin.v1.LostChanges
-	(*UnconfirmedCluster)(nil),        // 15: waterwheel.admin.v1.UnconfirmedCluster
-	(*UnclearJob)(nil),                // 16: waterwheel.admin.v1.UnclearJob
-	(*SettleJobRequest)(nil),          // 17: waterwheel.admin.v1.SettleJobRequest
-	(*SettleJobResponse)(nil),         // 18: waterwheel.admin.v1.SettleJobResponse
-	(*SkipClusterRequest)(nil),        // 19: waterwheel.admin.v1.SkipClusterRequest
-	(*SkipClusterResponse)(nil),       // 20: waterwheel.admin.v1.SkipClusterResponse
-	(*Cluster)(nil),                   // 21: waterwheel.admin.v1.Cluster
-	(*AgentUpgrade)(nil),              // 22: waterwheel.admin.v1.AgentUpgrade
-	(*Drain)(nil),                     // 23: waterwheel.admin.v1.Drain
-	(*PlannedMove)(nil),               // 24: waterwheel.admin.v1.PlannedMove
-	(*UpdateClusterRequest)(nil),      // 25: waterwheel.admin.v1.UpdateClusterRequest
-	(*UpdateClusterResponse)(nil),     // 26: waterwheel.admin.v1.UpdateClusterResponse
-	(*DrainClusterRequest)(nil),       // 27: waterwheel.admin.v1.DrainClusterRequest
-	(*DrainClusterResponse)(nil),      // 28: waterwheel.admin.v1.DrainClusterResponse
-	(*FailOverClusterRequest)(nil),    // 29: waterwheel.admin.v1.FailOverClusterRequest
-	(*FailOverClusterResponse)(nil),   // 30: waterwheel.admin.v1.FailOverClusterResponse
-	(*RebalanceClustersRequest)(nil),  // 31: waterwheel.admin.v1.RebalanceClustersRequest
-	(*RebalanceClustersResponse)(nil), // 32: waterwheel.admin.v1.RebalanceClustersResponse
-	(*InviteClusterRequest)(nil),      // 33: waterwheel.admin.v1.InviteClusterRequest
-	(*InviteClusterResponse)(nil),     // 34: waterwheel.admin.v1.InviteClusterResponse
-	(*ListClustersRequest)(nil),       // 35: waterwheel.admin.v1.ListClustersRequest
-	(*ListClustersResponse)(nil),      // 36: waterwheel.admin.v1.ListClustersResponse
-	(*GetClusterRequest)(nil),         // 37: waterwheel.admin.v1.GetClusterRequest
-	(*GetClusterResponse)(nil),        // 38: waterwheel.admin.v1.GetClusterResponse
-	(*ClusterEvent)(nil),              // 39: waterwheel.admin.v1.ClusterEvent
-	(*RemoveClusterRequest)(nil),      // 40: waterwheel.admin.v1.RemoveClusterRequest
-	(*RemoveClusterResponse)(nil),     // 41: waterwheel.admin.v1.RemoveClusterResponse
-	(*ApplyJobRequest)(nil),           // 42: waterwheel.admin.v1.ApplyJobRequest
-	(*ApplyJobResponse)(nil),          // 43: waterwheel.admin.v1.ApplyJobResponse
-	(*ApplyJobsRequest)(nil),          // 44: waterwheel.admin.v1.ApplyJobsRequest
-	(*ApplyJobsResponse)(nil),         // 45: waterwheel.admin.v1.ApplyJobsResponse
-	(*ApplyJobsAnswer)(nil),           // 46: waterwheel.admin.v1.ApplyJobsAnswer
-	(*Refusal)(nil),                   // 47: waterwheel.admin.v1.Refusal
-	(*PreviewJobRequest)(nil),         // 48: waterwheel.admin.v1.PreviewJobRequest
-	(*PreviewJobResponse)(nil),        // 49: waterwheel.admin.v1.PreviewJobResponse
-	(*CheckJobRequest)(nil),           // 50: waterwheel.admin.v1.CheckJobRequest
-	(*CheckJobResponse)(nil),          // 51: waterwheel.admin.v1.CheckJobResponse
-	(*FieldChange)(nil),               // 52: waterwheel.admin.v1.FieldChange
-	(*GetJobRequest)(nil),             // 53: waterwheel.admin.v1.GetJobRequest
-	(*GetJobResponse)(nil),            // 54: waterwheel.admin.v1.GetJobResponse
-	(*ListJobsRequest)(nil),           // 55: waterwheel.admin.v1.ListJobsRequest
-	(*JobFilter)(nil),                 // 56: waterwheel.admin.v1.JobFilter
-	(*ListJobsResponse)(nil),          // 57: waterwheel.admin.v1.ListJobsResponse
-	(*JobCounts)(nil),                 // 58: waterwheel.admin.v1.JobCounts
-	(*ListJobVersionsRequest)(nil),    // 59: waterwheel.admin.v1.ListJobVersionsRequest
-	(*ListJobVersionsResponse)(nil),   // 60: waterwheel.admin.v1.ListJobVersionsResponse
-	(*JobVersion)(nil),                // 61: waterwheel.admin.v1.JobVersion
-	(*DeleteJobRequest)(nil),          // 62: waterwheel.admin.v1.DeleteJobRequest
-	(*DeleteJobResponse)(nil),         // 63: waterwheel.admin.v1.DeleteJobResponse
-	(*RestartJobRequest)(nil),         // 64: waterwheel.admin.v1.RestartJobRequest
-	(*RestartJobResponse)(nil),        // 65: waterwheel.admin.v1.RestartJobResponse
-	(*AnswerDecisionRequest)(nil),     // 66: waterwheel.admin.v1.AnswerDecisionRequest
-	(*AnswerDecisionResponse)(nil),    // 67: waterwheel.admin.v1.AnswerDecisionResponse
-	(*MoveJobRequest)(nil),            // 68: waterwheel.admin.v1.MoveJobRequest
-	(*MoveJobResponse)(nil),           // 69: waterwheel.admin.v1.MoveJobResponse
-	(*ExplainPlacementRequest)(nil),   // 70: waterwheel.admin.v1.ExplainPlacementRequest
-	(*ExplainPlacementResponse)(nil),  // 71: waterwheel.admin.v1.ExplainPlacementResponse
-	(*Candidate)(nil),                 // 72: waterwheel.admin.v1.Candidate
-	(*GetJobFiguresRequest)(nil),      // 73: waterwheel.admin.v1.GetJobFiguresRequest
-	(*GetJobFiguresResponse)(nil),     // 74: waterwheel.admin.v1.GetJobFiguresResponse
-	(*ListSnapshotsRequest)(nil),      // 75: waterwheel.admin.v1.ListSnapshotsRequest
-	(*ListSnapshotsResponse)(nil),     // 76: waterwheel.admin.v1.ListSnapshotsResponse
-	(*CreateSnapshotRequest)(nil),     // 77: waterwheel.admin.v1.CreateSnapshotRequest
-	(*CreateSnapshotResponse)(nil),    // 78: waterwheel.admin.v1.CreateSnapshotResponse
-	(*ExportSnapshotRequest)(nil),     // 79: waterwheel.admin.v1.ExportSnapshotRequest
-	(*ExportSnapshotResponse)(nil),    // 80: waterwheel.admin.v1.ExportSnapshotResponse
-	(*DeleteSnapshotsRequest)(nil),    // 81: waterwheel.admin.v1.DeleteSnapshotsRequest
-	(*DeleteSnapshotsResponse)(nil),   // 82: waterwheel.admin.v1.DeleteSnapshotsResponse
-	(*PruneSnapshotsRequest)(nil),     // 83: waterwheel.admin.v1.PruneSnapshotsRequest
-	(*PruneSnapshotsResponse)(nil),    // 84: waterwheel.admin.v1.PruneSnapshotsResponse
-	(*BadFields)(nil),                 // 85: waterwheel.admin.v1.BadFields
-	(*BadField)(nil),                  // 86: waterwheel.admin.v1.BadField
-	nil,                               // 87: waterwheel.admin.v1.Cluster.LabelsEntry
-	nil,                               // 88: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	nil,                               // 89: waterwheel.admin.v1.JobCounts.ByStateEntry
-	(*v1.HealingRule)(nil),            // 90: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil),     // 91: google.protobuf.Timestamp
-	(*v1.OwnerPolicy)(nil),            // 92: waterwheel.flink.v1.OwnerPolicy
-	(*durationpb.Duration)(nil),       // 93: google.protobuf.Duration
-	(*v1.Move)(nil),                   // 94: waterwheel.flink.v1.Move
-	(*v1.Job)(nil),                    // 95: waterwheel.flink.v1.Job
-	(*v1.SpecCheck)(nil),              // 96: waterwheel.flink.v1.SpecCheck
-	(*v1.JobSpec)(nil),                // 97: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 98: waterwheel.flink.v1.Figures
-	(*v1.EventTimeFigures)(nil),       // 99: waterwheel.flink.v1.EventTimeFigures
-	(*v1.Inventory)(nil),              // 100: waterwheel.flink.v1.Inventory
+	(*SecretToSet)(nil),               // 14: waterwheel.admin.v1.SecretToSet
+	(*LostChanges)(nil),               // 15: waterwheel.admin.v1.LostChanges
+	(*UnconfirmedCluster)(nil),        // 16: waterwheel.admin.v1.UnconfirmedCluster
+	(*UnclearJob)(nil),                // 17: waterwheel.admin.v1.UnclearJob
+	(*SettleJobRequest)(nil),          // 18: waterwheel.admin.v1.SettleJobRequest
+	(*SettleJobResponse)(nil),         // 19: waterwheel.admin.v1.SettleJobResponse
+	(*SkipClusterRequest)(nil),        // 20: waterwheel.admin.v1.SkipClusterRequest
+	(*SkipClusterResponse)(nil),       // 21: waterwheel.admin.v1.SkipClusterResponse
+	(*Cluster)(nil),                   // 22: waterwheel.admin.v1.Cluster
+	(*AgentUpgrade)(nil),              // 23: waterwheel.admin.v1.AgentUpgrade
+	(*Drain)(nil),                     // 24: waterwheel.admin.v1.Drain
+	(*PlannedMove)(nil),               // 25: waterwheel.admin.v1.PlannedMove
+	(*UpdateClusterRequest)(nil),      // 26: waterwheel.admin.v1.UpdateClusterRequest
+	(*UpdateClusterResponse)(nil),     // 27: waterwheel.admin.v1.UpdateClusterResponse
+	(*DrainClusterRequest)(nil),       // 28: waterwheel.admin.v1.DrainClusterRequest
+	(*DrainClusterResponse)(nil),      // 29: waterwheel.admin.v1.DrainClusterResponse
+	(*FailOverClusterRequest)(nil),    // 30: waterwheel.admin.v1.FailOverClusterRequest
+	(*FailOverClusterResponse)(nil),   // 31: waterwheel.admin.v1.FailOverClusterResponse
+	(*RebalanceClustersRequest)(nil),  // 32: waterwheel.admin.v1.RebalanceClustersRequest
+	(*RebalanceClustersResponse)(nil), // 33: waterwheel.admin.v1.RebalanceClustersResponse
+	(*InviteClusterRequest)(nil),      // 34: waterwheel.admin.v1.InviteClusterRequest
+	(*InviteClusterResponse)(nil),     // 35: waterwheel.admin.v1.InviteClusterResponse
+	(*ListClustersRequest)(nil),       // 36: waterwheel.admin.v1.ListClustersRequest
+	(*ListClustersResponse)(nil),      // 37: waterwheel.admin.v1.ListClustersResponse
+	(*GetClusterRequest)(nil),         // 38: waterwheel.admin.v1.GetClusterRequest
+	(*GetClusterResponse)(nil),        // 39: waterwheel.admin.v1.GetClusterResponse
+	(*ClusterEvent)(nil),              // 40: waterwheel.admin.v1.ClusterEvent
+	(*RemoveClusterRequest)(nil),      // 41: waterwheel.admin.v1.RemoveClusterRequest
+	(*RemoveClusterResponse)(nil),     // 42: waterwheel.admin.v1.RemoveClusterResponse
+	(*ApplyJobRequest)(nil),           // 43: waterwheel.admin.v1.ApplyJobRequest
+	(*ApplyJobResponse)(nil),          // 44: waterwheel.admin.v1.ApplyJobResponse
+	(*ApplyJobsRequest)(nil),          // 45: waterwheel.admin.v1.ApplyJobsRequest
+	(*ApplyJobsResponse)(nil),         // 46: waterwheel.admin.v1.ApplyJobsResponse
+	(*ApplyJobsAnswer)(nil),           // 47: waterwheel.admin.v1.ApplyJobsAnswer
+	(*Refusal)(nil),                   // 48: waterwheel.admin.v1.Refusal
+	(*PreviewJobRequest)(nil),         // 49: waterwheel.admin.v1.PreviewJobRequest
+	(*PreviewJobResponse)(nil),        // 50: waterwheel.admin.v1.PreviewJobResponse
+	(*CheckJobRequest)(nil),           // 51: waterwheel.admin.v1.CheckJobRequest
+	(*CheckJobResponse)(nil),          // 52: waterwheel.admin.v1.CheckJobResponse
+	(*FieldChange)(nil),               // 53: waterwheel.admin.v1.FieldChange
+	(*GetJobRequest)(nil),             // 54: waterwheel.admin.v1.GetJobRequest
+	(*GetJobResponse)(nil),            // 55: waterwheel.admin.v1.GetJobResponse
+	(*ListJobsRequest)(nil),           // 56: waterwheel.admin.v1.ListJobsRequest
+	(*JobFilter)(nil),                 // 57: waterwheel.admin.v1.JobFilter
+	(*ListJobsResponse)(nil),          // 58: waterwheel.admin.v1.ListJobsResponse
+	(*JobCounts)(nil),                 // 59: waterwheel.admin.v1.JobCounts
+	(*ListJobVersionsRequest)(nil),    // 60: waterwheel.admin.v1.ListJobVersionsRequest
+	(*ListJobVersionsResponse)(nil),   // 61: waterwheel.admin.v1.ListJobVersionsResponse
+	(*JobVersion)(nil),                // 62: waterwheel.admin.v1.JobVersion
+	(*DeleteJobRequest)(nil),          // 63: waterwheel.admin.v1.DeleteJobRequest
+	(*DeleteJobResponse)(nil),         // 64: waterwheel.admin.v1.DeleteJobResponse
+	(*RestartJobRequest)(nil),         // 65: waterwheel.admin.v1.RestartJobRequest
+	(*RestartJobResponse)(nil),        // 66: waterwheel.admin.v1.RestartJobResponse
+	(*AnswerDecisionRequest)(nil),     // 67: waterwheel.admin.v1.AnswerDecisionRequest
+	(*AnswerDecisionResponse)(nil),    // 68: waterwheel.admin.v1.AnswerDecisionResponse
+	(*MoveJobRequest)(nil),            // 69: waterwheel.admin.v1.MoveJobRequest
+	(*MoveJobResponse)(nil),           // 70: waterwheel.admin.v1.MoveJobResponse
+	(*ExplainPlacementRequest)(nil),   // 71: waterwheel.admin.v1.ExplainPlacementRequest
+	(*ExplainPlacementResponse)(nil),  // 72: waterwheel.admin.v1.ExplainPlacementResponse
+	(*Candidate)(nil),                 // 73: waterwheel.admin.v1.Candidate
+	(*GetJobFiguresRequest)(nil),      // 74: waterwheel.admin.v1.GetJobFiguresRequest
+	(*GetJobFiguresResponse)(nil),     // 75: waterwheel.admin.v1.GetJobFiguresResponse
+	(*ListSnapshotsRequest)(nil),      // 76: waterwheel.admin.v1.ListSnapshotsRequest
+	(*ListSnapshotsResponse)(nil),     // 77: waterwheel.admin.v1.ListSnapshotsResponse
+	(*CreateSnapshotRequest)(nil),     // 78: waterwheel.admin.v1.CreateSnapshotRequest
+	(*CreateSnapshotResponse)(nil),    // 79: waterwheel.admin.v1.CreateSnapshotResponse
+	(*ExportSnapshotRequest)(nil),     // 80: waterwheel.admin.v1.ExportSnapshotRequest
+	(*ExportSnapshotResponse)(nil),    // 81: waterwheel.admin.v1.ExportSnapshotResponse
+	(*DeleteSnapshotsRequest)(nil),    // 82: waterwheel.admin.v1.DeleteSnapshotsRequest
+	(*DeleteSnapshotsResponse)(nil),   // 83: waterwheel.admin.v1.DeleteSnapshotsResponse
+	(*PruneSnapshotsRequest)(nil),     // 84: waterwheel.admin.v1.PruneSnapshotsRequest
+	(*PruneSnapshotsResponse)(nil),    // 85: waterwheel.admin.v1.PruneSnapshotsResponse
+	(*BadFields)(nil),                 // 86: waterwheel.admin.v1.BadFields
+	(*BadField)(nil),                  // 87: waterwheel.admin.v1.BadField
+	nil,                               // 88: waterwheel.admin.v1.Cluster.LabelsEntry
+	nil,                               // 89: waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	nil,                               // 90: waterwheel.admin.v1.JobCounts.ByStateEntry
+	(*v1.HealingRule)(nil),            // 91: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil),     // 92: google.protobuf.Timestamp
+	(*v1.OwnerPolicy)(nil),            // 93: waterwheel.flink.v1.OwnerPolicy
+	(*durationpb.Duration)(nil),       // 94: google.protobuf.Duration
+	(*v1.Move)(nil),                   // 95: waterwheel.flink.v1.Move
+	(*v1.Job)(nil),                    // 96: waterwheel.flink.v1.Job
+	(*v1.SpecCheck)(nil),              // 97: waterwheel.flink.v1.SpecCheck
+	(*v1.JobSpec)(nil),                // 98: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 99: waterwheel.flink.v1.Figures
+	(*v1.EventTimeFigures)(nil),       // 100: waterwheel.flink.v1.EventTimeFigures
+	(*v1.Inventory)(nil),              // 101: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,   // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
 	4,   // 1: waterwheel.admin.v1.ListTenantsResponse.items:type_name -> waterwheel.admin.v1.Tenant
-	90,  // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
-	90,  // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
-	91,  // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
+	91,  // 2: waterwheel.admin.v1.Tenant.healing_rules:type_name -> waterwheel.flink.v1.HealingRule
+	91,  // 3: waterwheel.admin.v1.SetTenantRulesRequest.rules:type_name -> waterwheel.flink.v1.HealingRule
+	92,  // 4: waterwheel.admin.v1.IssueAdminResponse.not_after:type_name -> google.protobuf.Timestamp
 	11,  // 5: waterwheel.admin.v1.CreateBackupResponse.summary:type_name -> waterwheel.admin.v1.BackupSummary
-	15,  // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
-	16,  // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
-	14,  // 8: waterwheel.admin.v1.GetRecoveryResponse.lost:type_name -> waterwheel.admin.v1.LostChanges
-	91,  // 9: waterwheel.admin.v1.LostChanges.found_at:type_name -> google.protobuf.Timestamp
-	91,  // 10: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
-	91,  // 11: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
-	91,  // 12: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
-	91,  // 13: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
-	87,  // 14: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
-	23,  // 15: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
-	92,  // 16: waterwheel.admin.v1.Cluster.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
-	22,  // 17: waterwheel.admin.v1.Cluster.upgrade:type_name -> waterwheel.admin.v1.AgentUpgrade
-	91,  // 18: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	93,  // 19: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	91,  // 20: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	88,  // 21: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	21,  // 22: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	24,  // 23: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	21,  // 24: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	24,  // 25: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	24,  // 26: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	21,  // 27: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	91,  // 28: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
-	21,  // 29: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
-	21,  // 30: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	39,  // 31: waterwheel.admin.v1.GetClusterResponse.events:type_name -> waterwheel.admin.v1.ClusterEvent
-	91,  // 32: waterwheel.admin.v1.ClusterEvent.at:type_name -> google.protobuf.Timestamp
-	94,  // 33: waterwheel.admin.v1.ClusterEvent.move:type_name -> waterwheel.flink.v1.Move
-	95,  // 34: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	95,  // 35: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	95,  // 36: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
-	46,  // 37: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
-	43,  // 38: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
-	47,  // 39: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	86,  // 40: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	95,  // 41: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	52,  // 42: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	96,  // 43: waterwheel.admin.v1.PreviewJobResponse.check:type_name -> waterwheel.flink.v1.SpecCheck
-	95,  // 44: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	91,  // 45: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	95,  // 46: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	56,  // 47: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	95,  // 48: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	58,  // 49: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	89,  // 50: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
-	61,  // 51: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	91,  // 52: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	52,  // 53: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	97,  // 54: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	95,  // 55: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	95,  // 56: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	91,  // 57: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	95,  // 58: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	52,  // 59: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	95,  // 60: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	24,  // 61: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	72,  // 62: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	98,  // 63: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	98,  // 64: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	99,  // 65: waterwheel.admin.v1.GetJobFiguresResponse.hour_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
-	99,  // 66: waterwheel.admin.v1.GetJobFiguresResponse.day_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
-	100, // 67: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	91,  // 68: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	91,  // 69: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	91,  // 70: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	86,  // 71: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,   // 72: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,   // 73: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,   // 74: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,   // 75: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,   // 76: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12,  // 77: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	17,  // 78: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	19,  // 79: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	33,  // 80: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	35,  // 81: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	37,  // 82: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	40,  // 83: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	25,  // 84: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	27,  // 85: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	29,  // 86: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	31,  // 87: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	42,  // 88: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	44,  // 89: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	48,  // 90: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	50,  // 91: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	53,  // 92: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	55,  // 93: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	59,  // 94: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	62,  // 95: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	64,  // 96: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	66,  // 97: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	68,  // 98: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	70,  // 99: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	73,  // 100: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	75,  // 101: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	77,  // 102: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	79,  // 103: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	81,  // 104: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	83,  // 105: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,   // 106: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,   // 107: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,   // 108: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,   // 109: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10,  // 110: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13,  // 111: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	18,  // 112: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	20,  // 113: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	34,  // 114: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	36,  // 115: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	38,  // 116: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	41,  // 117: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	26,  // 118: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	28,  // 119: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	30,  // 120: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	32,  // 121: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	43,  // 122: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	45,  // 123: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	49,  // 124: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	51,  // 125: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	54,  // 126: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	57,  // 127: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	60,  // 128: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	63,  // 129: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	65,  // 130: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	67,  // 131: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	69,  // 132: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	71,  // 133: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	74,  // 134: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	76,  // 135: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	78,  // 136: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	80,  // 137: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	82,  // 138: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	84,  // 139: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	106, // [106:140] is the sub-list for method output_type
-	72,  // [72:106] is the sub-list for method input_type
-	72,  // [72:72] is the sub-list for extension type_name
-	72,  // [72:72] is the sub-list for extension extendee
-	0,   // [0:72] is the sub-list for field type_name
+	16,  // 6: waterwheel.admin.v1.GetRecoveryResponse.clusters:type_name -> waterwheel.admin.v1.UnconfirmedCluster
+	17,  // 7: waterwheel.admin.v1.GetRecoveryResponse.jobs:type_name -> waterwheel.admin.v1.UnclearJob
+	15,  // 8: waterwheel.admin.v1.GetRecoveryResponse.lost:type_name -> waterwheel.admin.v1.LostChanges
+	14,  // 9: waterwheel.admin.v1.GetRecoveryResponse.secrets:type_name -> waterwheel.admin.v1.SecretToSet
+	92,  // 10: waterwheel.admin.v1.LostChanges.found_at:type_name -> google.protobuf.Timestamp
+	92,  // 11: waterwheel.admin.v1.Cluster.created_at:type_name -> google.protobuf.Timestamp
+	92,  // 12: waterwheel.admin.v1.Cluster.joined_at:type_name -> google.protobuf.Timestamp
+	92,  // 13: waterwheel.admin.v1.Cluster.last_seen:type_name -> google.protobuf.Timestamp
+	92,  // 14: waterwheel.admin.v1.Cluster.certificate_expires_at:type_name -> google.protobuf.Timestamp
+	88,  // 15: waterwheel.admin.v1.Cluster.labels:type_name -> waterwheel.admin.v1.Cluster.LabelsEntry
+	24,  // 16: waterwheel.admin.v1.Cluster.drain:type_name -> waterwheel.admin.v1.Drain
+	93,  // 17: waterwheel.admin.v1.Cluster.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	23,  // 18: waterwheel.admin.v1.Cluster.upgrade:type_name -> waterwheel.admin.v1.AgentUpgrade
+	92,  // 19: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	94,  // 20: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	92,  // 21: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	89,  // 22: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	22,  // 23: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	25,  // 24: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	22,  // 25: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	25,  // 26: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	25,  // 27: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	22,  // 28: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	92,  // 29: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	22,  // 30: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
+	22,  // 31: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	40,  // 32: waterwheel.admin.v1.GetClusterResponse.events:type_name -> waterwheel.admin.v1.ClusterEvent
+	92,  // 33: waterwheel.admin.v1.ClusterEvent.at:type_name -> google.protobuf.Timestamp
+	95,  // 34: waterwheel.admin.v1.ClusterEvent.move:type_name -> waterwheel.flink.v1.Move
+	96,  // 35: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	96,  // 36: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	96,  // 37: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	47,  // 38: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
+	44,  // 39: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
+	48,  // 40: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
+	87,  // 41: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	96,  // 42: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	53,  // 43: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	97,  // 44: waterwheel.admin.v1.PreviewJobResponse.check:type_name -> waterwheel.flink.v1.SpecCheck
+	96,  // 45: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	92,  // 46: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	96,  // 47: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	57,  // 48: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	96,  // 49: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	59,  // 50: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	90,  // 51: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	62,  // 52: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	92,  // 53: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	53,  // 54: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	98,  // 55: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	96,  // 56: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	96,  // 57: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	92,  // 58: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	96,  // 59: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	53,  // 60: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	96,  // 61: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	25,  // 62: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	73,  // 63: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	99,  // 64: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	99,  // 65: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	100, // 66: waterwheel.admin.v1.GetJobFiguresResponse.hour_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	100, // 67: waterwheel.admin.v1.GetJobFiguresResponse.day_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	101, // 68: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	92,  // 69: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	92,  // 70: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	92,  // 71: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	87,  // 72: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,   // 73: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,   // 74: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,   // 75: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,   // 76: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,   // 77: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12,  // 78: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	18,  // 79: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	20,  // 80: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	34,  // 81: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	36,  // 82: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	38,  // 83: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	41,  // 84: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	26,  // 85: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	28,  // 86: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	30,  // 87: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	32,  // 88: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	43,  // 89: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	45,  // 90: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	49,  // 91: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	51,  // 92: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	54,  // 93: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	56,  // 94: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	60,  // 95: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	63,  // 96: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	65,  // 97: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	67,  // 98: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	69,  // 99: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	71,  // 100: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	74,  // 101: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	76,  // 102: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	78,  // 103: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	80,  // 104: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	82,  // 105: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	84,  // 106: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,   // 107: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,   // 108: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,   // 109: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,   // 110: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10,  // 111: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13,  // 112: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	19,  // 113: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	21,  // 114: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	35,  // 115: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	37,  // 116: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	39,  // 117: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	42,  // 118: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	27,  // 119: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	29,  // 120: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	31,  // 121: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	33,  // 122: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	44,  // 123: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	46,  // 124: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	50,  // 125: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	52,  // 126: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	55,  // 127: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	58,  // 128: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	61,  // 129: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	64,  // 130: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	66,  // 131: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	68,  // 132: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	70,  // 133: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	72,  // 134: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	75,  // 135: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	77,  // 136: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	79,  // 137: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	81,  // 138: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	83,  // 139: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	85,  // 140: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	107, // [107:141] is the sub-list for method output_type
+	73,  // [73:107] is the sub-list for method input_type
+	73,  // [73:73] is the sub-list for extension type_name
+	73,  // [73:73] is the sub-list for extension extendee
+	0,   // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }
@@ -9241,7 +9352,7 @@ func file_waterwheel_admin_v1_admin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_admin_proto_rawDesc), len(file_waterwheel_admin_v1_admin_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   90,
+			NumMessages:   91,
 			NumExtensions: 0,
 			NumServices:   5,
 		},

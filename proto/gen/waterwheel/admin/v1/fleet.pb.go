@@ -95,15 +95,16 @@ func (b0 GetOverviewRequest_builder) Build() *GetOverviewRequest {
 }
 
 type GetOverviewResponse struct {
-	state                    protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Jobs          *[]*v1.Job             `protobuf:"bytes,1,rep,name=jobs"`
-	xxx_hidden_Clusters      *[]*Cluster            `protobuf:"bytes,2,rep,name=clusters"`
-	xxx_hidden_JobCounts     *JobCounts             `protobuf:"bytes,3,opt,name=job_counts,json=jobCounts"`
-	xxx_hidden_ClusterCounts *ClusterCounts         `protobuf:"bytes,4,opt,name=cluster_counts,json=clusterCounts"`
-	xxx_hidden_Tenants       int32                  `protobuf:"varint,5,opt,name=tenants"`
-	xxx_hidden_WatchToken    string                 `protobuf:"bytes,6,opt,name=watch_token,json=watchToken"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	state                        protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Jobs              *[]*v1.Job             `protobuf:"bytes,1,rep,name=jobs"`
+	xxx_hidden_Clusters          *[]*Cluster            `protobuf:"bytes,2,rep,name=clusters"`
+	xxx_hidden_JobCounts         *JobCounts             `protobuf:"bytes,3,opt,name=job_counts,json=jobCounts"`
+	xxx_hidden_ClusterCounts     *ClusterCounts         `protobuf:"bytes,4,opt,name=cluster_counts,json=clusterCounts"`
+	xxx_hidden_Tenants           int32                  `protobuf:"varint,5,opt,name=tenants"`
+	xxx_hidden_WatchToken        string                 `protobuf:"bytes,6,opt,name=watch_token,json=watchToken"`
+	xxx_hidden_FailoverObstacles *[]*FailoverObstacle   `protobuf:"bytes,7,rep,name=failover_obstacles,json=failoverObstacles"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *GetOverviewResponse) Reset() {
@@ -177,6 +178,15 @@ func (x *GetOverviewResponse) GetWatchToken() string {
 	return ""
 }
 
+func (x *GetOverviewResponse) GetFailoverObstacles() []*FailoverObstacle {
+	if x != nil {
+		if x.xxx_hidden_FailoverObstacles != nil {
+			return *x.xxx_hidden_FailoverObstacles
+		}
+	}
+	return nil
+}
+
 func (x *GetOverviewResponse) SetJobs(v []*v1.Job) {
 	x.xxx_hidden_Jobs = &v
 }
@@ -199,6 +209,10 @@ func (x *GetOverviewResponse) SetTenants(v int32) {
 
 func (x *GetOverviewResponse) SetWatchToken(v string) {
 	x.xxx_hidden_WatchToken = v
+}
+
+func (x *GetOverviewResponse) SetFailoverObstacles(v []*FailoverObstacle) {
+	x.xxx_hidden_FailoverObstacles = &v
 }
 
 func (x *GetOverviewResponse) HasJobCounts() bool {
@@ -235,6 +249,8 @@ type GetOverviewResponse_builder struct {
 	Tenants       int32
 	// For WatchJobs: the changes after this answer.
 	WatchToken string
+	// Of the jobs that no cluster could take over. At most 20.
+	FailoverObstacles []*FailoverObstacle
 }
 
 func (b0 GetOverviewResponse_builder) Build() *GetOverviewResponse {
@@ -247,6 +263,7 @@ func (b0 GetOverviewResponse_builder) Build() *GetOverviewResponse {
 	x.xxx_hidden_ClusterCounts = b.ClusterCounts
 	x.xxx_hidden_Tenants = b.Tenants
 	x.xxx_hidden_WatchToken = b.WatchToken
+	x.xxx_hidden_FailoverObstacles = &b.FailoverObstacles
 	return m0
 }
 
@@ -746,10 +763,10 @@ var File_waterwheel_admin_v1_fleet_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_fleet_proto_rawDesc = "" +
 	"\n" +
-	"\x1fwaterwheel/admin/v1/fleet.proto\x12\x13waterwheel.admin.v1\x1a\x1fwaterwheel/admin/v1/admin.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"B\n" +
+	"\x1fwaterwheel/admin/v1/fleet.proto\x12\x13waterwheel.admin.v1\x1a\x1fwaterwheel/admin/v1/admin.proto\x1a waterwheel/admin/v1/secret.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"B\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\x05R\x05limit\"\xc2\x02\n" +
+	"\x05limit\x18\x02 \x01(\x05R\x05limit\"\x98\x03\n" +
 	"\x13GetOverviewResponse\x12,\n" +
 	"\x04jobs\x18\x01 \x03(\v2\x18.waterwheel.flink.v1.JobR\x04jobs\x128\n" +
 	"\bclusters\x18\x02 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\bclusters\x12=\n" +
@@ -758,7 +775,8 @@ const file_waterwheel_admin_v1_fleet_proto_rawDesc = "" +
 	"\x0ecluster_counts\x18\x04 \x01(\v2\".waterwheel.admin.v1.ClusterCountsR\rclusterCounts\x12\x18\n" +
 	"\atenants\x18\x05 \x01(\x05R\atenants\x12\x1f\n" +
 	"\vwatch_token\x18\x06 \x01(\tR\n" +
-	"watchToken\"\xbd\x01\n" +
+	"watchToken\x12T\n" +
+	"\x12failover_obstacles\x18\a \x03(\v2%.waterwheel.admin.v1.FailoverObstacleR\x11failoverObstacles\"\xbd\x01\n" +
 	"\rClusterCounts\x12\x14\n" +
 	"\x05total\x18\x01 \x01(\x05R\x05total\x12\x1c\n" +
 	"\tconnected\x18\x02 \x01(\x05R\tconnected\x12\x18\n" +
@@ -801,26 +819,28 @@ var file_waterwheel_admin_v1_fleet_proto_goTypes = []any{
 	(*v1.Job)(nil),              // 6: waterwheel.flink.v1.Job
 	(*Cluster)(nil),             // 7: waterwheel.admin.v1.Cluster
 	(*JobCounts)(nil),           // 8: waterwheel.admin.v1.JobCounts
-	(*JobFilter)(nil),           // 9: waterwheel.admin.v1.JobFilter
+	(*FailoverObstacle)(nil),    // 9: waterwheel.admin.v1.FailoverObstacle
+	(*JobFilter)(nil),           // 10: waterwheel.admin.v1.JobFilter
 }
 var file_waterwheel_admin_v1_fleet_proto_depIdxs = []int32{
 	6,  // 0: waterwheel.admin.v1.GetOverviewResponse.jobs:type_name -> waterwheel.flink.v1.Job
 	7,  // 1: waterwheel.admin.v1.GetOverviewResponse.clusters:type_name -> waterwheel.admin.v1.Cluster
 	8,  // 2: waterwheel.admin.v1.GetOverviewResponse.job_counts:type_name -> waterwheel.admin.v1.JobCounts
 	2,  // 3: waterwheel.admin.v1.GetOverviewResponse.cluster_counts:type_name -> waterwheel.admin.v1.ClusterCounts
-	9,  // 4: waterwheel.admin.v1.WatchJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	6,  // 5: waterwheel.admin.v1.WatchJobsResponse.jobs:type_name -> waterwheel.flink.v1.Job
-	5,  // 6: waterwheel.admin.v1.WatchJobsResponse.removed:type_name -> waterwheel.admin.v1.JobName
-	8,  // 7: waterwheel.admin.v1.WatchJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	0,  // 8: waterwheel.admin.v1.FleetService.GetOverview:input_type -> waterwheel.admin.v1.GetOverviewRequest
-	3,  // 9: waterwheel.admin.v1.FleetService.WatchJobs:input_type -> waterwheel.admin.v1.WatchJobsRequest
-	1,  // 10: waterwheel.admin.v1.FleetService.GetOverview:output_type -> waterwheel.admin.v1.GetOverviewResponse
-	4,  // 11: waterwheel.admin.v1.FleetService.WatchJobs:output_type -> waterwheel.admin.v1.WatchJobsResponse
-	10, // [10:12] is the sub-list for method output_type
-	8,  // [8:10] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	9,  // 4: waterwheel.admin.v1.GetOverviewResponse.failover_obstacles:type_name -> waterwheel.admin.v1.FailoverObstacle
+	10, // 5: waterwheel.admin.v1.WatchJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	6,  // 6: waterwheel.admin.v1.WatchJobsResponse.jobs:type_name -> waterwheel.flink.v1.Job
+	5,  // 7: waterwheel.admin.v1.WatchJobsResponse.removed:type_name -> waterwheel.admin.v1.JobName
+	8,  // 8: waterwheel.admin.v1.WatchJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	0,  // 9: waterwheel.admin.v1.FleetService.GetOverview:input_type -> waterwheel.admin.v1.GetOverviewRequest
+	3,  // 10: waterwheel.admin.v1.FleetService.WatchJobs:input_type -> waterwheel.admin.v1.WatchJobsRequest
+	1,  // 11: waterwheel.admin.v1.FleetService.GetOverview:output_type -> waterwheel.admin.v1.GetOverviewResponse
+	4,  // 12: waterwheel.admin.v1.FleetService.WatchJobs:output_type -> waterwheel.admin.v1.WatchJobsResponse
+	11, // [11:13] is the sub-list for method output_type
+	9,  // [9:11] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_fleet_proto_init() }
@@ -829,6 +849,7 @@ func file_waterwheel_admin_v1_fleet_proto_init() {
 		return
 	}
 	file_waterwheel_admin_v1_admin_proto_init()
+	file_waterwheel_admin_v1_secret_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -528,6 +528,7 @@ type Secret struct {
 	xxx_hidden_Clusters   []string               `protobuf:"bytes,5,rep,name=clusters"`
 	xxx_hidden_CannotOpen []string               `protobuf:"bytes,6,rep,name=cannot_open,json=cannotOpen"`
 	xxx_hidden_Jobs       map[string]int32       `protobuf:"bytes,7,rep,name=jobs" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	xxx_hidden_Running    map[string]int32       `protobuf:"bytes,8,rep,name=running" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -606,6 +607,13 @@ func (x *Secret) GetJobs() map[string]int32 {
 	return nil
 }
 
+func (x *Secret) GetRunning() map[string]int32 {
+	if x != nil {
+		return x.xxx_hidden_Running
+	}
+	return nil
+}
+
 func (x *Secret) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -634,6 +642,10 @@ func (x *Secret) SetJobs(v map[string]int32) {
 	x.xxx_hidden_Jobs = v
 }
 
+func (x *Secret) SetRunning(v map[string]int32) {
+	x.xxx_hidden_Running = v
+}
+
 func (x *Secret) HasSetAt() bool {
 	if x == nil {
 		return false
@@ -658,6 +670,8 @@ type Secret_builder struct {
 	CannotOpen []string
 	// The version in the spec of each job that uses the secret, by the job's name.
 	Jobs map[string]int32
+	// The version that each job runs with, or would start with. It is older while a new value is being tried, or was refused.
+	Running map[string]int32
 }
 
 func (b0 Secret_builder) Build() *Secret {
@@ -671,6 +685,7 @@ func (b0 Secret_builder) Build() *Secret {
 	x.xxx_hidden_Clusters = b.Clusters
 	x.xxx_hidden_CannotOpen = b.CannotOpen
 	x.xxx_hidden_Jobs = b.Jobs
+	x.xxx_hidden_Running = b.Running
 	return m0
 }
 
@@ -732,10 +747,11 @@ func (b0 ListSecretsRequest_builder) Build() *ListSecretsRequest {
 }
 
 type ListSecretsResponse struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Items *[]*Secret             `protobuf:"bytes,1,rep,name=items"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state                        protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Items             *[]*Secret             `protobuf:"bytes,1,rep,name=items"`
+	xxx_hidden_FailoverObstacles *[]*FailoverObstacle   `protobuf:"bytes,2,rep,name=failover_obstacles,json=failoverObstacles"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *ListSecretsResponse) Reset() {
@@ -772,14 +788,29 @@ func (x *ListSecretsResponse) GetItems() []*Secret {
 	return nil
 }
 
+func (x *ListSecretsResponse) GetFailoverObstacles() []*FailoverObstacle {
+	if x != nil {
+		if x.xxx_hidden_FailoverObstacles != nil {
+			return *x.xxx_hidden_FailoverObstacles
+		}
+	}
+	return nil
+}
+
 func (x *ListSecretsResponse) SetItems(v []*Secret) {
 	x.xxx_hidden_Items = &v
+}
+
+func (x *ListSecretsResponse) SetFailoverObstacles(v []*FailoverObstacle) {
+	x.xxx_hidden_FailoverObstacles = &v
 }
 
 type ListSecretsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Items []*Secret
+	// At most 100.
+	FailoverObstacles []*FailoverObstacle
 }
 
 func (b0 ListSecretsResponse_builder) Build() *ListSecretsResponse {
@@ -787,6 +818,124 @@ func (b0 ListSecretsResponse_builder) Build() *ListSecretsResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Items = &b.Items
+	x.xxx_hidden_FailoverObstacles = &b.FailoverObstacles
+	return m0
+}
+
+// FailoverObstacle says that a job could not fail over to some clusters, for lack of a secret or an uploaded jar.
+type FailoverObstacle struct {
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant         string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Job            string                 `protobuf:"bytes,2,opt,name=job"`
+	xxx_hidden_Clusters       []string               `protobuf:"bytes,3,rep,name=clusters"`
+	xxx_hidden_Message        string                 `protobuf:"bytes,4,opt,name=message"`
+	xxx_hidden_HasOtherTarget bool                   `protobuf:"varint,5,opt,name=has_other_target,json=hasOtherTarget"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
+}
+
+func (x *FailoverObstacle) Reset() {
+	*x = FailoverObstacle{}
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FailoverObstacle) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FailoverObstacle) ProtoMessage() {}
+
+func (x *FailoverObstacle) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *FailoverObstacle) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *FailoverObstacle) GetJob() string {
+	if x != nil {
+		return x.xxx_hidden_Job
+	}
+	return ""
+}
+
+func (x *FailoverObstacle) GetClusters() []string {
+	if x != nil {
+		return x.xxx_hidden_Clusters
+	}
+	return nil
+}
+
+func (x *FailoverObstacle) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *FailoverObstacle) GetHasOtherTarget() bool {
+	if x != nil {
+		return x.xxx_hidden_HasOtherTarget
+	}
+	return false
+}
+
+func (x *FailoverObstacle) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *FailoverObstacle) SetJob(v string) {
+	x.xxx_hidden_Job = v
+}
+
+func (x *FailoverObstacle) SetClusters(v []string) {
+	x.xxx_hidden_Clusters = v
+}
+
+func (x *FailoverObstacle) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+func (x *FailoverObstacle) SetHasOtherTarget(v bool) {
+	x.xxx_hidden_HasOtherTarget = v
+}
+
+type FailoverObstacle_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Tenant string
+	Job    string
+	// Empty: the job lacks a jar, and its tenant has no other cluster.
+	Clusters []string
+	// Why, and what to do.
+	Message string
+	// Another cluster lacks nothing.
+	HasOtherTarget bool
+}
+
+func (b0 FailoverObstacle_builder) Build() *FailoverObstacle {
+	m0 := &FailoverObstacle{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Job = b.Job
+	x.xxx_hidden_Clusters = b.Clusters
+	x.xxx_hidden_Message = b.Message
+	x.xxx_hidden_HasOtherTarget = b.HasOtherTarget
 	return m0
 }
 
@@ -800,7 +949,7 @@ type DeleteSecretRequest struct {
 
 func (x *DeleteSecretRequest) Reset() {
 	*x = DeleteSecretRequest{}
-	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[9]
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -812,7 +961,7 @@ func (x *DeleteSecretRequest) String() string {
 func (*DeleteSecretRequest) ProtoMessage() {}
 
 func (x *DeleteSecretRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[9]
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -869,7 +1018,7 @@ type DeleteSecretResponse struct {
 
 func (x *DeleteSecretResponse) Reset() {
 	*x = DeleteSecretResponse{}
-	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[10]
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -881,7 +1030,7 @@ func (x *DeleteSecretResponse) String() string {
 func (*DeleteSecretResponse) ProtoMessage() {}
 
 func (x *DeleteSecretResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[10]
+	mi := &file_waterwheel_admin_v1_secret_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -937,7 +1086,7 @@ const file_waterwheel_admin_v1_secret_proto_rawDesc = "" +
 	"SecretEdit\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12\x14\n" +
 	"\x05waits\x18\x02 \x01(\tR\x05waits\x12\x14\n" +
-	"\x05notes\x18\x03 \x03(\tR\x05notes\"\xb1\x02\n" +
+	"\x05notes\x18\x03 \x03(\tR\x05notes\"\xb1\x03\n" +
 	"\x06Secret\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x05R\aversion\x121\n" +
@@ -946,14 +1095,25 @@ const file_waterwheel_admin_v1_secret_proto_rawDesc = "" +
 	"\bclusters\x18\x05 \x03(\tR\bclusters\x12\x1f\n" +
 	"\vcannot_open\x18\x06 \x03(\tR\n" +
 	"cannotOpen\x129\n" +
-	"\x04jobs\x18\a \x03(\v2%.waterwheel.admin.v1.Secret.JobsEntryR\x04jobs\x1a7\n" +
+	"\x04jobs\x18\a \x03(\v2%.waterwheel.admin.v1.Secret.JobsEntryR\x04jobs\x12B\n" +
+	"\arunning\x18\b \x03(\v2(.waterwheel.admin.v1.Secret.RunningEntryR\arunning\x1a7\n" +
 	"\tJobsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\x1a:\n" +
+	"\fRunningEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x05R\x05value:\x028\x01\",\n" +
 	"\x12ListSecretsRequest\x12\x16\n" +
-	"\x06tenant\x18\x01 \x01(\tR\x06tenant\"H\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\"\x9e\x01\n" +
 	"\x13ListSecretsResponse\x121\n" +
-	"\x05items\x18\x01 \x03(\v2\x1b.waterwheel.admin.v1.SecretR\x05items\"A\n" +
+	"\x05items\x18\x01 \x03(\v2\x1b.waterwheel.admin.v1.SecretR\x05items\x12T\n" +
+	"\x12failover_obstacles\x18\x02 \x03(\v2%.waterwheel.admin.v1.FailoverObstacleR\x11failoverObstacles\"\x9c\x01\n" +
+	"\x10FailoverObstacle\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x10\n" +
+	"\x03job\x18\x02 \x01(\tR\x03job\x12\x1a\n" +
+	"\bclusters\x18\x03 \x03(\tR\bclusters\x12\x18\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\x12(\n" +
+	"\x10has_other_target\x18\x05 \x01(\bR\x0ehasOtherTarget\"A\n" +
 	"\x13DeleteSecretRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"\x16\n" +
@@ -965,7 +1125,7 @@ const file_waterwheel_admin_v1_secret_proto_rawDesc = "" +
 	"\fDeleteSecret\x12(.waterwheel.admin.v1.DeleteSecretRequest\x1a).waterwheel.admin.v1.DeleteSecretResponseB\xe4\x01\n" +
 	"\x17com.waterwheel.admin.v1B\vSecretProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_secret_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_waterwheel_admin_v1_secret_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_waterwheel_admin_v1_secret_proto_goTypes = []any{
 	(*GetSealingKeysRequest)(nil),  // 0: waterwheel.admin.v1.GetSealingKeysRequest
 	(*GetSealingKeysResponse)(nil), // 1: waterwheel.admin.v1.GetSealingKeysResponse
@@ -976,33 +1136,37 @@ var file_waterwheel_admin_v1_secret_proto_goTypes = []any{
 	(*Secret)(nil),                 // 6: waterwheel.admin.v1.Secret
 	(*ListSecretsRequest)(nil),     // 7: waterwheel.admin.v1.ListSecretsRequest
 	(*ListSecretsResponse)(nil),    // 8: waterwheel.admin.v1.ListSecretsResponse
-	(*DeleteSecretRequest)(nil),    // 9: waterwheel.admin.v1.DeleteSecretRequest
-	(*DeleteSecretResponse)(nil),   // 10: waterwheel.admin.v1.DeleteSecretResponse
-	nil,                            // 11: waterwheel.admin.v1.SetSecretRequest.WrappedKeysEntry
-	nil,                            // 12: waterwheel.admin.v1.Secret.JobsEntry
-	(*timestamppb.Timestamp)(nil),  // 13: google.protobuf.Timestamp
+	(*FailoverObstacle)(nil),       // 9: waterwheel.admin.v1.FailoverObstacle
+	(*DeleteSecretRequest)(nil),    // 10: waterwheel.admin.v1.DeleteSecretRequest
+	(*DeleteSecretResponse)(nil),   // 11: waterwheel.admin.v1.DeleteSecretResponse
+	nil,                            // 12: waterwheel.admin.v1.SetSecretRequest.WrappedKeysEntry
+	nil,                            // 13: waterwheel.admin.v1.Secret.JobsEntry
+	nil,                            // 14: waterwheel.admin.v1.Secret.RunningEntry
+	(*timestamppb.Timestamp)(nil),  // 15: google.protobuf.Timestamp
 }
 var file_waterwheel_admin_v1_secret_proto_depIdxs = []int32{
 	2,  // 0: waterwheel.admin.v1.GetSealingKeysResponse.items:type_name -> waterwheel.admin.v1.SealingKey
-	11, // 1: waterwheel.admin.v1.SetSecretRequest.wrapped_keys:type_name -> waterwheel.admin.v1.SetSecretRequest.WrappedKeysEntry
+	12, // 1: waterwheel.admin.v1.SetSecretRequest.wrapped_keys:type_name -> waterwheel.admin.v1.SetSecretRequest.WrappedKeysEntry
 	6,  // 2: waterwheel.admin.v1.SetSecretResponse.secret:type_name -> waterwheel.admin.v1.Secret
 	5,  // 3: waterwheel.admin.v1.SetSecretResponse.edits:type_name -> waterwheel.admin.v1.SecretEdit
-	13, // 4: waterwheel.admin.v1.Secret.set_at:type_name -> google.protobuf.Timestamp
-	12, // 5: waterwheel.admin.v1.Secret.jobs:type_name -> waterwheel.admin.v1.Secret.JobsEntry
-	6,  // 6: waterwheel.admin.v1.ListSecretsResponse.items:type_name -> waterwheel.admin.v1.Secret
-	0,  // 7: waterwheel.admin.v1.SecretService.GetSealingKeys:input_type -> waterwheel.admin.v1.GetSealingKeysRequest
-	3,  // 8: waterwheel.admin.v1.SecretService.SetSecret:input_type -> waterwheel.admin.v1.SetSecretRequest
-	7,  // 9: waterwheel.admin.v1.SecretService.ListSecrets:input_type -> waterwheel.admin.v1.ListSecretsRequest
-	9,  // 10: waterwheel.admin.v1.SecretService.DeleteSecret:input_type -> waterwheel.admin.v1.DeleteSecretRequest
-	1,  // 11: waterwheel.admin.v1.SecretService.GetSealingKeys:output_type -> waterwheel.admin.v1.GetSealingKeysResponse
-	4,  // 12: waterwheel.admin.v1.SecretService.SetSecret:output_type -> waterwheel.admin.v1.SetSecretResponse
-	8,  // 13: waterwheel.admin.v1.SecretService.ListSecrets:output_type -> waterwheel.admin.v1.ListSecretsResponse
-	10, // 14: waterwheel.admin.v1.SecretService.DeleteSecret:output_type -> waterwheel.admin.v1.DeleteSecretResponse
-	11, // [11:15] is the sub-list for method output_type
-	7,  // [7:11] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	15, // 4: waterwheel.admin.v1.Secret.set_at:type_name -> google.protobuf.Timestamp
+	13, // 5: waterwheel.admin.v1.Secret.jobs:type_name -> waterwheel.admin.v1.Secret.JobsEntry
+	14, // 6: waterwheel.admin.v1.Secret.running:type_name -> waterwheel.admin.v1.Secret.RunningEntry
+	6,  // 7: waterwheel.admin.v1.ListSecretsResponse.items:type_name -> waterwheel.admin.v1.Secret
+	9,  // 8: waterwheel.admin.v1.ListSecretsResponse.failover_obstacles:type_name -> waterwheel.admin.v1.FailoverObstacle
+	0,  // 9: waterwheel.admin.v1.SecretService.GetSealingKeys:input_type -> waterwheel.admin.v1.GetSealingKeysRequest
+	3,  // 10: waterwheel.admin.v1.SecretService.SetSecret:input_type -> waterwheel.admin.v1.SetSecretRequest
+	7,  // 11: waterwheel.admin.v1.SecretService.ListSecrets:input_type -> waterwheel.admin.v1.ListSecretsRequest
+	10, // 12: waterwheel.admin.v1.SecretService.DeleteSecret:input_type -> waterwheel.admin.v1.DeleteSecretRequest
+	1,  // 13: waterwheel.admin.v1.SecretService.GetSealingKeys:output_type -> waterwheel.admin.v1.GetSealingKeysResponse
+	4,  // 14: waterwheel.admin.v1.SecretService.SetSecret:output_type -> waterwheel.admin.v1.SetSecretResponse
+	8,  // 15: waterwheel.admin.v1.SecretService.ListSecrets:output_type -> waterwheel.admin.v1.ListSecretsResponse
+	11, // 16: waterwheel.admin.v1.SecretService.DeleteSecret:output_type -> waterwheel.admin.v1.DeleteSecretResponse
+	13, // [13:17] is the sub-list for method output_type
+	9,  // [9:13] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_secret_proto_init() }
@@ -1016,7 +1180,7 @@ func file_waterwheel_admin_v1_secret_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_secret_proto_rawDesc), len(file_waterwheel_admin_v1_secret_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

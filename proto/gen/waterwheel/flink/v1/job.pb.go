@@ -6334,6 +6334,7 @@ type Remedy_builder struct {
 	// The call that carries it out, for this job:
 	// restart: RestartJob with from, empty and no_savepoint. rollback: RollBackJob with generation. resume: ResumeJob.
 	// move: MoveJob with cluster. cancel-move: MoveJob with cancel. delete: DeleteJob. edit: ApplyManifest.
+	// acknowledge: AcknowledgeSkippedRows. set-secret: SetSecret of the secret that the command names.
 	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
 	// invite: InviteCluster for the job's cluster, with replace. allow-change: AllowStateChange with state_change.
 	// acknowledge: AcknowledgeSkippedRows.
