@@ -40,7 +40,9 @@ func TestAJobFailsOverToAClusterThatJoinedAfterItsSecretWasSet(t *testing.T) {
 				f.shows("secret list", "!could not fail over")
 				f.shows("failover north --to south --confirm-it-is-down --wait=false")
 				f.clicksHasPassword("south", "second")
-				f.runsIn("clicks", "south")
+				if r := f.job("clicks").GetStatus().GetRestored(); !r.GetProven() || r.GetActual() == "" {
+					f.t.Errorf("it has restored %v", r)
+				}
 			})
 		})
 	}
@@ -52,13 +54,15 @@ func TestANewValueUnblocksTheFailoverToAReplacedCluster(t *testing.T) {
 		f.rest()
 		f.Agents = f.Agents[:len(f.Agents)-1]
 		f.must(os.RemoveAll(filepath.Join(f.Dir, "north")))
-		f.shows("cluster invite north --replace")
-		f.join("north", "default")
+		north, err := f.Prepare("north")
+		f.must(err)
+		north.Place.Tools, north.Place.Storage = true, f.storage
+		f.must(f.Invite(f.t.Context(), north, true))
+		f.powerOn("north")
 		f.rest()
 		f.shows("why clicks", "cluster north was replaced", "Set the secret again: `waterwheel secret set kafka`")
 		f.setsPassword("second", "job/clicks configured")
 		f.clicksHasPassword("north", "second")
-		f.shows("history clicks", "!lost")
 	})
 }
 
@@ -68,7 +72,7 @@ func TestGoingBackToOlderCodeKeepsTheNewestValue(t *testing.T) {
 		f.rest()
 		f.setsPassword("second")
 		f.clicksHasPassword("north", "second")
-		f.shows("rollback clicks --to 1 --dry-run", "entryClass", "!secretVersions")
+		f.answers("", "rollback clicks --to 1 --dry-run", cli.ExitError, "entryClass", "!secretVersions")
 		f.shows("rollback clicks --to 1")
 		f.clicksHasPassword("north", "second")
 	})

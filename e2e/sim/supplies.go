@@ -48,7 +48,9 @@ func (s *Storage) LoseJars() {
 	s.jars = nil
 }
 
-func jarsDirectory(c *cluster) string { return "file:///state/" + c.launch.Run.UID + "/jars/uploads" }
+func jarsDirectory(c *cluster) string {
+	return "file:/state/" + c.launch.Tenant + "/" + c.launch.Run.UID + "/jars/uploads"
+}
 
 // HandOver implements uploads.Flink. The name of a file is its checksum.
 func (Tools) HandOver(_ context.Context, _ string, content io.Reader, _ int64) (string, error) {
@@ -65,7 +67,7 @@ func (t Tools) FindUploads(_ context.Context, endpoint string, _ *flink.Seat, q 
 			storage.jars = map[string][]string{}
 		}
 		for _, jar := range q.Jars {
-			isIn := func(directory string) bool { return slices.Contains(storage.jars[directory], jar.SHA256) }
+			isIn := func(directory string) bool { return slices.Contains(storage.jars[flink.NormalizePath(directory)], jar.SHA256) }
 			if !isIn(own) && !slices.ContainsFunc(q.Elsewhere, isIn) && jar.File != jar.SHA256 && !slices.Contains(c.jars, jar.SHA256) {
 				found.Missing = append(found.Missing, jar.SHA256)
 				continue

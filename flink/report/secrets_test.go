@@ -15,7 +15,7 @@ func TestARefusedLoginLeadsToTheSecretsOfTheJob(t *testing.T) {
 			Cluster: report.Cluster{Name: "eu-1", Freshness: report.Live}, Caller: report.AllRights(),
 			Status: flink.Status{
 				State: flink.Failed, RecordedGeneration: 1,
-				Explanation: &flink.Explanation{Headline: "Failed", Quote: flink.Quote{ID: cause, Text: "no"}},
+				Explanation: &flink.Explanation{Quote: flink.Quote{ID: cause, Text: "no"}},
 			},
 		})
 		isFirst := len(r.Advice) > 0 && r.Advice[0].Title == "Set secret kafka-password" && r.Advice[0].Command == "waterwheel secret set kafka-password"

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -53,13 +54,18 @@ func (p supplies) clusters() []store.Cluster {
 }
 
 // failoverObstacles lists the jobs of a tenant that some other cluster could not take over. onlyAll: those that none could.
-func (s *service) failoverObstacles(view *store.View, tenant string, onlyAll bool) (all []*adminv1.FailoverObstacle) {
-	for _, j := range view.Supplied(tenant) {
+func (s *service) failoverObstacles(ctx context.Context, view *store.View, tenant string, onlyAll bool) (all []*adminv1.FailoverObstacle) {
+	jobs := view.Supplied(tenant)
+	if len(jobs) == 0 || s.cfg.Jobs == nil {
+		return nil
+	}
+	clusters := s.cfg.Jobs.SealingClusters(view, tenant, mayUseOpenClusters(ctx) || !view.SeveralTenants())
+	for _, j := range jobs {
 		p := s.suppliesOf(view, j)
 		o := adminv1.FailoverObstacle_builder{Tenant: tenant, Job: j.Name, Message: p.lackIn(store.Cluster{})}
-		for _, c := range p.clusters() {
+		for _, c := range clusters {
 			switch why := p.lackIn(c); {
-			case c.UID == p.holder:
+			case c.UID == p.holder, c.State != store.ClusterJoined:
 			case why == "":
 				o.HasOtherTarget = true
 			default:

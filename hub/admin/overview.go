@@ -43,7 +43,7 @@ func (s *service) GetOverview(ctx context.Context, req *adminv1.GetOverviewReque
 		WatchToken: s.boards.token(at),
 	}
 	for _, sheet := range sheets {
-		resp.FailoverObstacles = append(resp.FailoverObstacles, s.failoverObstacles(&view, sheet.tenant, true)...)
+		resp.FailoverObstacles = append(resp.FailoverObstacles, s.failoverObstacles(ctx, &view, sheet.tenant, true)...)
 	}
 	resp.FailoverObstacles = resp.FailoverObstacles[:min(len(resp.FailoverObstacles), overviewJobs)]
 	clusters = slices.DeleteFunc(clusters, func(c *adminv1.Cluster) bool { return c.GetState() != store.ClusterJoined || c.GetMessage() == "" })

@@ -88,7 +88,7 @@ func (s *service) ListSecrets(ctx context.Context, req *adminv1.ListSecretsReque
 	}
 
 	return adminv1.ListSecretsResponse_builder{
-		Items: s.showSecrets(ctx, view, tenant, view.Secrets(tenant)), FailoverObstacles: s.failoverObstacles(&view, tenant, false),
+		Items: s.showSecrets(ctx, view, tenant, view.Secrets(tenant)), FailoverObstacles: s.failoverObstacles(ctx, &view, tenant, false),
 	}.Build(), nil
 }
 

@@ -172,6 +172,9 @@ func (r *recording) changeCluster(uid string, change func(*store.Cluster)) {
 
 func (r *recording) accident() {
 	cluster, what := oneOf(r, "c1", "c5", "c6"), oneOf(r, "removed", "banned", "unconfirmed", "awaited", "unclear", "older agent", "away", "well", "well", "well", "well")
+	if a, _ := r.store.View().Assignment(r.uid); r.job().Moving() && r.rand.IntN(2) == 0 {
+		cluster, what = a.ClusterUID, oneOf(r, "removed", "banned")
+	}
 	fmt.Fprintf(&r.out, "! %s is %s\n", cluster, what)
 	r.changeCluster(cluster, func(c *store.Cluster) {
 		c.Banned, c.Recovery = what == "banned", store.Recovery{Unconfirmed: what == "unconfirmed" || what == "awaited", Skipped: what == "unconfirmed"}

@@ -138,23 +138,23 @@ function SecretTable({ tenant }: { tenant: string }) {
     <Show of={list}>
       {({ items, failoverObstacles }) => (
         <>
-<Card>
-          {items.length === 0 ? (
-            <Empty title={`${tenant} has no secrets`}>
-              <p>
-                The hub stores a secret only as ciphertext. A job uses it with <code>env: [{"{name: PASSWORD, sealed: NAME}"}]</code>.
-              </p>
-            </Empty>
-          ) : (
-            <Table columns={["Secret", "Version", "Opens in", "Jobs", ""]}>
-              {items.map((secret) => (
-                <SecretRow key={secret.name} tenant={tenant} secret={secret} />
-              ))}
-            </Table>
-          )}
-        </Card>
-<FailoverObstacles of={failoverObstacles} />
-</>
+          <Card>
+            {items.length === 0 ? (
+              <Empty title={`${tenant} has no secrets`}>
+                <p>
+                  The hub stores a secret only as ciphertext. A job uses it with <code>env: [{"{name: PASSWORD, sealed: NAME}"}]</code>.
+                </p>
+              </Empty>
+            ) : (
+              <Table columns={["Secret", "Version", "Opens in", "Jobs", ""]}>
+                {items.map((secret) => (
+                  <SecretRow key={secret.name} tenant={tenant} secret={secret} />
+                ))}
+              </Table>
+            )}
+          </Card>
+          <FailoverObstacles of={failoverObstacles} />
+        </>
       )}
     </Show>
   );
