@@ -86,7 +86,7 @@ func (r *recording) commandOf(j store.Job, verb, to string) (foresee func() (pre
 	want.Spec.Parallelism, want.Spec.Cluster = oneOf[int32](r, 2, 3), oneOf(r, to, j.Spec.Cluster)
 	want.Spec.State = oneOf(r, flink.StateRunning, flink.StateRunning, flink.StateSuspended)
 	from, policy := oneOf(r, "", "", flink.FromNothing, "s3://archive/savepoint-1"), oneOf(r, "", flink.DeleteOrphan)
-	until, deletes := time.Now().Add(oneOf(r, 10*time.Second, time.Hour)), r.rand.IntN(4) == 0 || j.Moving()
+	until, deletes := time.Now().Add(oneOf(r, 10*time.Second, time.Hour)), r.rand.IntN(4) == 0 || !command.Takes(r.store.View(), j, command.Upkeep)
 	switch verb {
 	case "move":
 		foresee = func() (preview.Outcome, error) { return r.PreviewMove(ctx, tenant, name, to) }
