@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
 // TaskLimit is the most tasks with which the event time of a job goes on. With more, a task of a Kafka source has no partition,
@@ -27,7 +29,7 @@ func (l TaskLimit) Refuses(before, after Spec) []Fault {
 	}
 	return []Fault{{Field: field, Value: fmt.Sprint(tasks), Remedy: fmt.Sprintf(
 		"must be at most %d, the number of Kafka partitions of table %s: a task without a partition stops event time, and no window closes. "+
-			"Add partitions and wait until the job reads them, or add SET 'table.exec.source.idle-timeout' = '1 min' to the SQL", l.Tasks, l.Table)}}
+			"Add partitions and wait until the job reads them, or begin the SQL with SET 'table.exec.source.idle-timeout' = '1 min'", l.Tasks, l.Table)}}
 }
 
 // definition is what the statements that create or alter the table mean.
@@ -39,7 +41,12 @@ func (l TaskLimit) definition(s Spec) []string {
 	return meanings
 }
 
+// hasIdleTimeout reads only statements that have an effect: a SET after the last INSERT has none.
 func hasIdleTimeout(s Spec) bool {
-	_, isSet := s.FlinkConfiguration["table.exec.source.idle-timeout"]
-	return isSet || strings.Contains(s.SQL, "idle-timeout") || strings.Contains(s.SQL, "scan.parallelism")
+	const option = "table.exec.source.idle-timeout"
+	_, isSet := s.FlinkConfiguration[option]
+	return isSet || slices.ContainsFunc(readScript(s.SQL).Steps, func(step sql.Step) bool {
+		meaning := step.Meaning()
+		return step.Key == option || strings.Contains(meaning, "scan.watermark.idle-timeout") || strings.Contains(meaning, "scan.parallelism")
+	})
 }

@@ -58,7 +58,7 @@ func TestKafkaStatusNamesRowsThatDoNotFlow(t *testing.T) {
 	}
 
 	const guarded = "CASE WHEN ts < CURRENT_TIMESTAMP + INTERVAL '1' DAY THEN ts END"
-	job.Spec.SQL = windowsOf("beats", "ts") + windowsOf("clocks", guarded) + windowsOf("quiet", "ts") + accounts + "SET 'table.exec.source.idle-timeout' = '1 min';"
+	job.Spec.SQL = "SET 'table.exec.source.idle-timeout' = '1 min'; " + windowsOf("beats", "ts") + windowsOf("clocks", guarded) + windowsOf("quiet", "ts") + accounts
 	job.Apply(t)
 	job.WaitReady(t)
 	env.Run(t, "allow-change", job.Name, "--state", "replay", "--wait", timeout)

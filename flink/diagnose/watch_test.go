@@ -205,6 +205,8 @@ func TestPartitionsLimitTheTasksOnlyWhereEventTimeWouldStand(t *testing.T) {
 		{statements, 3, true},
 		{"-- more tasks\n" + statements, 3, true},
 		{"SET 'table.exec.source.idle-timeout' = '1 min';\n" + statements, 3, false},
+		{statements + "SET 'table.exec.source.idle-timeout' = '1 min';", 3, true},
+		{"-- table.exec.source.idle-timeout\n" + statements, 3, true},
 		{"CREATE TABLE beats (ts TIMESTAMP(3)) WITH ('connector' = 'datagen');", 3, false},
 	} {
 		if faults := limit.Refuses(before, flink.Spec{SQL: edit.sql, Parallelism: edit.tasks}); len(faults) > 0 != edit.isRefused {

@@ -123,7 +123,7 @@ type cure struct{ title, inSQL, inProgram, warning string }
 
 var cures = map[string]cure{
 	string(flink.EventTimeStands): {
-		"Let idle inputs time out", "Add SET 'table.exec.source.idle-timeout' = '1 min' to the SQL.", "Add withIdleness to the source's WatermarkStrategy.",
+		"Let idle inputs time out", "Begin the SQL with SET 'table.exec.source.idle-timeout' = '1 min';", "Add withIdleness to the source's WatermarkStrategy.",
 		"Rows of an input that wakes up again can be late.",
 	},
 	string(flink.RowsAreLate): {
@@ -151,7 +151,7 @@ var cures = map[string]cure{
 		"Aggregate before the shuffle, or spread the records over more keys or partitions.", "",
 	},
 	string(flink.StateGrows): {
-		"Let state expire", "Add SET 'table.exec.state.ttl' = '7 d' to the SQL, with the time for which a key is needed.", "Give the state a TTL.",
+		"Let state expire", "Begin the SQL with SET 'table.exec.state.ttl' = '7 d'; and choose the time for which a key is needed.", "Give the state a TTL.",
 		"A key that comes back later starts from nothing.",
 	},
 }
