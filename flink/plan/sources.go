@@ -48,7 +48,7 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 		restored = j.Restored.At
 	}
 	if a := j.Sources; a != nil {
-		record.note(c, a, p.now)
+		record.takeAnswer(c, a, p.now)
 		run.Told, run.Begun, run.Restored = !a.Asking, true, restored
 	} else if restored.After(run.Restored) {
 		run.Told = false
@@ -58,7 +58,7 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 	}
 }
 
-func (r *SourcesRecord) note(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
+func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
 	if a.All == nil { // its JobManager has restarted, or is of an older agent
 		return
 	}
