@@ -69,6 +69,8 @@ func TestKafkaRecordsThatRetentionDeletedAreNamed(t *testing.T) {
 	says(t, env.Run(t, "get", "jobs"), "Running (RowsSkipped)")
 	says(t, why, "line 1, table tickets", "at least 2 more", "--state replay", "waterwheel acknowledge")
 
+	send(8) // until then, the partition keeps its old position
+	waitPrinted(t, env, job, "seen> +I[8]")
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
 	job.WaitWhy(t, "Kafka had deleted 3 unread records")
 	says(t, env.Run(t, "acknowledge", job.Name), "the skipped rows of tickets are acknowledged")

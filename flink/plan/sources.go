@@ -25,6 +25,13 @@ type Skip struct {
 	Position string // each restore from it finds the same gap
 }
 
+// isGapOf is false if a source of Kafka that still has the old position jumps over further records.
+func (s Skip) isGapOf(source flink.SourceObserved) bool {
+	gap := source.Gap
+	jumpsFurther := gap.Of > 0 && gap.Count+gap.Of > s.Count+s.Of
+	return s.Position == source.Position && s.Cause == gap.Cause && !jumpsFurther
+}
+
 // RunSources is what one run has to do with them.
 type RunSources struct {
 	GoesBack bool `json:",omitzero"` // it starts from an older snapshot than the job has written
@@ -70,7 +77,7 @@ func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now t
 		if source.Slot != "" || source.Retention > 0 {
 			known = append(known, source.Source)
 		}
-		isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.Position == source.Position && s.Cause == source.Gap.Cause })
+		isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.isGapOf(source) })
 		isHarmless := source.Gap.Cause == flink.CauseSlotAhead && !c.Sources.GoesBack
 		if source.Gap.Kind != "" && !isKnown && !isHarmless {
 			skip := Skip{diagnose.AtSource(source.Gap, c.Spec.SQL, source.Operator), source.Position}

@@ -21,13 +21,13 @@ func restoredRun() *RunRecord {
 func TestAGapStaysUntilItsSourceReadsAnew(t *testing.T) {
 	var r SourcesRecord
 	found := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
-	r.note(restoredRun(), answerWith(flink.CauseRetention, "a"), found)
-	r.note(restoredRun(), answerWith(flink.CauseRetention, "a"), found.Add(time.Hour))
-	r.note(restoredRun(), &flink.SourcesObserved{}, found.Add(time.Hour))
+	r.takeAnswer(restoredRun(), answerWith(flink.CauseRetention, "a"), found)
+	r.takeAnswer(restoredRun(), answerWith(flink.CauseRetention, "a"), found.Add(time.Hour))
+	r.takeAnswer(restoredRun(), &flink.SourcesObserved{}, found.Add(time.Hour))
 	readsAnew := func(table int) {
 		answer := answerWith("", "")
 		answer.All[0].Gap, answer.All[table].Anew = flink.Finding{}, true
-		r.note(restoredRun(), answer, found.Add(2*time.Hour))
+		r.takeAnswer(restoredRun(), answer, found.Add(2*time.Hour))
 	}
 	readsAnew(1)
 	if got := r.findings(); len(got) != 1 || !got[0].Since.Equal(found) || got[0].Table != "orders" || got[0].Line != 2 {
@@ -76,6 +76,21 @@ func TestSourcesAreAskedAgainAfterEachRestore(t *testing.T) {
 	} {
 		if p.noteSources(run, look.seen); run.Sources.Told != look.told {
 			t.Errorf("after look %d the run has told all: %t", i, run.Sources.Told)
+		}
+	}
+}
+
+func TestAnotherLossAtTheSamePositionIsAnotherGap(t *testing.T) {
+	var r SourcesRecord
+	jumps := func(records float64) *flink.SourcesObserved {
+		answer := answerWith(flink.CauseRetention, "a")
+		answer.All[0].Gap.Of = records
+		return answer
+	}
+	for i, answer := range []*flink.SourcesObserved{jumps(2), jumps(5), answerWith(flink.CauseSlotLost, "a")} {
+		r.takeAnswer(restoredRun(), answer, time.Time{})
+		if r.takeAnswer(restoredRun(), answer, time.Time{}); len(r.Skips) != i+1 {
+			t.Errorf("after %d losses: %+v", i+1, r.Skips)
 		}
 	}
 }
