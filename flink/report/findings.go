@@ -23,6 +23,7 @@ func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
 		}
 		if found.reason == "" && one.Kind.HarmsOutput() {
 			found.reason, found.since, found.place = string(one.Kind), one.Since, beforeReport
+			found.leads = one.Kind == flink.RowsSkipped // no edit helps a job that fails for it
 		}
 		places = append(places, placeOf(one)+": "+figuresOf(one))
 		if !slices.ContainsFunc(f.Status.Findings[:i], func(other flink.Finding) bool { return other.Kind == one.Kind }) {
