@@ -265,6 +265,12 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Sentence: "a database that the job reads or writes refuses its login: the user or the password is wrong; correct them",
 	},
 	{
+		ID:       "service-denied",
+		Texts:    []string{"Public Key Retrieval is not allowed"},
+		Kind:     Permanent,
+		Sentence: "MySQL does not know this password from an earlier login: it is wrong, or the connection needs TLS or allowPublicKeyRetrieval",
+	},
+	{
 		ID:       "service-no-bucket",
 		Classes:  []string{"UnknownStoreException", "NoSuchBucketException"},
 		By:       flink.ByJob,
@@ -276,6 +282,12 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Texts:    []string{"password authentication failed for user", "Access denied for user", "Login failed for user", "ORA-01017"},
 		Kind:     Permanent,
 		Sentence: "a database that the job reads or writes refuses its login: the user or the password is wrong; correct them",
+	},
+	{
+		ID:       "service-denied",
+		Texts:    []string{"Public Key Retrieval is not allowed"},
+		Kind:     Permanent,
+		Sentence: "MySQL does not know this password from an earlier login: it is wrong, or the connection needs TLS or allowPublicKeyRetrieval",
 	},
 	{
 		ID:       "service-no-bucket",
