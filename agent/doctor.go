@@ -43,12 +43,26 @@ func Doctor(ctx context.Context, cfg Config) ([]doctor.Finding, error) {
 		view, ok := askRunningAgent(ctx, cfg)
 
 		return doctor.Stream{Connected: view.Hub.State == session.Connected, Error: view.Hub.Error}, ok
-	}))
+	}), sealingKeyCheck(cfg))
 	if cfg.Runtime.Kind == kindKubernetes {
 		return doctor.Run(ctx, append(look, kubernetesChecks(cfg)...)), nil
 	}
 
 	return doctor.Run(ctx, append(look, doctor.HostChecks(doctor.Host{Dir: cfg.Dir, Java: cfg.Runtime.Java, Flink: cfg.Runtime.Flink})...)), nil
+}
+
+// sealingKeyCheck gives the id that people compare with that of `waterwheel secret keys`. Only the active agent knows it.
+func sealingKeyCheck(cfg Config) doctor.Check {
+	const what = "sealing key"
+
+	return doctor.Check{What: what, Look: func(ctx context.Context) []doctor.Finding {
+		view, _ := askRunningAgent(ctx, cfg)
+		if view.SealingKey == "" {
+			return nil
+		}
+
+		return []doctor.Finding{{Level: doctor.OK, What: what, Finding: "its id is " + view.SealingKey}}
+	}}
 }
 
 // memberOf is what the agent connects with; nil if it has not joined, or identityCheck says why its identity cannot be read.

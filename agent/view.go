@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/figures"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/seal"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 )
 
@@ -90,6 +91,7 @@ type viewJSON struct {
 	ID          string    `json:"id"`
 	CertExpiry  time.Time `json:"certificateExpiresAt"`
 	Membership  string    `json:"membership,omitempty"` // what is wrong with it; empty when all is well
+	SealingKey  string    `json:"sealingKey,omitempty"` // its id; empty: the agent has none
 	Hub         hubJSON   `json:"hub"`
 	MemoryTotal int64     `json:"memoryTotal"`
 	MemoryUsed  int64     `json:"memoryUsed"`
@@ -124,6 +126,9 @@ func (a *Agent) serveStatus(w http.ResponseWriter, r *http.Request) {
 			Address: a.cfg.Hub.Address, State: st.State, Since: st.Since, LastHeard: st.LastHeard, Error: st.Err, Pending: st.Pending,
 		},
 		MemoryTotal: total, MemoryUsed: used, Jobs: []jobJSON{},
+	}
+	if key := a.publicSealingKey(); len(key) > 0 {
+		out.SealingKey = seal.KeyID(key)
 	}
 	for _, j := range a.view.all() {
 		status, err := wire.StatusJSON(j.status)

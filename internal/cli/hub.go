@@ -59,6 +59,7 @@ type hub struct {
 	inspect  adminv1connect.InspectServiceClient  // the same
 	name     string                               // of the context
 	server   string
+	keysFile string // has the known sealing keys; empty: none are remembered
 	tenant   string
 	warning  *hubWarning
 	knock    func(context.Context) error // connects, says nothing, and tells why that failed
@@ -73,7 +74,9 @@ func dial(cfg *Config, c Context, now time.Time) (*hub, error) {
 	if err != nil {
 		return nil, err
 	}
-	return connectTo(c, proof), nil
+	h := connectTo(c, proof)
+	h.keysFile = cfg.file(knownKeysFile)
+	return h, nil
 }
 
 func connectTo(c Context, proof credentials) *hub {

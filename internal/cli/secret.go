@@ -15,12 +15,13 @@ import (
 )
 
 func (a *app) secretCmd() *cobra.Command {
-	return group("secret", "Set, list and delete secrets that only the tenant's clusters can read", a.secretSetCmd(), a.secretListCmd(), a.secretDeleteCmd())
+	return group("secret", "Set, list and delete secrets, of which the hub stores only ciphertext", a.secretSetCmd(), a.secretListCmd(), a.secretDeleteCmd(), a.secretKeysCmd())
 }
 
 func (a *app) secretSetCmd() *cobra.Command {
 	var file string
 	var wait rollout
+	var trust keyTrust
 	cmd := &cobra.Command{
 		Use: "set NAME", Short: "Seal a value for the tenant's clusters, and give it to the jobs that use it",
 		Long: `Seal a value for the keys of the tenant's clusters, and save it at the hub. The hub stores only ciphertext.
@@ -34,7 +35,9 @@ The value comes from standard input or from --from-file; a terminal asks for it.
 A file gets the exact bytes. A variable gets the text without line breaks at its end.
 
 Each call is an edit of the jobs that use the secret, also with the same value. A cluster that joins later cannot open the secret
-until you set it again.`,
+until you set it again.
+
+The hub supplies the clusters' keys. This command remembers them, and says when one is new or has changed: see waterwheel secret keys.`,
 		Example: "  waterwheel secret set kafka-password\n  waterwheel secret set truststore --from-file truststore.p12 --wait",
 		Args: func(cmd *cobra.Command, given []string) error {
 			if len(given) > 1 { // the usual error would print the value
@@ -49,7 +52,7 @@ until you set it again.`,
 			if faults := flink.ValidateSecretName("NAME", args[0]); len(faults) > 0 {
 				return usagef("%s", faults[0])
 			}
-			keys, err := h.sealingKeys(cmd)
+			keys, err := trust.check(cmd, h)
 			if err != nil {
 				return err
 			}
@@ -67,32 +70,15 @@ until you set it again.`,
 			if err != nil {
 				return err
 			}
+			trust.remember(cmd, h)
 			say(cmd, "secret/%s version %d is sealed for %s", args[0], resp.GetSecret().GetVersion(), oneLine(strings.Join(resp.GetSecret().GetClusters(), ", ")))
 			return h.followSecret(cmd, resp.GetEdits(), wait)
 		}),
 	}
 	cmd.Flags().StringVar(&file, "from-file", "", "read the value from this file")
 	wait.flags(cmd, "each job that uses it")
+	trust.flags(cmd)
 	return cmd
-}
-
-// sealingKeys are the public keys of the tenant's clusters. It warns of those that have none.
-func (h *hub) sealingKeys(cmd *cobra.Command) (keys [][]byte, _ error) {
-	resp, err := h.secrets.GetSealingKeys(cmd.Context(), adminv1.GetSealingKeysRequest_builder{Tenant: h.tenant}.Build())
-	if err != nil {
-		return nil, h.tooOld(err, "secrets")
-	}
-	for _, key := range resp.GetItems() {
-		if len(key.GetPublicKey()) > 0 {
-			keys = append(keys, key.GetPublicKey())
-		} else {
-			cmd.PrintErrf("warning: cluster %s cannot open secrets: %s\n", oneLine(key.GetCluster()), oneLine(key.GetWhyNone()))
-		}
-	}
-	if len(keys) == 0 {
-		return nil, exitf(ExitConflict, "tenant %s has no cluster that can open secrets: see waterwheel get clusters", h.tenant)
-	}
-	return keys, nil
 }
 
 func secretValue(cmd *cobra.Command, name, path string) (value []byte, err error) {
