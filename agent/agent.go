@@ -35,6 +35,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/confine"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
@@ -71,6 +72,7 @@ type Agent struct {
 	reconcile *reconcile.Reconciler
 	view      *view
 	guard     *redact.Guard
+	filter    *confine.Filter
 	figures   *figures.Sampler // nil: nothing is measured
 	tasks     []run.Task       // what the place has to run besides
 	listeners []*telemetry.Server
@@ -222,7 +224,7 @@ func (a *Agent) wire(p place) error {
 	if a.enrol, err = a.newMember(member); err != nil {
 		return err
 	}
-	a.guard = a.newGuard(deps)
+	a.guard, a.filter = a.newGuard(deps), confine.New()
 	var measured <-chan struct{}
 	var withFindings func(string, flink.Status) flink.Status
 	if f, ok := deps.Flink.(figures.Flink); ok {
@@ -256,7 +258,7 @@ func (a *Agent) wire(p place) error {
 		return err
 	}
 	a.tasks = append(a.tasks, run.Task{Name: "calls", Run: a.session.AnswerCalls}, run.Task{Name: "secrets", Run: inspector.Run})
-	actor, courier := act.New(deps.Runtime, deps.Flink), uploads.New(receiver, a.session, a.neededJars, a.log)
+	actor, courier := act.New(deps.Runtime, deps.Flink), uploads.New(receiver, a.jarHub(), a.neededJars, a.log)
 	if takesUploads {
 		actor.Supplier, a.tasks = courier, append(a.tasks, run.Task{Name: "uploads", Run: courier.Run})
 	}
@@ -274,6 +276,7 @@ func (a *Agent) wire(p place) error {
 		decides.Forget(uid)
 		inspector.Forget(uid)
 		a.guard.Forget(uid)
+		a.filter.Forget(uid)
 		courier.Forget(uid)
 		if a.figures != nil {
 			a.figures.Forget(uid)
@@ -294,12 +297,8 @@ func (a *Agent) wire(p place) error {
 		Act:     a.maskedOutcomes(actor.Do),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,
-		Report: func(ctx context.Context, o flink.Order, s flink.Status) error {
-			s.Inventory.Trouble = a.guard.Text(ctx, o.UID, s.Inventory.Trouble)
-			a.view.put(o, s)
-			return a.session.Report(ctx, o.UID, s)
-		},
-		Failed: a.reportFailures, WithFindings: withFindings, WindowOpens: a.cfg.Jobs.window().Opens,
+		Report:  a.report,
+		Failed:  a.reportFailures, WithFindings: withFindings, WindowOpens: a.cfg.Jobs.window().Opens,
 		Show: p.shown, Left: left, StateRoot: p.stateRoot, Keeper: keeper, Tune: decides.Next, Metrics: metrics, Logger: a.log,
 	})
 	if p.tasks != nil {

@@ -29,7 +29,7 @@ status.json   its connection, and the status of each job
 metrics.txt   its metrics
 
 It has no keys, tokens, specs, Secrets or logs. Values that look like credentials, and those of environment variables, are ***.
-A failure's text can quote a record, unless jobs.failureTexts is class. Read the files before you hand them over.
+A failure's text can quote a record, unless jobs.failureTexts is class or none. Read the files before you hand them over.
 `
 
 const maxBundlePart = 64 << 20
@@ -72,7 +72,7 @@ func bundledStatus(ctx context.Context, cfg Config) string {
 			State     string `json:"state"`
 			Situation string `json:"situation"`
 		}
-		if cfg.Jobs.FailureTexts == TextsClass {
+		if cfg.Jobs.keepsTexts() {
 			_ = json.Unmarshal(job.Status, &words) // what cannot be read stays empty
 			view.Jobs[i].Status = json.RawMessage(maskedJSON(words))
 		}

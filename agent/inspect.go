@@ -37,8 +37,8 @@ func (c Config) forbids(what, value string, on bool) string {
 	switch {
 	case !on:
 		return fmt.Sprintf("its owner has not allowed %s: set %s: true in the agent's %s", what, value, source)
-	case c.Jobs.FailureTexts == TextsClass:
-		return fmt.Sprintf("its owner keeps the texts of failures in the cluster, and so %s too: jobs.failureTexts is %s in the agent's %s", what, TextsClass, source)
+	case c.Jobs.keepsTexts():
+		return fmt.Sprintf("its owner keeps the texts of failures in the cluster, and so %s too: jobs.failureTexts is %s in the agent's %s", what, c.Jobs.FailureTexts, source)
 	}
 	return ""
 }
@@ -56,6 +56,9 @@ func (a *Agent) newInspector(deps Deps) *inspect.Inspector {
 	}
 	if a.figures != nil {
 		cfg.Graph = a.figures.Graph
+	}
+	if a.cfg.Jobs.confines() {
+		cfg.Alias = a.filter.Alias
 	}
 	var place any = deps.Runtime
 	if sharing, ok := place.(*share.Runtime); ok {

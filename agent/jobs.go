@@ -22,7 +22,7 @@ import (
 type PolicyConfig struct {
 	released.Lists `yaml:",inline"`
 
-	// FailureTexts is what the hub gets of the texts of failures: TextsMasked, which empty means too, or TextsClass.
+	// FailureTexts is what the hub gets of the texts of failures: TextsMasked, which empty means too, TextsClass or TextsNone.
 	FailureTexts string `yaml:"failureTexts"`
 	// Window is when rollouts and scaling down may begin, such as "Sat,Sun 02:00-06:00 Europe/Berlin"; empty: always.
 	Window string `yaml:"window"`
@@ -30,8 +30,8 @@ type PolicyConfig struct {
 
 func (c PolicyConfig) validate() error {
 	var err error
-	if !slices.Contains([]string{"", TextsMasked, TextsClass}, c.FailureTexts) {
-		err = fmt.Errorf("jobs.failureTexts: %q: must be %s or %s", c.FailureTexts, TextsMasked, TextsClass)
+	if !slices.Contains([]string{"", TextsMasked, TextsClass, TextsNone}, c.FailureTexts) {
+		err = fmt.Errorf("jobs.failureTexts: %q: must be %s, %s or %s", c.FailureTexts, TextsMasked, TextsClass, TextsNone)
 	}
 	if _, wrong := policy.ParseWindow(c.Window); wrong != nil {
 		err = errors.Join(err, fmt.Errorf("jobs.window: %w", wrong))
@@ -49,7 +49,7 @@ var launcherFingerprint = sync.OnceValue(func() string { return fmt.Sprintf("%.6
 
 // ownerPolicy is all that the owner has decided about jobs.
 func (c Config) ownerPolicy() policy.Owner {
-	logsMayLeave := c.Jobs.FailureTexts != TextsClass
+	logsMayLeave := !c.Jobs.keepsTexts()
 	o := policy.Owner{
 		Lists: policy.Lists(c.Jobs.Lists), Root: c.StateStorage.Root, FailureTexts: cmp.Or(c.Jobs.FailureTexts, TextsMasked),
 		Logs: c.Inspect.Logs && logsMayLeave, FlinkUI: c.Inspect.FlinkUI && logsMayLeave, Window: c.Jobs.Window,
@@ -79,7 +79,7 @@ func (a *Agent) governed(look observer, p place) observer {
 		if p.allows != nil { // it knows the owner's pod templates too
 			own.Also = func(s flink.Spec) error { return p.allows(o.Tenant, s) }
 		}
-		seen.Policy = a.guard.Heeding(o.UID, own)
+		seen.Policy = a.heeding(o.UID, own)
 		seen.Room.Gives += fingerprint // a job that was refused is tried again when the lists change
 		seen.Room.Equipment.Launcher = launcherFingerprint()
 		return seen, err

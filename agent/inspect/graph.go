@@ -30,6 +30,11 @@ func (in *Inspector) graph(ctx context.Context, found []job, send sender) error 
 			s.Title, s.Detail, s.Operators = fmt.Sprintf("%s %d", s.Kind, counts[s.Kind]), "", ""
 		}
 	}
+	if alias := in.cfg.Alias; alias != nil {
+		for i := range g.Steps {
+			g.Steps[i].Vertex = alias(g.Steps[i].Vertex)
+		}
+	}
 	p := wire.GraphToProto(g)
 	p.SetNamesWithheld(withheld)
 	return send(agentv1.AnswerRequest_builder{Graph: p})

@@ -39,6 +39,8 @@ type Config struct {
 	Graph func(uid string, mask func(string) string) diagnose.Graph
 	// NoNames says why the owner keeps the names of operators and tables in the cluster; empty: they may leave.
 	NoNames string
+	// Alias replaces the id of each vertex in a graph. nil: the ids may leave.
+	Alias func(id string) string
 }
 
 // Secrets masks the values of jobs' secrets: see redact.Guard.

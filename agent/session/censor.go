@@ -15,7 +15,8 @@ import (
 // text may be a program's from its first byte on.
 type Censor func(uid, text string, headed bool) string
 
-// verbatim are the fields that the hub decides by, by message: ids, paths, and words of a fixed set.
+// verbatim are the fields that the hub decides by, by message: ids, paths, and words of a fixed set. A job can choose
+// some of them, so package confine checks those.
 var verbatim = fields{
 	"Hello": "site_uid instance_id session_nonce", "Cursor": "epoch_id", "ClusterReport": "state_root",
 	"JobReport": "uid", "JobFigures": "uid", "Nack": "uid code class",

@@ -121,6 +121,7 @@ jobs:
   # Where jobs may keep, read and export state, besides their tenant's directory in stateStorage.root: s3://BUCKET/PATH. "*": anywhere.
   stateRoots: ["*"]
   # What the hub gets of a failure. masked: its text without credentials, which can still quote a record. class: only its kind.
+  # none: no text that a job can choose, also outside of failures; see values-confined.yaml.
   failureTexts: masked
   # When rollouts and scaling down may begin, such as "Sat,Sun 02:00-06:00 Europe/Berlin". Edits and repairs never wait. Empty: always.
   window: ""

@@ -1,6 +1,8 @@
 package charts_test
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -22,6 +24,18 @@ func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
 	got := agentConfig(t, c, c.render(t, "--set-json", `jobs={"images":["registry.example.org/flink"],"jars":["maven:org.example"],"stateRoots":[],"failureTexts":"class"}`)).Jobs
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestTheConfinedValuesCloseWhatEarlierValuesOpen(t *testing.T) {
+	t.Parallel()
+	c, open := chart{"agent", "minimal"}, filepath.Join(t.TempDir(), "open.yaml")
+	if err := os.WriteFile(open, []byte("{inspect: {logs: true, flinkUI: true}, jobs: {failureTexts: masked}}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got := agentConfig(t, c, c.render(t, "-f", open, "-f", filepath.Join(c.dir(), "values-confined.yaml")))
+	if got.Jobs.FailureTexts != agent.TextsNone || got.Inspect != (agent.InspectConfig{}) {
+		t.Errorf("the agent gets %+v and %+v", got.Jobs, got.Inspect)
 	}
 }
 

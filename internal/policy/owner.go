@@ -22,7 +22,7 @@ type Owner struct {
 	ServiceAccounts map[string][]string // that jobs may name, by tenant
 	MaxDisk         string              // of a TaskManager; empty: any size
 
-	FailureTexts  string // masked or class
+	FailureTexts  string // masked, class or none
 	Logs, FlinkUI bool   // callers of the hub may read them
 
 	Window string // see ParseWindow
