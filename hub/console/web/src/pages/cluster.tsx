@@ -167,6 +167,8 @@ function allowed(list?: AllowList): ComponentChildren {
   );
 }
 
+const failureTexts: Record<string, string> = { class: "Only the exception's class", none: "No text that a job can choose" };
+
 function Policy({ of: policy }: { of?: OwnerPolicy }) {
   if (!policy) {
     return (
@@ -188,7 +190,7 @@ function Policy({ of: policy }: { of?: OwnerPolicy }) {
           ["Jars", allowed(policy.jars)],
           ["State roots", allowed(policy.stateRoots)],
           ["Window for rollouts", policy.window || "Always"],
-          ["Texts of failures", policy.failureTexts === "class" ? "Only the exception's class" : "Shown, with secrets masked"],
+          ["Texts of failures", failureTexts[policy.failureTexts] ?? "Shown, with secrets masked"],
           ["Logs", policy.logs ? "Can be read here" : "Stay in the cluster"],
           ["Flink's UI", policy.flinkUi ? "Can be opened here" : "Stays in the cluster"],
         ]}

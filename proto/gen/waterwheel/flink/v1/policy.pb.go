@@ -255,7 +255,7 @@ type OwnerPolicy_builder struct {
 	Allow *AllowList
 	// The images that the cluster gives to jobs. They are always allowed.
 	OwnImages []string
-	// What the hub gets of the text of a failure: masked or class.
+	// What the hub gets of the text of a failure: masked, class or none.
 	FailureTexts string
 	// Callers of the hub may read logs.
 	Logs bool
