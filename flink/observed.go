@@ -38,6 +38,9 @@ type NewestCheckpoint struct {
 	Snapshot Snapshot // zero: the directory was read and holds none
 	Err      string   // why it could not be read; Snapshot is zero then and means nothing
 	Read     bool     // from the state storage, by the JobManager of the next run: nothing else counts then
+
+	Damaged bool   `json:",omitzero"` // with Err: the storage answered, and the _metadata of the newest snapshot is damaged
+	Before  string `json:",omitzero"` // with Damaged: the newest sound checkpoint of the run; empty: there is none
 }
 
 // Room is what the place can hold, in bytes of declared memory.

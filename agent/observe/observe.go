@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -145,7 +146,14 @@ func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestChec
 	if d.StopDir != "" {
 		var err error
 		if savepoint, err = o.snapshots.Savepoint(ctx, d.Run, d.StopDir); err != nil {
-			return &flink.NewestCheckpoint{Run: d.Run, Err: err.Error()}
+			n := unread(d.Run, err)
+			if n.Damaged {
+				checkpoint, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
+				if n.Before = checkpoint.Path; err != nil {
+					n.Before = unread(d.Run, err).Before
+				}
+			}
+			return n
 		}
 	}
 	number := savepoint.ID
@@ -156,11 +164,25 @@ func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestChec
 	checkpoint, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
 	switch {
 	case err != nil:
-		return &flink.NewestCheckpoint{Run: d.Run, Err: err.Error()}
+		return unread(d.Run, err)
 	case !savepoint.IsZero() && number >= checkpoint.ID:
 		return &flink.NewestCheckpoint{Run: d.Run, Snapshot: savepoint}
 	}
 	return &flink.NewestCheckpoint{Run: d.Run, Snapshot: checkpoint}
+}
+
+// damageError is an error of Snapshots for which a snapshot's own file is to blame.
+type damageError interface {
+	error
+	SoundBefore() string
+}
+
+func unread(run flink.Run, err error) *flink.NewestCheckpoint {
+	n := &flink.NewestCheckpoint{Run: run, Err: err.Error()}
+	if damage, ok := errors.AsType[damageError](err); ok {
+		n.Damaged, n.Before = true, damage.SoundBefore()
+	}
+	return n
 }
 
 // read has the JobManager of another run of the job, which has the credentials for that, look into the state storage for

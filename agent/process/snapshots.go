@@ -66,7 +66,8 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 	if err != nil {
 		return flink.Snapshot{}, fmt.Errorf("list checkpoints of run %s: %w", r, err)
 	}
-	for _, s := range usableCheckpoints(entries) {
+	usable := usableCheckpoints(entries)
+	for i, s := range usable {
 		if err := ctx.Err(); err != nil {
 			return flink.Snapshot{}, context.Cause(ctx)
 		}
@@ -74,11 +75,33 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 		switch m, err := readMetadata(path); {
 		case err == nil:
 			return flink.Snapshot{Path: flink.NormalizePath(path), Kind: flink.KindCheckpoint, ID: s.ID, CompletedAt: m.writtenAt, Run: r}, nil
+		case errors.Is(err, errDamaged):
+			return flink.Snapshot{}, damageError{fmt.Errorf("checkpoint %s: %w", path, err), firstSound(dir, usable[i+1:])}
 		case !errors.Is(err, errIncomplete):
 			return flink.Snapshot{}, fmt.Errorf("checkpoint %s: %w", path, err)
 		}
 	}
 	return flink.Snapshot{}, nil
+}
+
+// damageError says that a snapshot's own file is to blame, and not its storage.
+type damageError struct {
+	error
+
+	before string
+}
+
+// SoundBefore is the path of the newest sound checkpoint before the damaged one; empty: none is known. Package observe asks for it.
+func (e damageError) SoundBefore() string { return e.before }
+
+func firstSound(dir string, checkpoints []flink.Snapshot) string {
+	for _, s := range checkpoints {
+		path := filepath.Join(dir, s.Path)
+		if _, err := readMetadata(path); err == nil {
+			return flink.NormalizePath(path)
+		}
+	}
+	return ""
 }
 
 // usableCheckpoints are the names and numbers of those that are not void, the highest number first.
@@ -129,6 +152,8 @@ func (Snapshots) Savepoint(ctx context.Context, r flink.Run, directory string) (
 		path := filepath.Join(dir, e.Name())
 		switch m, err := readMetadata(path); {
 		case errors.Is(err, errIncomplete):
+		case errors.Is(err, errDamaged):
+			return flink.Snapshot{}, damageError{error: fmt.Errorf("savepoint %s: %w", path, err)}
 		case err != nil:
 			return flink.Snapshot{}, fmt.Errorf("savepoint %s: %w", path, err)
 		case m.number >= newest.ID:

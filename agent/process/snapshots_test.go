@@ -2,6 +2,7 @@ package process_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -146,7 +147,7 @@ func TestSavepointIsTheCompleteOne(t *testing.T) {
 func TestNewestFollowsTheSharedCases(t *testing.T) {
 	var shared struct {
 		Cases []struct {
-			Name           string
+			Name, Before   string
 			Files, Damaged []string
 			Newest         int64
 		}
@@ -171,6 +172,12 @@ func TestNewestFollowsTheSharedCases(t *testing.T) {
 		if slices.Contains(c.Damaged, newest+"/_metadata") {
 			if err == nil || !strings.Contains(err.Error(), newest+": its _metadata is damaged") {
 				t.Errorf("%s: checkpoint %d, %v; want the damage of %s", c.Name, got.ID, err, newest)
+			}
+			if damage, ok := errors.AsType[interface {
+				error
+				SoundBefore() string
+			}](err); !ok || flink.AddressOf(damage.SoundBefore()).Name() != c.Before {
+				t.Errorf("%s: %v does not name %s as the one before", c.Name, err, c.Before)
 			}
 		} else if err != nil || got.ID != c.Newest {
 			t.Errorf("%s: checkpoint %d, %v; want %d", c.Name, got.ID, err, c.Newest)

@@ -35,6 +35,7 @@ var rows = withConnectors(slices.Concat(podRows, []Row{
 		Kind:     Permanent,
 		Sentence: "PostgreSQL has logged a change without its old row; set the table's REPLICA IDENTITY to FULL, and then have the source read its table again, since that change stays in the log as it is",
 	},
+	damagedRow, // it arrives as a failure of main()
 	// The program.
 	{
 		ID: "wrong-class", Where: []Where{AtStart, InLog}, Tells: true,

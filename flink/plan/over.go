@@ -60,6 +60,8 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 		return p.askPerson(c, Situation(c.HAFault), ownWords(newestUnknown))
 	case c.HA && c.End.Kind == EndStopped:
 		return p.askPerson(c, SnapshotsUnread, ownWords(savepointUnknown))
+	case n.Damaged:
+		return p.sayDamaged(c, n)
 	case n.Err != "" && p.m.storedAfar(c):
 		return p.askPerson(c, SnapshotsUnread, ledBy(snapshotUnknown, naming(bounded(n.Err))))
 	case n.Err != "":
@@ -185,6 +187,9 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 // wayToState says from which state a job can continue that could not start from its snapshot.
 func (p *ledger) wayToState(c *RunRecord) flink.Explanation {
 	if own := p.backToOwn(c); own.Why != "" {
+		if _, damaged := failure.Damage(c.End.Cause); damaged {
+			return followedBy(own, p.otherSnapshot(c))
+		}
 		return own
 	}
 	if back := p.setBack(c); back.Why != "" {

@@ -607,6 +607,8 @@ func (s *script) setFault(rest string) error {
 		f.saveStuck = true
 	case "unreadable":
 		f.unreadable = arg
+	case "damaged": // the newest checkpoint of a dead run; "all": and those before it
+		f.damaged, f.hasBefore = true, arg != "all"
 	case "undead":
 		f.undead = cmp.Or(arg, "all")
 	case "crashes":

@@ -69,6 +69,14 @@ func (w *world) newest(d plan.DeadRun) *flink.NewestCheckpoint {
 	if w.fault.unreadable != "" {
 		return &flink.NewestCheckpoint{Run: d.Run, Err: w.fault.unreadable}
 	}
+	if w.fault.damaged {
+		newest := w.stored(d)
+		n := &flink.NewestCheckpoint{Run: d.Run, Err: "checkpoint " + newest.Path + ": its _metadata is damaged", Damaged: true}
+		if before := fmt.Sprintf("%s/chk-%d", flink.AddressOf(newest.Path).Dir(), newest.ID-1); w.fault.hasBefore {
+			n.Before = before
+		}
+		return n
+	}
 	if w.kubernetes {
 		return w.newestOnRecord(d)
 	}

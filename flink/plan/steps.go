@@ -118,6 +118,7 @@ var starting = []step{
 	refuseSeveralJobs,
 	refuseHalfProgram,
 	refuseStartForState,
+	failOnDamage,
 	waitForJob,
 	hearProgram,
 	waitForProof,

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"fmt"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
@@ -27,9 +29,15 @@ func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 	v := failure.ClassifyCause(c.End.Cause, failure.AtRestore)
 	// Which program and which Flink wrote the snapshot of a move is not known here, so no change of the spec is sure to help.
 	cameWithIt := p.arrived() && c.Reads == "" && flink.SamePath(c.Intended, p.order.RestartFrom)
-	switch {
+	switch before, damaged := failure.Damage(c.End.Cause); {
 	case c.Intended == "":
 		return ways
+	case damaged && isCheckpointBefore(before, c.Intended):
+		return advisingSnapshot(ways, flink.AddressOf(c.Intended).Dir().Join(before).String())
+	case damaged && flink.SamePath(p.m.Snapshot.Path, c.Intended):
+		return advisingSnapshot(ways, p.savedBefore(p.m.Snapshot.Run))
+	case damaged:
+		return advisingAnySnapshot(ways)
 	case v.ID == "state-type" && cameWithIt:
 		return advisingAnySnapshot(ways)
 	case !v.OfSnapshot():
@@ -38,4 +46,44 @@ func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 		return advisingAnySnapshot(ways)
 	}
 	return advisingSnapshot(ways, p.m.Earlier.Path)
+}
+
+func isCheckpointBefore(name, path string) bool {
+	earlier, ok := flink.CheckpointID(name)
+	later, _ := flink.CheckpointID(path)
+	return ok && earlier < later
+}
+
+// savedBefore is the newest snapshot that is remembered of a run before this one; empty: none is. Nothing deletes it while it is
+// remembered, whereas Flink deletes the checkpoints of the run itself.
+func (p *facts) savedBefore(run flink.Run) string {
+	for _, s := range []flink.Snapshot{p.m.Snapshot, p.m.Earlier} {
+		if !s.IsZero() && s.Run != run {
+			return s.Path
+		}
+	}
+	return ""
+}
+
+// sayDamaged leaves it to a person to start from an earlier snapshot: the damaged one may have committed output.
+func (p *pass) sayDamaged(c *RunRecord, n *flink.NewestCheckpoint) *Plan {
+	p.dropNext()
+	about := advisingSnapshot(ledBy(failure.MetadataDamaged, naming(n.Err)), or(n.Before, p.savedBefore(c.Run)))
+	about.Detail = fmt.Sprintf("%s (%s)", failure.MetadataDamaged, n.Err)
+	about.Quote.Text += p.notNamed()
+	return p.say(SnapshotMissing, flink.Failed, fmt.Sprintf(cannotStartAfter, c.Run, p.why(c), about.Detail, p.notNamed()),
+		said{stalled: string(SnapshotMissing), requeue: slow, about: about})
+}
+
+// failOnDamage counts a start that the launcher has refused for a damaged snapshot like a restore that failed. No other spec and
+// no further try can help.
+func failOnDamage(p *pass, c *RunRecord) *Plan {
+	if rest := p.look(c).REST; c.Denied == nil || rest.Job != nil || !rest.JobsListed {
+		return nil
+	}
+	if _, damaged := failure.Damage(&c.Denied.Cause); !damaged {
+		return nil
+	}
+	p.endUnread(c, EndFailed, &c.Denied.Cause)
+	return again
 }

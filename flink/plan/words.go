@@ -248,6 +248,7 @@ const (
 
 // After the end of a run.
 const (
+	cannotStartAfter     = "Run %s has ended (%s), and %s%s"
 	hasEnded             = "Run %s has ended (%s). %s%s"
 	endUnread            = "The job of run %s has ended; waiting for its JobManager to tell what it saved"
 	endsProcesses        = "Run %s has ended (%s); stopping its remaining processes"

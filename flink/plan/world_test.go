@@ -67,44 +67,45 @@ type world struct {
 
 // faults are what goes wrong next; the counts go down as they strike.
 type faults struct {
-	preflight  *flink.Refusal // next preflight's answer
-	ensure     *flink.Refusal // every EnsureRun's answer, while set
-	ensureErr  int            // so many EnsureRuns fail
-	submit     *flink.Refusal // next submit's answer; nothing is started
-	answerLost bool           // next submit starts the job, and its answer is lost
-	twoJobs    bool           // next submit starts the job and is refused: a second execute()
-	restore    *string        // next submit restores from here instead
-	startFails *flink.Cause   // every job handed in fails before its tasks run, while set
-	vain       *flink.Cause   // every job handed in is deployed again and again, and never runs, while set
-	saveFails  int            // so many savepoints fail
-	saveNever  *flink.Cause   // all savepoints fail, while set
-	saveStuck  bool           // savepoints stay in progress
-	stopFails  bool           // a task is lost once the savepoint of the next stop is written
-	stopSaved  bool           // a task is lost after the savepoint of a stop has committed, and the fence ends the job
-	unreadable string         // listing the state storage fails, while set
-	undead     string         // EndRun ends nothing of this run, while set, or of "all"
-	crashes    string         // last words of every JobManager that starts in Kubernetes, while set
-	jmWords    string         // and these are its last words
-	jmExits    bool           // every JobManager that starts ends at once, while set
-	tmExits    bool           // so does every TaskManager, while set
-	main       time.Duration  // main() takes so long
-	late       time.Duration  // observations are this old
-	blind      string         // why nothing can be seen
-	crash      string         // "before" or "after": the agent dies around its next act
-	loses      string         // operator with state that programs lack from now on
-	changes    string         // why a program cannot be proven to fit the state of another class, while set
-	inFlight   bool           // checkpoints have rows in flight, while set
-	forgets    bool           // JobManagers have forgotten the results of their triggers, while set
-	swallows   bool           // a hand-in is answered well, and nothing comes of it, while set
-	cancelHang bool           // a job that is canceled does not end, while set
-	stuck      bool           // a job that restarts does not come up again, while set
-	fromNowOn  string         // the table that other SQL makes right only from now on, while set
-	noReplay   string         // why no replay is possible, while set
-	fights     string         // somebody changes this object again whenever it is put back, while set
-	incomplete string         // why no checkpoint completes, while set
-	noProof    bool           // Flink does not say where a job came from, while set
-	fenced     int64          // so many committables a sink cannot commit, while set
-	mute       bool           // sinks do not say what they committed, while set
+	preflight          *flink.Refusal // next preflight's answer
+	ensure             *flink.Refusal // every EnsureRun's answer, while set
+	ensureErr          int            // so many EnsureRuns fail
+	submit             *flink.Refusal // next submit's answer; nothing is started
+	answerLost         bool           // next submit starts the job, and its answer is lost
+	twoJobs            bool           // next submit starts the job and is refused: a second execute()
+	restore            *string        // next submit restores from here instead
+	startFails         *flink.Cause   // every job handed in fails before its tasks run, while set
+	vain               *flink.Cause   // every job handed in is deployed again and again, and never runs, while set
+	saveFails          int            // so many savepoints fail
+	saveNever          *flink.Cause   // all savepoints fail, while set
+	saveStuck          bool           // savepoints stay in progress
+	stopFails          bool           // a task is lost once the savepoint of the next stop is written
+	stopSaved          bool           // a task is lost after the savepoint of a stop has committed, and the fence ends the job
+	unreadable         string         // listing the state storage fails, while set
+	damaged, hasBefore bool           // the _metadata of a dead run's newest checkpoint; the one before it is sound
+	undead             string         // EndRun ends nothing of this run, while set, or of "all"
+	crashes            string         // last words of every JobManager that starts in Kubernetes, while set
+	jmWords            string         // and these are its last words
+	jmExits            bool           // every JobManager that starts ends at once, while set
+	tmExits            bool           // so does every TaskManager, while set
+	main               time.Duration  // main() takes so long
+	late               time.Duration  // observations are this old
+	blind              string         // why nothing can be seen
+	crash              string         // "before" or "after": the agent dies around its next act
+	loses              string         // operator with state that programs lack from now on
+	changes            string         // why a program cannot be proven to fit the state of another class, while set
+	inFlight           bool           // checkpoints have rows in flight, while set
+	forgets            bool           // JobManagers have forgotten the results of their triggers, while set
+	swallows           bool           // a hand-in is answered well, and nothing comes of it, while set
+	cancelHang         bool           // a job that is canceled does not end, while set
+	stuck              bool           // a job that restarts does not come up again, while set
+	fromNowOn          string         // the table that other SQL makes right only from now on, while set
+	noReplay           string         // why no replay is possible, while set
+	fights             string         // somebody changes this object again whenever it is put back, while set
+	incomplete         string         // why no checkpoint completes, while set
+	noProof            bool           // Flink does not say where a job came from, while set
+	fenced             int64          // so many committables a sink cannot commit, while set
+	mute               bool           // sinks do not say what they committed, while set
 }
 
 type snapshot struct {

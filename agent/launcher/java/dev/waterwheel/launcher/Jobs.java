@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.state.DamagedSnapshot;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -47,7 +48,9 @@ final class Jobs extends Submitter {
 
     /** The id that the agent gave the run's job. */
     static JobID idOf(Configuration config) {
-        return config.getOptional(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID).map(JobID::fromHexString).orElseGet(JobID::new);
+        return config.getOptional(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID)
+                .map(JobID::fromHexString)
+                .orElseGet(JobID::new);
     }
 
     /** Whether the job with this configuration follows the run's own. Its empty start says nothing of the run's state. */
@@ -65,7 +68,8 @@ final class Jobs extends Submitter {
             try {
                 client(id, classes).getJobExecutionResult().get();
             } catch (ExecutionException e) {
-                if (ExceptionUtils.findThrowable(e, JobCancellationException.class).isEmpty()) {
+                if (ExceptionUtils.findThrowable(e, JobCancellationException.class)
+                        .isEmpty()) {
                     throw new ProgramInvocationException("A job of the program failed", e.getCause());
                 }
             }
@@ -105,7 +109,8 @@ final class Jobs extends Submitter {
         // A JobManager that came back has the job already, without main(): the program is attached to it.
         if (!cluster.knows(id)) {
             if (again && ids.isEmpty()) {
-                throw new IllegalStateException("The first job of the program has ended, and this JobManager was restarted since");
+                throw new IllegalStateException(
+                        "The first job of the program has ended, and this JobManager was restarted since");
             }
             if (ids.isEmpty()) {
                 guardState(pipeline, config, classes);
@@ -122,7 +127,7 @@ final class Jobs extends Submitter {
     private void guardState(Pipeline pipeline, Configuration config, ClassLoader classes) throws IOException {
         try {
             guard.start(pipeline, config, classes);
-        } catch (StateRefused e) {
+        } catch (StateRefused | DamagedSnapshot e) {
             first.completeExceptionally(e);
             throw e;
         }
@@ -164,10 +169,12 @@ final class Jobs extends Submitter {
                         case "getJobExecutionResult":
                             return byProgram[0] ? answer : unlessStopped(id, (CompletableFuture<?>) answer);
                         case "getJobStatus":
-                            return byProgram[0] ? answer : ((CompletableFuture<?>) answer).thenCompose(status ->
-                                    status == JobStatus.FINISHED
-                                            ? unlessStopped(id, CompletableFuture.completedFuture(status))
-                                            : CompletableFuture.completedFuture(status));
+                            return byProgram[0]
+                                    ? answer
+                                    : ((CompletableFuture<?>) answer)
+                                            .thenCompose(status -> status == JobStatus.FINISHED
+                                                    ? unlessStopped(id, CompletableFuture.completedFuture(status))
+                                                    : CompletableFuture.completedFuture(status));
                         default:
                             return answer;
                     }
@@ -176,6 +183,7 @@ final class Jobs extends Submitter {
 
     private <T> CompletableFuture<T> unlessStopped(JobID id, CompletableFuture<T> answer) {
         return answer.thenCompose(value -> cluster.stopped(id)
-                .thenCompose(stopped -> stopped ? new CompletableFuture<>() : CompletableFuture.completedFuture(value)));
+                .thenCompose(
+                        stopped -> stopped ? new CompletableFuture<>() : CompletableFuture.completedFuture(value)));
     }
 }

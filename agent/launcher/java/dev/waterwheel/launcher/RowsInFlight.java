@@ -1,15 +1,11 @@
 package dev.waterwheel.launcher;
 
-import java.io.DataInputStream;
+import dev.waterwheel.launcher.state.DamagedSnapshot;
 import java.io.FileNotFoundException;
-import java.io.IOException;
 import java.util.Map;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
-import org.apache.flink.runtime.state.StreamStateHandle;
-import org.apache.flink.runtime.state.filesystem.AbstractFsCheckpointStorageAccess;
 
 /** Answers with the bytes of the rows that an unaligned checkpoint caught between two tasks. Takes the checkpoint's path. */
 public final class RowsInFlight {
@@ -18,19 +14,11 @@ public final class RowsInFlight {
     public static void main(String[] args) throws Exception {
         long bytes;
         try {
-            bytes = bytesIn(read(args[0]));
-        } catch (FileNotFoundException e) {
+            bytes = bytesIn(State.readExactly(args[0], Thread.currentThread().getContextClassLoader()));
+        } catch (FileNotFoundException | DamagedSnapshot e) {
             bytes = 0; // the restore fails too, and its error has the right advice
         }
         Answer.give(Map.of("bytes", bytes));
-    }
-
-    private static CheckpointMetadata read(String path) throws IOException {
-        StreamStateHandle metadata =
-                AbstractFsCheckpointStorageAccess.resolveCheckpointPointer(path).getMetadataHandle();
-        try (DataInputStream in = new DataInputStream(metadata.openInputStream())) {
-            return Checkpoints.loadCheckpointMetadata(in, Thread.currentThread().getContextClassLoader(), path);
-        }
     }
 
     private static long bytesIn(CheckpointMetadata checkpoint) {

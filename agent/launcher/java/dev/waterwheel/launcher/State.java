@@ -1,18 +1,21 @@
 package dev.waterwheel.launcher;
 
-import java.io.DataInputStream;
+import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.state.Metadata;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
-import org.apache.flink.runtime.state.CompletedCheckpointStorageLocation;
-import org.apache.flink.runtime.state.filesystem.AbstractFsCheckpointStorageAccess;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the metadata of a snapshot. */
 final class State {
+    private static final Logger LOG = LoggerFactory.getLogger(State.class);
     private static final int TRIES = 3;
 
     private static volatile Map.Entry<String, Map<String, Integer>> lastRead = Map.entry("", Map.of());
@@ -49,11 +52,35 @@ final class State {
     }
 
     static CheckpointMetadata readExactly(String snapshot, ClassLoader classes) throws IOException {
-        CompletedCheckpointStorageLocation location = AbstractFsCheckpointStorageAccess.resolveCheckpointPointer(snapshot);
-        try (DataInputStream in = new DataInputStream(location.getMetadataHandle().openInputStream())) {
-            CheckpointMetadata metadata = Checkpoints.loadCheckpointMetadata(in, classes, snapshot);
+        try {
+            CheckpointMetadata metadata = Metadata.read(snapshot, classes);
             lastRead = Map.entry(snapshot, maxParallelismsIn(metadata));
             return metadata;
+        } catch (DamagedSnapshot e) {
+            long before = soundBefore(new Path(snapshot), classes);
+            throw before < 0 ? e : e.after(before);
+        }
+    }
+
+    /** The number of the newest checkpoint before one that is complete, not void and not damaged; -1 if there is none. */
+    private static long soundBefore(Path damaged, ClassLoader classes) throws IOException {
+        long below = Snapshots.number(damaged);
+        FileStatus[] all = below < 0 ? new FileStatus[0] : Snapshots.list(damaged.getParent());
+        while (true) {
+            long limit = below;
+            Path earlier = Snapshots.newestCheckpoint(Arrays.stream(all)
+                    .filter(status -> Snapshots.number(status.getPath()) < limit)
+                    .toArray(FileStatus[]::new));
+            if (earlier == null) {
+                return -1;
+            }
+            below = Snapshots.number(earlier);
+            try {
+                Metadata.read(earlier.toString(), classes);
+                return below;
+            } catch (DamagedSnapshot e) {
+                LOG.warn("An earlier checkpoint is damaged too", e);
+            }
         }
     }
 
@@ -65,7 +92,8 @@ final class State {
 
     private static Map<String, Integer> maxParallelismsIn(CheckpointMetadata metadata) {
         Map<String, Integer> all = new HashMap<>();
-        metadata.getOperatorStates().forEach(state -> all.put(state.getOperatorID().toHexString(), state.getMaxParallelism()));
+        metadata.getOperatorStates()
+                .forEach(state -> all.put(state.getOperatorID().toHexString(), state.getMaxParallelism()));
         return all;
     }
 

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.ProgramGraph.Operator;
+import dev.waterwheel.launcher.state.DamagedSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class StateGuard {
         }
     }
 
-    /** Throws {@link StateRefused}, or prepares the restore of the run's first job and saves its graph. */
+    /** Throws {@link StateRefused} or {@link DamagedSnapshot}, or prepares the restore of the run's first job and saves its graph. */
     void start(Pipeline pipeline, Configuration given, ClassLoader classes) throws IOException {
         if (!applies() || !(pipeline instanceof StreamGraph)) {
             return;
@@ -87,6 +88,8 @@ final class StateGuard {
                 comparison = new Comparison(before, now, held(metadata, before, now, classes, patience), consent);
                 IdleState.inherit(comparison.restored(), before != null && before.isSameProgram(now));
             }
+        } catch (DamagedSnapshot e) {
+            throw e; // Flink would fail too, with an error that names neither the file nor the checkpoint before it
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.warn("It is not known whether the program can take its state", e);
         }
