@@ -19,6 +19,7 @@ const patience = 35 * time.Minute
 func (s *scenario) end() {
 	s.log("The faults end.")
 	s.needMemory(0)
+	s.withdrawBadImage()
 	s.wait(0)
 	for _, name := range clusterNames {
 		if !s.away(name) {
@@ -26,6 +27,7 @@ func (s *scenario) end() {
 		}
 	}
 	ok := s.recovers()
+	s.stopController() // a commit that waits for the lost cluster would replace the next edit
 	for _, name := range clusterNames {
 		s.repair(name)
 	}
@@ -47,8 +49,7 @@ func (s *scenario) until(ok func() bool) bool {
 
 // running is the spec of the run that the hub shows as running, if that is true and the run has settled.
 func (s *scenario) running() (spec flink.Spec, ok bool) {
-	st := s.job.GetStatus()
-	run := flink.Run{UID: s.uid(), Term: st.GetTerm(), Run: st.GetRun()}
+	st, run := s.job.GetStatus(), s.shownRun()
 	s.oracle.with(func() {
 		e, works := s.oracle.working[run]
 		_, settled := s.oracle.settled[run]
@@ -124,12 +125,15 @@ func (s *scenario) needsPerson() bool {
 	if s.isLost() && s.storage.Stopping(s.uid()) {
 		return true
 	}
-	if s.choiceIsOpen() {
-		return true
-	}
+	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || !s.takesState(s.good[0])
+}
+
+// takesState reports whether a version can continue from the job's newest state without a person.
+func (s *scenario) takesState(spec flink.Spec) bool {
 	var state sim.File
-	s.oracle.with(func() { state = s.oracle.newest(s.job.GetStatus().GetTerm()) })
-	return sim.RestoreError(s.good[0], state) != nil
+	term := s.shownRun().Term
+	s.oracle.with(func() { state = s.oracle.newest(term) })
+	return sim.RestoreError(spec, state) == nil && !sim.NeedsConsent(spec, state)
 }
 
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
@@ -150,13 +154,18 @@ func (s *scenario) takesEdit() bool {
 	runs, _ := s.running()
 	want := s.spec()
 	s.setProgram(&want, sim.Works)
+	if runs.Jar.EntryClass == sim.OtherMeaning {
+		want.Jar.EntryClass = sim.OtherMeaning
+	}
 	want.FlinkVersion, want.AllowMajorUpgrade = runs.FlinkVersion, true
 	ok := s.until(func() bool { _, code := s.apply(want); return code == 0 }) &&
 		s.until(func() bool { spec, _ := s.running(); return sim.Ready(s.job) && version(spec) == version(want) })
 	if !ok {
 		s.breaks(wayOut, "the good version %s does not come to run", version(want))
+		return false
 	}
-	return ok
+	s.checkPassword()
+	return true
 }
 
 func (s *scenario) deleteJob() {

@@ -30,7 +30,9 @@ func (s *scenario) stopAgent(cluster string) {
 }
 
 func (s *scenario) startAgent(cluster string) {
-	if s.stopped[cluster] {
+	if s.clusters.late[cluster] {
+		s.join(cluster, false)
+	} else if s.stopped[cluster] {
 		s.log("! the agent of %s starts", cluster)
 		s.must(s.world.StartAgent(s.t.Context(), s.member(cluster)))
 		s.stopped[cluster] = false

@@ -36,21 +36,28 @@ type gitOps struct {
 	namespace string
 }
 
+// startController runs a controller in a new Kubernetes cluster, until stop is called.
+func startController(ctx context.Context, w *sim.World, token string) (api dynamic.Interface, stop func()) {
+	api = fake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{controller.Jobs(): "JobList"})
+	c, _ := w.As(token)
+	hub := &client.Client{Jobs: adminv1connect.NewJobServiceClient(c), Manifests: adminv1connect.NewManifestServiceClient(c), Fleet: adminv1connect.NewFleetServiceClient(c)}
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() {
+		_ = controller.Run(ctx, controller.Config{Kubernetes: api, Cluster: "k8s", Hub: hub, Tenant: "default", Logger: slog.New(slog.DiscardHandler)})
+	})
+	return api, func() { cancel(); running.Wait() }
+}
+
 func withController(t *testing.T, test func(gitOps)) {
 	t.Helper()
 	withTenants(t, func(all *fleet) {
-		g := gitOps{fenced(all), fake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{controller.Jobs(): "JobList"}), "shop"}
+		g := gitOps{fences: fenced(all), namespace: "shop"}
 		g.join("north", "default")
 		g.join("south", "default")
-		c, _ := g.As(tokenForm.FindString(g.run("token create gitops --tenant default --role operator")))
-		hub := &client.Client{Jobs: adminv1connect.NewJobServiceClient(c), Manifests: adminv1connect.NewManifestServiceClient(c), Fleet: adminv1connect.NewFleetServiceClient(c)}
-		ctx, stop := context.WithCancel(g.t.Context())
-		var running sync.WaitGroup
-		defer running.Wait()
+		var stop func()
+		g.api, stop = startController(g.t.Context(), g.World, tokenForm.FindString(g.run("token create gitops --tenant default --role operator")))
 		defer stop()
-		running.Go(func() {
-			_ = controller.Run(ctx, controller.Config{Kubernetes: g.api, Cluster: "k8s", Hub: hub, Tenant: "default", Logger: slog.New(slog.DiscardHandler)})
-		})
 		sleep(time.Second)
 		g.commit(nil)
 		g.is("Healthy", kstatus.CurrentStatus, "Running since", "!differs")
@@ -76,28 +83,35 @@ func (g gitOps) commit(annotations map[string]string, edits ...func(*flink.Spec)
 
 func (g gitOps) commitText(annotations map[string]string, manifest string) {
 	g.t.Helper()
-	u := new(unstructured.Unstructured)
-	g.must(yaml.Unmarshal([]byte(manifest), u))
-	unstructured.RemoveNestedField(u.Object, "metadata", "tenant")
-	u.SetNamespace(g.namespace)
-	u.SetAnnotations(annotations)
-	u.SetGeneration(1)
-	u.Object["status"] = map[string]any{"observedGeneration": int64(-1)}
-	was, err := g.objects().Get(g.t.Context(), "clicks", metav1.GetOptions{})
-	if err != nil {
-		_, err = g.objects().Create(g.t.Context(), u, metav1.CreateOptions{})
-	} else {
-		u.Object["status"] = was.Object["status"]
-		u.SetFinalizers(was.GetFinalizers())
-		if u.SetGeneration(was.GetGeneration()); !reflect.DeepEqual(u.Object["spec"], was.Object["spec"]) {
-			u.SetGeneration(was.GetGeneration() + 1)
-		}
-		_, err = g.objects().Update(g.t.Context(), u, metav1.UpdateOptions{})
-	}
+	u, was, err := saveObject(g.t.Context(), g.api, g.namespace, annotations, manifest)
 	g.must(err)
 	if health, _ := g.argoHealth(u); u.GetGeneration() != generationOf(was) && health != "Progressing" {
 		g.t.Errorf("a new version is %s", health)
 	}
+}
+
+// saveObject creates or updates the object clicks. was is nil if it is new.
+func saveObject(ctx context.Context, api dynamic.Interface, namespace string, annotations map[string]string, manifest string) (u, was *unstructured.Unstructured, err error) {
+	u, objects := new(unstructured.Unstructured), api.Resource(controller.Jobs()).Namespace(namespace)
+	if err := yaml.Unmarshal([]byte(manifest), u); err != nil {
+		return nil, nil, err
+	}
+	unstructured.RemoveNestedField(u.Object, "metadata", "tenant")
+	u.SetNamespace(namespace)
+	u.SetAnnotations(annotations)
+	u.SetGeneration(1)
+	u.Object["status"] = map[string]any{"observedGeneration": int64(-1)}
+	if was, err = objects.Get(ctx, "clicks", metav1.GetOptions{}); err != nil {
+		_, err = objects.Create(ctx, u, metav1.CreateOptions{})
+		return u, nil, err
+	}
+	u.Object["status"] = was.Object["status"]
+	u.SetFinalizers(was.GetFinalizers())
+	if u.SetGeneration(was.GetGeneration()); !reflect.DeepEqual(u.Object["spec"], was.Object["spec"]) {
+		u.SetGeneration(was.GetGeneration() + 1)
+	}
+	_, err = objects.Update(ctx, u, metav1.UpdateOptions{})
+	return u, was, err
 }
 
 func generationOf(u *unstructured.Unstructured) int64 {

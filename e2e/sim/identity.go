@@ -59,3 +59,18 @@ func (m *Member) TrustAlso(roots string) error {
 	m.cfg.Hub.CAFile = filepath.Join(m.cfg.Dir, "ca.pem")
 	return os.WriteFile(m.cfg.Hub.CAFile, []byte(roots), 0o600)
 }
+
+// Wipe has a member that does not run lose its directory and its processes. Its new place has the settings of the old one.
+func (m *Member) Wipe() error {
+	old := m.Place
+	old.KillAll()
+	unlock := old.Storage.lock()
+	m.Place = NewPlace()
+	m.Place.Tools, m.Place.Fences, m.Place.Storage, m.Place.seedFile = old.Tools, old.Fences, old.Storage, old.seedFile
+	m.Place.needsMemory, m.Place.images, m.Place.settings = old.needsMemory, old.images, old.settings
+	unlock()
+	if err := os.RemoveAll(m.cfg.Dir); err != nil {
+		return err
+	}
+	return os.MkdirAll(m.cfg.Dir, 0o700)
+}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"connectrpc.com/connect/v2"
-	"connectrpc.com/connect/v2/connecthttp"
 
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
@@ -108,5 +107,5 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 // As calls the hub with a token. Without one it is the admin.
 func (w *World) As(token string) (*connect.Client, *http.Client) {
 	web := &http.Client{Transport: bearer{token, w.transport}}
-	return connect.NewClient(connecthttp.NewTransport(web, "https://admins.test", connecthttp.WithCompressors())), web
+	return w.newClient(web), web
 }

@@ -29,6 +29,7 @@ type job struct {
 	submitted time.Time
 	state     string // terminal state; empty: alive
 	restored  File
+	skipped   bool // its source no longer had the position of the snapshot that it started from
 	tasks     tasks
 	fence
 

@@ -23,32 +23,35 @@ var (
 // TestMix does all verbs and faults in random order, and checks each rule of the oracle.
 func TestMix(t *testing.T) {
 	t.Parallel()
-	playMixes(t, "seeds", *seedRange, flink.Failover{})
+	playMixes(t, "seeds", *seedRange, newMix)
 }
 
 // TestFencedMix is TestMix with fences, and a hub that fails the job over by itself.
 func TestFencedMix(t *testing.T) {
 	t.Parallel()
-	playMixes(t, "fenced-seeds", *fencedSeeds, flink.Failover{Mode: flink.FailoverAuto, After: "30s"})
+	playMixes(t, "fenced-seeds", *fencedSeeds, func(seed uint64) mix {
+		m := newMix(seed)
+		m.failover = flink.Failover{Mode: flink.FailoverAuto, After: "30s"}
+		return m
+	})
 }
 
 // In 9099 the only other version ran, but never settled. In 9269 the checkpoint of a failover is deleted while the newest spec is wrong.
 func TestSeedsThatOnceFailed(t *testing.T) {
 	t.Parallel()
 	for _, seed := range []string{"9099", "9269"} {
-		playMixes(t, "seeds", seed, flink.Failover{})
+		playMixes(t, "seeds", seed, func(seed uint64) mix { return mix{seed: seed, steps: drawSteps(seed, jobVerbs)} })
 	}
 }
 
-func playMixes(t *testing.T, option, seeds string, failover flink.Failover) {
+func playMixes(t *testing.T, option, seeds string, draw func(seed uint64) mix) {
 	t.Helper()
 	test := t.Name()
 	first, last := parseSeeds(t, seeds)
 	failed := map[rule][]uint64{}
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			m := newMix(seed)
-			m.failover = failover
+			m := draw(seed)
 			r := m.play(t)
 			for _, broken := range r.broken {
 				failed[broken] = append(failed[broken], seed)
@@ -92,6 +95,10 @@ type mix struct {
 	seed     uint64
 	steps    []step
 	failover flink.Failover
+
+	late             []string // clusters that have not joined at the start
+	images           bool     // clusters give each run an image, as in Kubernetes
+	sealed, uploaded bool     // the first version has a secret, or an uploaded jar
 }
 
 // step has its own random numbers, so it does the same when others are left out.
@@ -101,8 +108,17 @@ type step struct {
 	pause time.Duration
 }
 
-// newMix draws steps from about half of the verbs: with fewer verbs, the rare sequences of those come up more often.
 func newMix(seed uint64) mix {
+	r := rand.New(rand.NewPCG(seed, 3))
+	late := [][]string{nil, nil, nil, {"west"}, {"south", "west"}}
+	return mix{
+		seed: seed, steps: drawSteps(seed, verbs),
+		late: late[r.IntN(len(late))], images: r.IntN(2) == 0, sealed: r.IntN(2) == 0, uploaded: r.IntN(3) == 0,
+	}
+}
+
+// drawSteps draws from about half of the verbs: with fewer verbs, the rare sequences of those come up more often.
+func drawSteps(seed uint64, verbs []verb) (steps []step) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	var some []verb
 	for len(some) == 0 {
@@ -112,18 +128,23 @@ func newMix(seed uint64) mix {
 	}
 	// The next step meets a change in its middle, an unsettled version, a settled one, or the work of retention.
 	pauses := []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, settle, settle, 2 * settle, 4 * time.Minute}
-	m := mix{seed: seed}
 	for range 12 {
 		pause := time.Duration(r.Int64N(int64(pauses[r.IntN(len(pauses))])))
-		m.steps = append(m.steps, step{some[r.IntN(len(some))], r.Uint64(), pause})
+		steps = append(steps, step{some[r.IntN(len(some))], r.Uint64(), pause})
 	}
-	return m
+	return steps
 }
 
 func (m mix) play(t *testing.T) report {
 	t.Helper()
 	r := rand.New(rand.NewPCG(m.seed, 1))
-	return playWithRoots(t, drawRoots(m.seed), func(spec *flink.Spec) {
+	return playIn(t, newClusters(drawRoots(m.seed), m.late, m.images), func(spec *flink.Spec) {
+		if m.sealed {
+			usePassword(spec)
+		}
+		if m.uploaded {
+			useUpload(spec)
+		}
 		spec.Snapshots, spec.Failover = retentions[r.IntN(len(retentions))], m.failover
 		if r.IntN(4) == 0 {
 			spec.Switch = flink.SwitchCold
@@ -158,7 +179,8 @@ func (m mix) play(t *testing.T) report {
 func (m mix) shrink(t *testing.T, r report) report {
 	t.Helper()
 	for i := range slices.Backward(m.steps) {
-		shorter := mix{m.seed, slices.Delete(slices.Clone(m.steps), i, i+1), m.failover}
+		shorter := m
+		shorter.steps = slices.Delete(slices.Clone(m.steps), i, i+1)
 		if got := shorter.play(t); len(got.broken) > 0 && got.broken[0] == r.broken[0] {
 			m, r = shorter, got
 		}

@@ -25,6 +25,7 @@ const (
 	staysPut     rule = "a job moves only when asked to"
 	lastGoodRuns rule = "when faults end, the last good version runs"
 	wayOut       rule = "no state is without a way out"
+	newestSecret rule = "an edit gives a job the newest value of its secret"
 	leavesNoRuns rule = "no Flink is left behind"
 )
 
@@ -40,6 +41,7 @@ type oracle struct {
 	report
 	began    time.Time
 	clusters map[*sim.Place]string
+	uids     []string // of the job: each undelete gives it another one
 
 	working   map[flink.Run]sim.Event // by the event of their start
 	committed []sim.File
@@ -82,12 +84,28 @@ func (o *oracle) breaks(r rule, format string, args ...any) {
 	}
 }
 
+// termsOfUID is more terms than a job has in a scenario.
+const termsOfUID = 100
+
+// counted is a run with its term counted on from those of the job's earlier uids. So all rules hold across an undelete.
+func (o *oracle) counted(run flink.Run) flink.Run {
+	if run.UID == "" {
+		return run
+	}
+	if !slices.Contains(o.uids, run.UID) {
+		o.uids = append(o.uids, run.UID)
+	}
+	run.Term += termsOfUID * int32(slices.Index(o.uids, run.UID))
+	return run
+}
+
 func (o *oracle) see(e sim.Event) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if e.Launch.Name != jobName {
 		return
 	}
+	e.Launch.Run, e.File.Run = o.counted(e.Launch.Run), o.counted(e.File.Run)
 	run := e.Launch.Run
 	if e.Kind != sim.Wrote || e.File.Kind == flink.KindSavepoint {
 		o.log(e.At, "      %s: %s (%s) %s %s", o.clusters[e.Place], run, version(e.Launch.Spec), e.Kind, e.File.Path)

@@ -54,6 +54,12 @@ func unproven(s flink.Spec, f File) flink.RefusedChange {
 	return change
 }
 
+// NeedsConsent reports whether a program takes the state of a snapshot only after a person has allowed that change.
+func NeedsConsent(s flink.Spec, f File) bool {
+	change := unproven(s, f)
+	return change.ID != "" && change.ID != s.StateChange.ID
+}
+
 const unprovenReason = "count, whose filter differs"
 
 // operators is how many operators of a program have state.

@@ -22,7 +22,7 @@ var (
 // remedies are the commands that a text advises, filled in as a user would.
 func (s *scenario) remedies(text string) (lines []string) {
 	path := "PATH"
-	for _, f := range slices.Backward(s.files()) {
+	for _, f := range slices.Backward(s.filesOfAllUIDs()) {
 		if sim.RestoreError(s.good[0], f) == nil {
 			path = f.Path
 		}
@@ -59,6 +59,12 @@ func (s *scenario) spareCluster() string {
 func (s *scenario) obey(remedy, text string) {
 	if remedy == "apply -f FILE" || remedy == "edit "+jobName {
 		s.setBack(text)
+		return
+	}
+	if remedy == setPassword {
+		if _, code := s.setPassword(); code != 0 {
+			s.breaks(wayOut, "the advice `waterwheel %s` is refused", remedy)
+		}
 		return
 	}
 	out, code := s.run("%s", remedy)
@@ -101,7 +107,8 @@ func (s *scenario) followRemedy(try int) bool {
 	}
 	if len(lines) > 0 {
 		line := lines[try%len(lines)]
-		if isDoneByEdit := line == "rollback "+jobName && !flink.SameRun(before, s.spec()); !isDoneByEdit {
+		answersRefusal := line == "rollback "+jobName || strings.HasPrefix(line, "allow-change")
+		if isDoneByEdit := answersRefusal && !flink.SameRun(before, s.spec()); !isDoneByEdit {
 			s.obey(line, why)
 		}
 	}

@@ -57,6 +57,7 @@ func (r REST) Observe(_ context.Context, endpoint string, q flink.RESTQuery) (ou
 			out.Job, out.Trigger = c.job.observe(), c.job.triggered(q.TriggerID)
 			c.job.tellFence(q, out.Job)
 			c.job.tellVertices(out.Job)
+			c.job.tellSources(q, out.Job)
 			c.job.sql.tellReplay(q.Replay, out.Job)
 			out.TriggerGone = q.TriggerID != "" && out.Trigger == nil
 		}
@@ -143,7 +144,7 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		if !j.passes(now) {
 			return nil
 		}
-		j.restored = from
+		j.restored, j.skipped = from, !from.IsZero() && from.CompletedAt.Before(storage.expired)
 		j.deploy(now)
 		return nil
 	})

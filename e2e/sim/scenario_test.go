@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"connectrpc.com/connect/v2"
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
@@ -45,29 +46,37 @@ type scenario struct {
 
 	cut, stopped map[string]bool      // by cluster
 	awaySince    map[string]time.Time // the last time
+
+	clusters clusters
+	password password
+	jars     map[string]jar // that the user has built, by checksum
+	git      *repository    // nil: the job has had no object
+	gone     bool           // the hub had no such job at the last look
+	unproven bool           // no version has settled since an undelete
 }
 
 // play starts a job, lets it settle, runs steps, and checks how things end. Clusters have fences if the job says spec.failover.mode.
 func play(t *testing.T, first func(*flink.Spec), steps func(*scenario)) report {
 	t.Helper()
-	return playWithRoots(t, nil, first, steps)
+	return playIn(t, clusters{}, first, steps)
 }
 
-// playWithRoots is play with a spelling of the state root for each cluster; nil: the default.
-func playWithRoots(t *testing.T, roots []string, first func(*flink.Spec), steps func(*scenario)) (r report) {
+// playIn is play in clusters that differ from the default.
+func playIn(t *testing.T, in clusters, first func(*flink.Spec), steps func(*scenario)) (r report) {
 	t.Helper()
 	dir := memoryDir(t)
 	defer os.RemoveAll(dir)
 	synctest.Test(t, func(t *testing.T) {
 		s := &scenario{
 			t: t, storage: sim.NewStorage(), oracle: newOracle(), rand: rand.New(rand.NewPCG(0, 0)),
-			cut: map[string]bool{}, stopped: map[string]bool{}, awaySince: map[string]time.Time{},
+			cut: map[string]bool{}, stopped: map[string]bool{}, awaySince: map[string]time.Time{}, clusters: in, jars: map[string]jar{},
 		}
 		var err error
 		s.world, err = sim.New(t.Context(), dir, slog.New(slog.DiscardHandler))
 		s.must(err)
 		defer closeWorld(t, s.world)
-		s.begin(roots, first)
+		defer s.stopController()
+		s.begin(first)
 		steps(s)
 		if !s.deleted {
 			s.end()
@@ -93,7 +102,7 @@ var longPath = regexp.MustCompile(`(file:/state/default|checkpoints)/[0-9a-f]{32
 
 func (r report) String() string { return longPath.ReplaceAllString(strings.Join(r.lines, "\n"), "") }
 
-func (s *scenario) begin(roots []string, first func(*flink.Spec)) {
+func (s *scenario) begin(first func(*flink.Spec)) {
 	spec := wire.SpecFromProto(sim.Manifest(jobName, "north", 1).GetSpec())
 	spec.Checkpointing.Interval, spec.Settle, spec.TaskManager.Memory = "10s", settle.String(), "1Gi"
 	s.setProgram(&spec, sim.Works)
@@ -105,22 +114,9 @@ func (s *scenario) begin(roots []string, first func(*flink.Spec)) {
 		s.oracle.output = &output{base: map[flink.Run]string{}}
 	}
 	s.storage.Watch(s.oracle.see)
-	for i, name := range clusterNames {
-		_, err := s.world.Join(s.t.Context(), name, func(m *sim.Member) {
-			m.Place.Tools, m.Place.Fences, m.Place.Storage = true, fences, s.storage
-			if roots != nil {
-				m.Config().StateStorage.Root = roots[i]
-			}
-			m.Link.Beat = time.Millisecond + time.Duration(37+46*i)
-			m.Jitter = func() float64 { return float64(i+1) / 7 }
-			s.oracle.with(func() { s.oracle.clusters[m.Place] = name })
-		})
-		s.must(err)
-	}
-	if roots != nil {
-		s.log("The clusters spell the state root %q.", roots)
-	}
+	s.buildClusters(fences)
 	time.Sleep(time.Second)
+	s.buildJar(&spec)
 	spec = flink.Default(spec)
 	s.log("The job has switch: %s, upgradeMode: %s, settle: %s.", spec.Switch, spec.UpgradeMode, spec.Settle)
 	if out, code := s.apply(spec); code != 0 {
@@ -162,13 +158,16 @@ func (s *scenario) wait(d time.Duration) {
 // look reads the job, and notes which versions may run in the end.
 func (s *scenario) look() {
 	j, err := s.world.Job(s.t.Context(), jobName)
+	if s.gone = connect.CodeOf(err) == connect.CodeNotFound; s.gone {
+		return
+	}
 	s.must(err)
 	s.job = j
-	st := j.GetStatus()
+	st, run := j.GetStatus(), s.shownRun()
 	s.oracle.with(func() {
-		e, ok := s.oracle.settled[flink.Run{UID: s.uid(), Term: st.GetTerm(), Run: st.GetRun()}]
-		if _, lost := s.oracle.lostAt[st.GetTerm()]; ok && !lost && st.GetAsOf().AsTime().After(e.At) {
-			s.good, s.goodGeneration = s.good[max(0, s.goodIndex(e.Launch.Spec)):], e.Launch.Generation
+		e, ok := s.oracle.settled[run]
+		if _, lost := s.oracle.lostAt[run.Term]; ok && !lost && st.GetAsOf().AsTime().After(e.At) {
+			s.good, s.goodGeneration, s.unproven = s.good[max(0, s.goodIndex(e.Launch.Spec)):], e.Launch.Generation, false
 		}
 		for _, c := range st.GetConditions() {
 			if c.GetType() == flink.ConditionMajorUpgrade && strings.Contains(c.GetMessage(), s.oracle.upgradedFrom) {
@@ -177,6 +176,13 @@ func (s *scenario) look() {
 		}
 	})
 	s.askedFor(s.spec())
+}
+
+// shownRun is the run that the status names, as the oracle counts it.
+func (s *scenario) shownRun() (run flink.Run) {
+	st := s.job.GetStatus()
+	s.oracle.with(func() { run = s.oracle.counted(flink.Run{UID: s.uid(), Term: st.GetTerm(), Run: st.GetRun()}) })
+	return run
 }
 
 func (s *scenario) goodIndex(spec flink.Spec) int {
@@ -202,6 +208,7 @@ func (s *scenario) member(name string) *sim.Member {
 func (s *scenario) setProgram(spec *flink.Spec, class string) {
 	s.versions++
 	spec.Jar.EntryClass, spec.Jar.Args, spec.AllowNonRestoredState = class, []string{fmt.Sprint("v", s.versions)}, false
+	s.buildJar(spec)
 }
 
 // edit changes the spec that the hub has.
@@ -228,27 +235,45 @@ func (s *scenario) apply(spec flink.Spec) (string, int) {
 	return out, code
 }
 
-// withFile runs a command that reads a manifest.
-func (s *scenario) withFile(line, name string, spec flink.Spec) (string, int) {
+// manifest is a user's file. It names no version of a secret, and so asks for the newest.
+func (s *scenario) manifest(name string, spec flink.Spec) string {
+	spec.SecretVersions = nil
 	j := sim.Manifest(name, "", 1)
 	j.SetSpec(wire.SpecToProto(spec))
 	text, err := protojson.Marshal(j)
 	s.must(err)
-	s.log("$ waterwheel %s  # %s: %s, %s, cluster %q, parallelism %d, snapshots %v %s", line, name, version(spec), spec.State, spec.Cluster,
-		spec.Parallelism, spec.Snapshots, spec.StartFrom.Snapshot)
-	return s.execute(string(text), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder())
+	return string(text)
+}
+
+// outline is what the verbs change of a spec.
+func outline(spec flink.Spec) string {
+	return fmt.Sprintf("%s, %s, cluster %q, parallelism %d, snapshots %v, secrets %v, uploads %d %s", version(spec), spec.State, spec.Cluster,
+		spec.Parallelism, spec.Snapshots, spec.SecretNames(), len(spec.Uploads()), spec.StartFrom.Snapshot)
+}
+
+// withFile runs a command that reads a manifest.
+func (s *scenario) withFile(line, name string, spec flink.Spec) (string, int) {
+	return s.sealingIfAsked(line, func() (string, int) {
+		s.uploadJar(name, spec)
+		s.log("$ waterwheel %s  # %s: %s", line, name, outline(spec))
+		return s.execute(s.manifest(name, spec), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder())
+	})
 }
 
 // run runs a command line, and tells the oracle what the user has allowed by it.
 func (s *scenario) run(format string, a ...any) (string, int) {
 	line := fmt.Sprintf(format, a...)
+	return s.sealingIfAsked(line, func() (string, int) { return s.runOnce(line) })
+}
+
+func (s *scenario) runOnce(line string) (string, int) {
 	s.log("$ waterwheel %s", line)
 	args := strings.Fields(line)
 	moves := slices.Contains([]string{"move", "drain", "failover"}, args[0])
 	if moves {
 		args = append(args, "--wait=false")
 	}
-	term, holder := s.job.GetStatus().GetTerm(), s.holder()
+	term, holder := s.shownRun().Term, s.holder()
 	out, code := s.execute("", args, moves || args[0] == "rebalance")
 	s.oracle.with(func() {
 		switch o, from := s.oracle, slices.Index(args, "--from"); {

@@ -52,6 +52,7 @@ type Storage struct {
 
 	records map[string]*records // by the uid of a job
 	jars    map[string][]string // checksums, by directory
+	expired time.Time           // sources have deleted the rows after the snapshots of before this time
 	down    bool
 }
 

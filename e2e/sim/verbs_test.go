@@ -17,7 +17,10 @@ type verb struct {
 	do     func(*scenario)
 }
 
-var verbs = []verb{
+var verbs = slices.Concat(jobVerbs, actionVerbs, secretVerbs, uploadVerbs, consentVerbs, undeleteVerbs, rolloutVerbs, clusterVerbs, gitVerbs)
+
+// jobVerbs are the verbs of TestSeedsThatOnceFailed. A change of this list changes what those seeds do.
+var jobVerbs = []verb{
 	// Edits.
 	{4, func(s *scenario) { s.deploy(sim.Works) }},
 	{6, func(s *scenario) { s.deploy(s.badProgram()) }},
@@ -79,6 +82,12 @@ var verbs = []verb{
 	{6, func(s *scenario) { s.repair(pick(s, clusterNames...)) }},
 }
 
+var actionVerbs = []verb{
+	{2, func(s *scenario) { s.run("%s clicks", pick(s, "suspend", "resume")) }},
+	{1, (*scenario).applyWithAnother},
+	{1, (*scenario).skipRows},
+}
+
 var retentions = []flink.Snapshots{{}, {Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 2}}
 
 func pick[T any](s *scenario, of ...T) T { return of[s.rand.IntN(len(of))] }
@@ -99,6 +108,29 @@ func (s *scenario) reapply() {
 	if out, code := s.apply(s.file); code != 0 && strings.Contains(out, "cordoned") && !s.file.Placed() {
 		s.breaks(wayOut, "the unchanged file is refused")
 	}
+}
+
+// applyWithAnother applies a file with two jobs, which the command line sends in one call.
+func (s *scenario) applyWithAnother() {
+	spec, another := s.spec(), s.spec()
+	s.setProgram(&spec, sim.Works)
+	another.State = flink.StateSuspended
+	s.uploadJar(jobName, spec)
+	s.uploadJar("another", another)
+	s.log("$ waterwheel apply -f -  # with another job: %s", outline(spec))
+	file, mayMove := s.manifest(jobName, spec)+"\n---\n"+s.manifest("another", another), spec.Cluster != "" && spec.Cluster != s.holder()
+	if out, _ := s.execute(file, []string{"apply", "-f", "-"}, mayMove); strings.Contains(out, "job/clicks configured") {
+		s.askedFor(spec)
+	}
+}
+
+// skipRows has the job restart from a position that its source no longer has.
+func (s *scenario) skipRows() {
+	s.log("! the source deletes its rows")
+	s.storage.ExpireRows()
+	s.killFlink(s.holder())
+	s.wait(10 * time.Second)
+	pick(s, s.askWhy, s.leave, func() { s.run("acknowledge clicks") })()
 }
 
 func (s *scenario) decide() {
@@ -182,7 +214,10 @@ func (s *scenario) clone(f sim.File) {
 }
 
 func (s *scenario) connected(cluster string) bool {
+	if s.away(cluster) {
+		return false
+	}
 	resp, err := s.world.Clusters.GetCluster(s.t.Context(), adminv1.GetClusterRequest_builder{Name: cluster}.Build())
 	s.must(err)
-	return !s.away(cluster) && resp.GetCluster().GetConnected()
+	return resp.GetCluster().GetConnected()
 }

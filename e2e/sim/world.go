@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"connectrpc.com/connect/v2"
-	"connectrpc.com/connect/v2/connecthttp"
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 
@@ -50,6 +49,8 @@ type World struct {
 	Tracer trace.Tracer
 	// Receivers is the network to the receivers of webhooks from the next start of the hub on.
 	Receivers notify.Network
+	// Answered gets the procedure of each call that the hub answers without an error; nil: nobody does. Set it while no call runs.
+	Answered func(procedure string)
 
 	cfg      hub.Config
 	agents   Port // of the hub, for agents
@@ -199,7 +200,7 @@ func (w *World) connect(admin string) error {
 		TLSClientConfig:   identity.ClientTLS(identity.Client{Source: identity.NewStaticSource(&cert, roots), TrustDomain: domain}),
 		ForceAttemptHTTP2: true, DisableCompression: true,
 	}
-	w.client = connect.NewClient(connecthttp.NewTransport(&http.Client{Transport: w.transport}, "https://admins.test", connecthttp.WithCompressors()))
+	w.client = w.newClient(&http.Client{Transport: w.transport})
 	w.Jobs, w.Clusters = adminv1connect.NewJobServiceClient(w.client), adminv1connect.NewClusterServiceClient(w.client)
 	return nil
 }

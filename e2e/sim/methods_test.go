@@ -1,0 +1,109 @@
+package sim_test
+
+import (
+	"maps"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/descriptorpb"
+)
+
+// Reasons for which TestMix does not call a method.
+const (
+	ofRestore = "needs a restore, which TestRestoreInAMix adds to the mix"
+	ofTenants = "needs several tenants, which TestTenantsStayApart has"
+	ofCallers = "changes who may call the hub, and no job"
+	ofRoots   = "changes certificates over days; root_test.go has the scenarios"
+	ofHooks   = "changes who hears of events, and no job"
+	onlyReads = "changes nothing; it lacks the mark because its answer comes from an agent"
+)
+
+// excused are the writing methods that no verb calls.
+var excused = map[string]string{
+	"CreateBackup": ofRestore, "SettleJob": ofRestore,
+	"SkipCluster": "needs a restore with a cluster that stays away; restore_test.go has the scenarios",
+
+	"CreateTenant": ofTenants, "SetTenantRules": ofTenants, "SetClusterTenants": ofTenants,
+	"SetTenantQuota":    "only makes the hub refuse a spec, as a wrong field does",
+	"DeleteTenant":      "is refused while the tenant has a job",
+	"RebalanceClusters": "moves nothing unless a cluster has many jobs; its moves are those of MoveJob",
+	"CheckManifest":     "reads a text, and then is CheckJob",
+
+	"IssueAdmin": ofCallers, "RevokeAdmin": ofCallers, "SignOutUser": ofCallers,
+	"CreateToken": ofCallers, "RevokeToken": ofCallers, "GrantRole": ofCallers, "RevokeRole": ofCallers,
+	"RotateRoot": ofRoots, "RetireRoots": ofRoots,
+	"CreateWebhook": ofHooks, "DeleteWebhook": ofHooks, "TestWebhook": ofHooks,
+	"StreamLogs": onlyReads, "OpenFlinkUI": onlyReads, "ReadFlink": onlyReads,
+}
+
+// TestTheMixDrawsEveryWritingMethod does the verbs one after the other, and records the calls that the hub accepts.
+func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
+	t.Parallel()
+	writing := writingMethods()
+	var mu sync.Mutex // the controller calls too
+	called := map[string]bool{}
+	missing := func() []string {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.DeleteFunc(slices.Clone(writing), func(method string) bool { return called[method] || excused[method] != "" })
+	}
+	// A verb makes random choices, so one round can miss a method.
+	for round := uint64(0); round < 5 && len(missing()) > 0; round++ {
+		play(t, nil, func(s *scenario) {
+			s.rand = rand.New(rand.NewPCG(round, 0))
+			s.world.Answered = func(procedure string) {
+				mu.Lock()
+				defer mu.Unlock()
+				called[path.Base(procedure)] = true
+			}
+			for _, v := range verbs {
+				if !s.deleted && len(missing()) > 0 {
+					v.do(s)
+					s.calmDown()
+				}
+			}
+			s.deleted = true // the calls of the ending do not count
+		})
+	}
+	for _, method := range missing() {
+		t.Errorf("no verb of the mix calls %s with success: add one to verbs, or a reason to excused", method)
+	}
+	for _, method := range slices.Sorted(maps.Keys(excused)) {
+		if called[method] || !slices.Contains(writing, method) {
+			t.Errorf("%s is drawn, or is no writing method: remove it from excused", method)
+		}
+	}
+}
+
+// calmDown lets the next verb meet clusters that work.
+func (s *scenario) calmDown() {
+	s.needMemory(0)
+	for _, name := range clusterNames {
+		s.repair(name)
+	}
+	s.wait(5 * time.Second)
+}
+
+// writingMethods are those of the admin API without the mark NO_SIDE_EFFECTS, by which clients also tell what they may repeat.
+func writingMethods() (names []string) {
+	protoregistry.GlobalFiles.RangeFilesByPackage("waterwheel.admin.v1", func(file protoreflect.FileDescriptor) bool {
+		for i := range file.Services().Len() {
+			methods := file.Services().Get(i).Methods()
+			for k := range methods.Len() {
+				options, _ := methods.Get(k).Options().(*descriptorpb.MethodOptions)
+				if options.GetIdempotencyLevel() != descriptorpb.MethodOptions_NO_SIDE_EFFECTS {
+					names = append(names, string(methods.Get(k).Name()))
+				}
+			}
+		}
+		return true
+	})
+	slices.Sort(names)
+	return names
+}

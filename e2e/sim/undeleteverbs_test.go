@@ -1,0 +1,70 @@
+package sim_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+)
+
+var undeleteVerbs = []verb{
+	{3, func(s *scenario) { s.deleteAndUndelete(pick(s, "savepoint", "savepoint", "cancel")) }},
+	{1, func(s *scenario) { s.deleteAndUndelete("savepoint"); s.waitAMoment(); s.leave() }},
+}
+
+func (s *scenario) deleteAndUndelete(policy string) {
+	if _, code := s.run("delete job clicks --policy %s", policy); code == 0 {
+		s.undelete()
+	}
+}
+
+// undelete brings the job back once it is gone. If it cannot, the scenario ends.
+func (s *scenario) undelete() {
+	if !s.awaitDeletion() {
+		s.breaks(wayOut, "the printed remedies do not end the deletion")
+		s.deleted = true
+		return
+	}
+	line := "undelete clicks"
+	if to := s.other(); s.rand.IntN(3) == 0 && s.connected(to) {
+		line += " --cluster " + to
+	}
+	s.obey(line, "")
+	s.deleted, s.unproven, s.goodGeneration = s.gone, true, 1
+}
+
+// awaitDeletion repairs the clusters that a deletion waits for, and does without a savepoint when `why` advises that.
+func (s *scenario) awaitDeletion() bool {
+	s.repair(s.holder())
+	began := time.Now()
+	return s.until(func() bool {
+		if s.gone || time.Since(began) < 20*time.Second {
+			return s.gone
+		}
+		for _, name := range clusterNames {
+			s.repair(name)
+		}
+		const unsaved = "delete job clicks --policy cancel"
+		if why, _ := s.run("why clicks"); strings.Contains(why, unsaved) {
+			s.obey(unsaved, why)
+		}
+		return s.gone
+	})
+}
+
+// lacksGoodVersion reports whether the job is back without its history, and has a bad program before any version has settled.
+func (s *scenario) lacksGoodVersion() bool {
+	class := s.spec().Jar.EntryClass
+	return s.unproven && (class != sim.Works && class != sim.OtherMeaning || !s.takesState(s.spec()))
+}
+
+// filesOfAllUIDs are the job's snapshots, also those from before an undelete, newest first.
+func (s *scenario) filesOfAllUIDs() (files []sim.File) {
+	var uids []string
+	s.oracle.with(func() { uids = slices.Clone(s.oracle.uids) })
+	for _, uid := range slices.Backward(uids) {
+		files = append(files, s.storage.Files("file:/state/default/"+uid)...)
+	}
+	return files
+}
