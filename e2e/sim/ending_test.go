@@ -125,7 +125,7 @@ func (s *scenario) needsPerson() bool {
 	if s.isLost() && s.storage.Stopping(s.uid()) {
 		return true
 	}
-	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || !s.takesState(s.good[0])
+	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0])
 }
 
 // takesState reports whether a version can continue from the job's newest state without a person.

@@ -53,23 +53,18 @@ func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
 		defer mu.Unlock()
 		return slices.DeleteFunc(slices.Clone(writing), func(method string) bool { return called[method] || excused[method] != "" })
 	}
+	record := func(procedure string) {
+		mu.Lock()
+		defer mu.Unlock()
+		called[path.Base(procedure)] = true
+	}
 	// A verb makes random choices, so one round can miss a method.
-	for round := uint64(0); round < 5 && len(missing()) > 0; round++ {
-		play(t, nil, func(s *scenario) {
-			s.rand = rand.New(rand.NewPCG(round, 0))
-			s.world.Answered = func(procedure string) {
-				mu.Lock()
-				defer mu.Unlock()
-				called[path.Base(procedure)] = true
+	for round := range uint64(8) {
+		for _, some := range slices.Backward(verbsByFeature) {
+			if len(missing()) > 0 {
+				doEach(t, some, round, record)
 			}
-			for _, v := range verbs {
-				if !s.deleted && len(missing()) > 0 {
-					v.do(s)
-					s.calmDown()
-				}
-			}
-			s.deleted = true // the calls of the ending do not count
-		})
+		}
 	}
 	for _, method := range missing() {
 		t.Errorf("no verb of the mix calls %s with success: add one to verbs, or a reason to excused", method)
@@ -81,13 +76,23 @@ func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
 	}
 }
 
-// calmDown lets the next verb meet clusters that work.
-func (s *scenario) calmDown() {
-	s.needMemory(0)
-	for _, name := range clusterNames {
-		s.repair(name)
-	}
-	s.wait(5 * time.Second)
+// doEach does verbs in a new scenario, and ends the faults after each. The scenario has no ending, whose calls are no verbs.
+func doEach(t *testing.T, verbs []verb, seed uint64, record func(procedure string)) {
+	t.Helper()
+	play(t, nil, func(s *scenario) {
+		s.rand, s.world.Answered = rand.New(rand.NewPCG(seed, 0)), record
+		for _, v := range verbs {
+			if v.do(s); s.deleted {
+				return
+			}
+			s.needMemory(0)
+			for _, name := range clusterNames {
+				s.repair(name)
+			}
+			s.wait(5 * time.Second)
+		}
+		s.deleted = true
+	})
 }
 
 // writingMethods are those of the admin API without the mark NO_SIDE_EFFECTS, by which clients also tell what they may repeat.

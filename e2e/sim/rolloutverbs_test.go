@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 )
 
 var rolloutVerbs = []verb{
@@ -33,6 +34,7 @@ func (s *scenario) steerRollout() {
 }
 
 func (s *scenario) offerImage(image string) {
+	s.look()
 	s.log("! the clusters get the image %s", image)
 	s.clusters.image = image
 	for _, m := range s.world.Agents {
@@ -41,7 +43,24 @@ func (s *scenario) offerImage(image string) {
 }
 
 func (s *scenario) withdrawBadImage() {
-	if image := s.clusters.image; image == sim.ImageThatThrows || image == sim.ImageThatCrashes {
+	if s.clusters.offerBadImage() {
 		s.offerImage("flink:mended")
 	}
+}
+
+func (c clusters) offerBadImage() bool {
+	return c.image == sim.ImageThatThrows || c.image == sim.ImageThatCrashes
+}
+
+// noteImage notes whether the job has come to a cluster whose image is bad. An image does not follow a job, so no version of the job
+// has a good one there, and the job keeps the bad one until a person acts.
+func (s *scenario) noteImage() {
+	term, hasSettledHere := s.shownRun().Term, false
+	s.oracle.with(func() {
+		for run := range s.oracle.settled {
+			hasSettledHere = hasSettledHere || run.Term == term
+		}
+	})
+	isArriving := !hasSettledHere || summary.Moving(s.job.GetStatus())
+	s.cameToBadImage = isArriving && (s.cameToBadImage || s.clusters.offerBadImage())
 }

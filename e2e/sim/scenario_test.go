@@ -53,6 +53,8 @@ type scenario struct {
 	git      *repository    // nil: the job has had no object
 	gone     bool           // the hub had no such job at the last look
 	unproven bool           // no version has settled since an undelete
+
+	cameToBadImage bool
 }
 
 // play starts a job, lets it settle, runs steps, and checks how things end. Clusters have fences if the job says spec.failover.mode.
@@ -176,6 +178,7 @@ func (s *scenario) look() {
 		}
 	})
 	s.askedFor(s.spec())
+	s.noteImage()
 }
 
 // shownRun is the run that the status names, as the oracle counts it.

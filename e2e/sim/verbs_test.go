@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -17,7 +19,10 @@ type verb struct {
 	do     func(*scenario)
 }
 
-var verbs = slices.Concat(jobVerbs, actionVerbs, secretVerbs, uploadVerbs, consentVerbs, undeleteVerbs, rolloutVerbs, clusterVerbs, gitVerbs)
+var (
+	verbsByFeature = [][]verb{jobVerbs, actionVerbs, secretVerbs, uploadVerbs, consentVerbs, undeleteVerbs, rolloutVerbs, clusterVerbs, gitVerbs}
+	verbs          = slices.Concat(verbsByFeature...)
+)
 
 // jobVerbs are the verbs of TestSeedsThatOnceFailed. A change of this list changes what those seeds do.
 var jobVerbs = []verb{
@@ -86,6 +91,7 @@ var actionVerbs = []verb{
 	{2, func(s *scenario) { s.run("%s clicks", pick(s, "suspend", "resume")) }},
 	{1, (*scenario).applyWithAnother},
 	{1, (*scenario).skipRows},
+	{1, (*scenario).pruneByAgent},
 }
 
 var retentions = []flink.Snapshots{{}, {Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 1}, {Every: "1m", Keep: 2}}
@@ -195,6 +201,13 @@ func (s *scenario) withSavepoint(use func(sim.File)) {
 	if all := slices.DeleteFunc(s.files(), func(f sim.File) bool { return f.Kind != flink.KindSavepoint }); len(all) > 0 {
 		use(pick(s, all...))
 	}
+}
+
+// pruneByAgent is what `snapshot prune` asks for when a job has more snapshots than its status lists.
+func (s *scenario) pruneByAgent() {
+	req := adminv1.PruneSnapshotsRequest_builder{Name: jobName, Keep: s.rand.Int32N(2), NotAfter: timestamppb.New(time.Now().Add(time.Minute))}
+	_, err := s.world.Jobs.PruneSnapshots(s.t.Context(), req.Build())
+	s.log("$ PruneSnapshots, keep %d  # %v", req.Keep, err)
 }
 
 func (s *scenario) export(f sim.File) {
