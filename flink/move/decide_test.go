@@ -37,6 +37,17 @@ func TestAnOrderToStopDoesNotNameTheSnapshotThatTheJobCameWith(t *testing.T) {
 	}
 }
 
+func TestAnUndeletedJobThatHasNotRunLeavesWithItsSnapshot(t *testing.T) {
+	const savepoint = "s3://b/deleted/savepoints/t1-r1-0/sp"
+	for _, e := range []move.Event{move.Depart{To: "a"}, move.FailOver{To: "a"}} {
+		w := starting(savepoint, flink.Status{State: flink.Suspended})
+		w.Job.Move, w.Job.Holder.Term = nil, 1
+		if writes, _ := move.Decide(w, e); writes.Job.Move.Snapshot != savepoint {
+			t.Errorf("%T: it leaves with %q", e, writes.Job.Move.Snapshot)
+		}
+	}
+}
+
 func TestDecideChangesNoArgument(t *testing.T) {
 	events := []move.Event{move.Advance{}, move.Cancel{}, move.FailOver{To: "a"}, move.StartCheck{To: "a"}, move.Delete{}, move.Restarted{Named: true}}
 	for _, e := range events {
