@@ -38,6 +38,11 @@ func (d *draft) mayHaveRunElsewhere(target string) bool {
 }
 
 func (m *plannedMove) advance(f Facts) {
+	awaitsSource := m.Phase == Preparing || m.Phase == Releasing
+	if awaitsSource && f.Source.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
+		m.enter(Undoing, f.Now, "the first cluster has lost its record of the job, and cannot say which state is the newest")
+		return
+	}
 	switch m.Phase {
 	case Preparing:
 		if m.awaitTarget(f) {

@@ -16,6 +16,7 @@ func TestWhatEndsAPhase(t *testing.T) {
 	saved := flink.Status{State: flink.Suspended, Term: 3, Run: 2, RecordedRestart: 5, Snapshot: flink.Snapshot{Path: "s"}}
 	runs := flink.Status{State: flink.Running, Term: 4, Run: 1, Restored: flink.RestoredStatus{Proven: true}}
 	stopped := flink.Status{State: flink.Suspended, Term: 4, RecordedRestart: 6, Snapshot: flink.Snapshot{Path: "newer"}}
+	forgot := flink.Status{State: flink.Failed, Term: 3, Conditions: []flink.Condition{{Type: flink.ConditionStalled, Reason: flink.ReasonRecordLost}}}
 	with := func(s flink.Status, edit func(*flink.Status)) flink.Status {
 		edit(&s)
 		return s
@@ -43,6 +44,8 @@ func TestWhatEndsAPhase(t *testing.T) {
 		})}, want: move.Releasing},
 		"that is of an earlier time":     {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) { s.RecordedRestart = 4 })}, want: move.Releasing},
 		"without its state":              {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) { s.Snapshot.Path = "" })}, want: move.Undoing, why: "without a snapshot"},
+		"the source has lost its record": {phase: move.Releasing, facts: move.Facts{Source: forgot}, want: move.Undoing, why: "lost its record"},
+		"also before it is to stop":      {phase: move.Preparing, facts: move.Facts{Source: forgot, Target: flink.Status{Check: ready}}, want: move.Undoing, why: "lost its record"},
 		"it may have run elsewhere":      {phase: move.Releasing, facts: move.Facts{Source: saved, MayHaveRunElsewhere: true}, want: move.Undoing, why: "move it again"},
 		"the source does not stop":       {phase: move.Releasing, after: time.Hour, want: move.Undoing, why: "did not stop"},
 		"the job runs at the target":     {phase: move.Starting, facts: move.Facts{Target: runs}, want: move.Tidying},

@@ -49,6 +49,11 @@ func (p *ledger) recordLost() {
 	p.refuse(nil, flink.ReasonRecordLost, advisingAnySnapshot(ownWords(recordLost)))
 }
 
+// lostItsRecord reports whether recordLost holds the order back.
+func (p *facts) lostItsRecord() bool {
+	return p.refused() && p.m.Refused.Reason == flink.ReasonRecordLost
+}
+
 // unheard lists the living runs whose JobManagers have to say more: whether they have the job, where several may, and where
 // that came from.
 func (p *facts) unheard() []string {

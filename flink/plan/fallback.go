@@ -102,7 +102,7 @@ func (p *ledger) followFallback() {
 func (p *facts) mayHaveSettled() bool {
 	c := p.m.Current
 	if c == nil {
-		return p.refused() && p.m.Refused.Reason == flink.ReasonRecordLost
+		return p.lostItsRecord()
 	}
 	j := p.look(c).REST.Job
 	return c.StartReason == adopted && !p.differs(c) && (j == nil || p.now.Sub(j.StartTime) >= c.Spec.SettleTime())

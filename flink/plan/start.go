@@ -8,7 +8,7 @@ import (
 )
 
 func restUnmade(p *pass, _ *RunRecord) *Plan {
-	if !p.suspend() {
+	if !p.suspend() || p.lostItsRecord() { // "Suspended" would claim that its state is known
 		return nil
 	}
 	p.dropNext()
