@@ -83,7 +83,7 @@ func (s *scenario) comesToRun() (runs bool) {
 			hopeful = time.Now()
 		}
 		_, runs = s.running()
-		return runs || time.Since(hopeful) > 2*time.Minute
+		return runs || time.Since(hopeful) > 2*time.Minute || s.hasBroken(wayOut)
 	})
 	return runs
 }
@@ -106,7 +106,7 @@ func (s *scenario) recovers() bool {
 		s.breaks(lastGoodRuns, "%s could run", version(s.good[0]))
 	}
 	for try := 0; !runs; try++ {
-		if try == 6 || !s.followRemedy(try) {
+		if try == 6 || s.hasBroken(wayOut) || !s.followRemedy(try) {
 			s.breaks(wayOut, "the printed remedies do not make the job run")
 			return false
 		}

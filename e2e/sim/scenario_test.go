@@ -142,6 +142,11 @@ func (s *scenario) breaks(r rule, format string, args ...any) {
 	s.oracle.with(func() { s.oracle.breaks(r, format, args...) })
 }
 
+func (s *scenario) hasBroken(r rule) (broken bool) {
+	s.oracle.with(func() { broken = slices.Contains(s.oracle.broken, r) })
+	return broken
+}
+
 // sleep lets time pass, and a few beats of the links more. So the next step races with no timer and no message.
 func sleep(d time.Duration) {
 	time.Sleep(d + 3001009*time.Nanosecond)
@@ -301,6 +306,7 @@ func (s *scenario) moveBeganNow() bool {
 
 func (s *scenario) execute(stdin string, args []string, mayMove bool) (string, int) {
 	sleep(0)
+	mayMove = mayMove || s.job.GetStatus().GetFreshness() == "frozen" // the user has removed its cluster
 	out, code := s.world.Command(s.t.Context(), stdin, args...)
 	s.log("    exit %d: %s", code, strings.Join(strings.Fields(out), " "))
 	s.look()
