@@ -30,7 +30,10 @@ func (s *scenario) undelete() {
 	if to := s.other(); s.rand.IntN(3) == 0 && s.connected(to) {
 		line += " --cluster " + to
 	}
-	s.obey(line, "")
+	if _, code := s.run("%s", line); code != 0 { // all clusters can be cordoned or away
+		s.run("uncordon %s", s.holder())
+		s.obey("undelete clicks", "")
+	}
 	s.deleted, s.unproven, s.goodGeneration = s.gone, true, 1
 }
 
