@@ -48,7 +48,8 @@ func (s *scenario) restore(file string) {
 		s.repair(clusterNames[i])
 		sleep(2 * time.Minute)
 	}
-	switch out, _ := s.world.Command(s.t.Context(), "", "recover"); {
+	s.password.newest = "" // the hub has lost a value that no job had yet
+	switch out := s.repeatLostCommands(); {
 	case strings.Contains(out, "StoppedForMove"):
 		s.obey("recover accept clicks", out)
 	case strings.Contains(out, "Missing") && failsOver: // nothing runs it, and a person has to find its state
@@ -58,4 +59,19 @@ func (s *scenario) restore(file string) {
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
 	}
+}
+
+// repeatLostCommands removes the clusters and sets the secrets that `recover` asks for, and returns what that says then.
+func (s *scenario) repeatLostCommands() string {
+	out, _ := s.run("recover")
+	for _, first := range []string{"cluster remove ", setPassword} {
+		for _, advice := range command.FindAllStringSubmatch(out, -1) {
+			if strings.HasPrefix(advice[1], first) {
+				s.obey(advice[1], out)
+				s.wait(2 * time.Minute)
+				out, _ = s.run("recover")
+			}
+		}
+	}
+	return out
 }
