@@ -150,7 +150,7 @@ func TestTheTriggerUnderWayIsAskedFor(t *testing.T) {
 	if _, err := observer(p).Observe(t.Context(), order(), m); err != nil {
 		t.Fatal(err)
 	}
-	if len(p.asked) != 1 || p.asked[0] != (flink.RESTQuery{JobID: run1.JobID(), TriggerID: "t1", Canceler: true}) {
+	if len(p.asked) != 1 || p.asked[0] != (flink.RESTQuery{JobID: run1.JobID(), TriggerID: "t1", Sources: true, Canceler: true}) {
 		t.Errorf("asked %+v", p.asked)
 	}
 }

@@ -30,11 +30,30 @@ func (s *scenario) undelete() {
 	if to := s.other(); s.rand.IntN(3) == 0 && s.connected(to) {
 		line += " --cluster " + to
 	}
-	if _, code := s.run("%s", line); code != 0 { // all clusters can be cordoned or away
+	out, code := s.run("%s", line)
+	if code != 0 { // the cluster can be cordoned, or away
 		s.run("uncordon %s", s.holder())
-		s.obey("undelete clicks", "")
+		out, code = s.run("undelete clicks --cluster %s", s.holder())
 	}
-	s.deleted, s.unproven, s.goodGeneration = s.gone, true, 1
+	if s.deleted, s.unproven, s.goodGeneration = code != 0, true, 1; s.deleted {
+		s.breaks(wayOut, "the job cannot be undeleted")
+	} else if strings.Contains(out, "not known whether the deleted job still runs") {
+		s.findLastState()
+	}
+}
+
+// findLastState is what a user does who is warned that the deleted job may still run: end it, and name its newest snapshot.
+func (s *scenario) findLastState() {
+	for _, name := range clusterNames {
+		s.repair(name)
+	}
+	s.wait(2 * time.Minute)
+	var newest sim.File
+	s.oracle.with(func() { newest = s.oracle.newest(anyTerm) })
+	if files := s.filesOfAllUIDs(); len(s.storage.Files(newest.Path)) == 0 && len(files) > 0 { // a cluster without a fence has discarded it
+		newest = files[0]
+	}
+	s.obey("restart clicks --from "+newest.Path, "")
 }
 
 // awaitDeletion repairs the clusters that a deletion waits for, and does without a savepoint when `why` advises that.

@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
 
 // Resume is how far a job has come with the versions in the fallback of one order. Until one of them runs, the planner sees that
 // version in place of the order's spec. Afterwards the spec is an edit like any other, or stays refused.
@@ -91,9 +95,30 @@ func (p *ledger) followFallback() {
 		v := Version{Wanted{Generation: good.Generation, Restart: p.order.Restart}, good.At(p.order.Spec)}
 		p.m.Stable = &StableRecord{Version: v, Untried: true}
 	}
+	p.resealStable()
 	if c, s := p.m.Current, p.m.Stable; s != nil && s.Untried && c != nil && c.Phase == PhaseProven {
 		p.m.Stable = new(*s)
 		p.m.Stable.Untried = false
+	}
+}
+
+// resealStable gives the last good version the order's value of each secret that it has none of for this cluster's key. It may have
+// come here before a person set the secret again, and could never start otherwise.
+func (p *ledger) resealStable() {
+	if p.m.Stable == nil {
+		return
+	}
+	for _, offered := range p.order.SealedValues() {
+		spec := p.m.Stable.Spec
+		opens := func(v flink.SealedValue) bool { return v.Name == offered.Name && v.KeyID == offered.KeyID }
+		if spec.SecretVersions[offered.Name] == 0 || slices.ContainsFunc(spec.Sealed, opens) {
+			continue
+		}
+		spec = spec.Clone()
+		spec.SecretVersions[offered.Name] = offered.Version
+		spec.Sealed = append(slices.DeleteFunc(spec.Sealed, func(v flink.SealedValue) bool { return v.Name == offered.Name }), offered)
+		p.m.Stable = new(*p.m.Stable)
+		p.m.Stable.Spec = spec
 	}
 }
 

@@ -41,6 +41,8 @@ type RunRecord struct {
 	Lessons
 
 	End *End // nil: it is not over
+
+	Sources RunSources `json:",omitzero"`
 }
 
 // Origin is the snapshot that a run's job starts from. It is settled before the job is handed in, and stays.
@@ -78,7 +80,6 @@ type Job struct {
 	Checkpoint        flink.Snapshot // newest seen over REST: a lower bound for what its directory must hold
 	Idle              IdleWatch      `json:",omitzero"`
 	Replay            RunReplay      `json:",omitzero"`
-	Sources           RunSources     `json:",omitzero"`
 	Entropy           string         // marker in its state paths that Flink leaves out when it names a checkpoint
 	Retention         string         // what its program has Flink do with its checkpoints when it is canceled, see flink.RetentionKept; empty: not known yet
 	RunningAt         time.Time      // when all its tasks were first seen to run

@@ -115,7 +115,9 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		row, _ := f.Store.Status(uid)
 		unknown := had != now.UID || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
 		again := j.Move != nil && j.Move.Began.After(now.JoinedAt)
-		if !command.Takes(r, j, command.Upkeep) || again || !unknown || row.LastWords().State == flink.Finished {
+		isIdle := command.Takes(r, j, command.Upkeep)
+		hasLostItsTarget := had != now.UID && command.StageOf(r, j, row) == command.AwaitsTarget && j.Move.To == had
+		if !isIdle && !hasLostItsTarget || again || !unknown || row.LastWords().State == flink.Finished {
 			continue
 		}
 		if had != now.UID && !inherits(r, now, had, j.Tenant) {

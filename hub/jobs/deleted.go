@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -21,7 +22,11 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Cluster: holder.Name, At: t.Now(), Snapshot: last.Path,
 		Doubt: doubtOf(j, hasEnded, row.Status.Run > 0 || row.Before != nil, last),
 	}
-	if row.Status.Run == 0 && !flink.IsNothing(j.RestartFrom) { // it has not run since an undelete or a move
+	switch m := j.Move; {
+	case row.Status.Run > 0 || row.Before != nil:
+	case m != nil && m.IsFailover() && m.Phase == move.Failed && m.To == holder.UID: // the lost cluster has not reported its end
+		deleted.Snapshot, deleted.Cluster, deleted.Doubt = m.Snapshot, clusterName(t, m.From), store.DoubtMayRun
+	case !flink.IsNothing(j.RestartFrom): // it has not run since an undelete or a move
 		deleted.Snapshot = cmp.Or(j.RestartFrom, last.Path)
 	}
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: j.Spec}

@@ -313,7 +313,7 @@ func trim(st *flink.Status) {
 		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions, &f.Origin)
 	}
 	for i := range st.Sources {
-		shorten(&st.Sources[i].Topic, &st.Sources[i].Slot)
+		shorten(&st.Sources[i].Topic, &st.Sources[i].Slot, &st.Sources[i].Vertex)
 	}
 	trimExplanation(st.Explanation)
 	for i := range st.Links.Logs {
