@@ -67,7 +67,9 @@ func (t Tools) FindUploads(_ context.Context, endpoint string, _ *flink.Seat, q 
 			storage.jars = map[string][]string{}
 		}
 		for _, jar := range q.Jars {
-			isIn := func(directory string) bool { return slices.Contains(storage.jars[flink.NormalizePath(directory)], jar.SHA256) }
+			isIn := func(directory string) bool {
+				return slices.Contains(storage.jars[flink.NormalizePath(directory)], jar.SHA256)
+			}
 			if !isIn(own) && !slices.ContainsFunc(q.Elsewhere, isIn) && jar.File != jar.SHA256 && !slices.Contains(c.jars, jar.SHA256) {
 				found.Missing = append(found.Missing, jar.SHA256)
 				continue
