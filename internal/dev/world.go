@@ -121,6 +121,7 @@ const unfinished = ".waterwheel-"
 func (l layout) own() []string {
 	return []string{
 		l.hub(), l.path("agents"), l.usrlib(), l.state(), l.kafka(), l.logs(), l.context(), l.example(), l.relaysFile(),
+		l.path("known-keys.json"), // `secret set` writes it beside the context
 		l.path(socketName), l.lockFile(upName), l.lockFile(supervisorName), l.worldFile(),
 	}
 }
