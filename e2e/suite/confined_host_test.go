@@ -65,7 +65,7 @@ CREATE TABLE p (text STRING) WITH ('connector' = 'print');
 	})
 	env.RunFails(t, "has not allowed logs", "", "logs", printer.Name)
 	env.RunFails(t, "has not allowed Flink's UI", "", "ui", printer.Name, "--no-browser")
-	printer.WaitCheckpoint(t)
+	printer.Wait(t, "checkpointed", func(o framework.Object) bool { return strings.Contains(o.Status.Snapshot.Path, "/chk-") })
 	ask(printer)
 	printer.Suspend(t)
 	if printer.Refresh(t); !env.SnapshotExists(t, printer.Status.Snapshot.Path) {
@@ -73,10 +73,10 @@ CREATE TABLE p (text STRING) WITH ('connector' = 'print');
 	}
 
 	failer := withSecret("failer", `INSERT INTO p SELECT CAST(CAST(word || ' com.example.' || REVERSE('$(P)') || 'Exception' AS INT) AS STRING) FROM words`)
+	failer.Wait(t, "failing", func(o framework.Object) bool { return strings.HasPrefix(o.Status.Message, "Failing") })
 	failer.WaitAgent(t, "failing with the value in the cluster", func(s framework.Status) bool { return strings.Contains(s.Message, backwards) })
-	failer.Wait(t, "failing", func(o framework.Object) bool { return o.Status.State == "Failing" })
 	ask(failer)
-	t.Log(texts["describe job printer"], texts["why failer"])
+	t.Log(texts["why "+failer.Name])
 
 	dir := t.TempDir()
 	env.Run(t, "backup", filepath.Join(dir, "hub.backup"))

@@ -87,6 +87,7 @@ func (g *given) withMessages(st flink.Status) flink.Status {
 	e.Why, e.OlderFlink = cmp.Or(g.known(e.Why), g.known(e.Quote.Text)), versionForm.FindString(e.OlderFlink)
 	if e.Quote != (flink.Quote{}) {
 		e.Quote = kindOf(e.Quote)
+		e.Quote.Text = withheld // `why` would print an empty cause
 	}
 	st.Explanation = &e
 	name := cmp.Or(g.name, "JOB")
