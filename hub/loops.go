@@ -12,7 +12,7 @@ import (
 func (h *Hub) loopsOf(desired *jobs.Service) []run.Task {
 	loop := func(name, failure string, keep func(context.Context, func(error))) run.Task {
 		return run.Task{Name: name, Run: func(ctx context.Context) error {
-			keep(ctx, func(err error) { h.log.Error(failure, telemetry.Err(err)) })
+			keep(ctx, func(err error) { h.log.Error(failure, telemetry.Err(err)) }) //nolint:sloglint // each caller gives a literal
 			return nil
 		}}
 	}

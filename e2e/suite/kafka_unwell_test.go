@@ -22,7 +22,7 @@ func keepSending(t *testing.T, broker *kafka.Broker, topic string, each int, tim
 	client := broker.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	go func() {
 		for second, tick := 0, time.Tick(time.Second); t.Context().Err() == nil; second++ {
-			for n := range int32(2 * each) { //nolint:gosec // a few
+			for n := range int32(2 * each) {
 				value := fmt.Appendf(nil, `{"id":%d,"ts":%q}`, n, timeOf(second).UTC().Format(time.DateTime))
 				client.Produce(t.Context(), &kgo.Record{Topic: topic, Partition: n % 2, Value: value}, nil)
 			}

@@ -41,7 +41,7 @@ func inSQL(f flink.Finding, text, table string, statements func(sql.Script, stri
 	}
 	f.Table = flink.FindingText(table)
 	if found := statements(sql.Parse(text), table); len(found) > 0 {
-		f.Line = int32(found[0].Line) //nolint:gosec // a spec has at most 256 KiB
+		f.Line = int32(found[0].Line)
 	}
 	return f
 }

@@ -29,7 +29,7 @@ func readKnownKeys(path string) (knownKeys, error) {
 		err = json.Unmarshal(data, &known)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("cannot read the known keys in %s: %v. Repair or delete the file", path, reason(err))
+		return nil, fmt.Errorf("cannot read the known keys in %s: %w. Repair or delete the file", path, reason(err))
 	}
 	if known == nil {
 		known = knownKeys{}
@@ -57,7 +57,7 @@ func (h *hub) saveKeys(keys []clusterKey) error {
 		err = replaceFile(h.keysFile, append(data, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("cannot remember the keys in %s: %v", h.keysFile, reason(err))
+		return fmt.Errorf("cannot remember the keys in %s: %w", h.keysFile, reason(err))
 	}
 	return nil
 }
