@@ -11,6 +11,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/figures"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -77,8 +78,8 @@ func (v *view) running() []figures.Running {
 		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
 				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales,
-				Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources,
-				Scaled: s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
+				Version: &diagnose.Job{Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources},
+				Scaled:  s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})
 		}
 	}

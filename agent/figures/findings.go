@@ -1,6 +1,7 @@
 package figures
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -79,7 +80,9 @@ func (s *Sampler) topicEnds(ctx context.Context, r Running, load flink.Load) map
 }
 
 func (s *Sampler) note(r Running, before watched, sample diagnose.Sample, partitions int32) watched {
-	w := watched{before.Next(diagnose.Job{Run: r.JobID, Generation: r.Generation, Spec: r.Spec, Sources: r.Sources}, sample), r.JobID, sample.At, partitions}
+	version := *cmp.Or(r.Version, new(diagnose.Job))
+	version.Run = r.JobID
+	w := watched{before.Next(version, sample), r.JobID, sample.At, partitions}
 	s.mu.Lock()
 	s.watches[r.UID] = w
 	s.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -31,9 +32,7 @@ type Running struct {
 	Scaled               bool  // its load is wanted too
 	Rescales             int32 // restarts of its tasks that were no failures
 
-	Generation int32
-	Spec       flink.Spec
-	Sources    []flink.Source
+	Version *diagnose.Job // that runs, without its Run; nil: not known
 }
 
 // Flink is what a JobManager tells of a job.

@@ -18,6 +18,7 @@ type Facts struct {
 	Lag     Lag
 	Caller  Rights
 	Accepts *Commands // nil: not known, and guessed from the other facts
+	Secrets []string  // the names of those that the job uses
 	Now     time.Time
 
 	reported flink.Status // Status before the hub's conditions
@@ -35,7 +36,6 @@ type Job struct {
 	LeftState string
 	// PlainPassword is a variable whose value stands in the spec, and that is used as a password; empty: none.
 	PlainPassword string
-	Secrets       []string // their names
 	// ClosedSecret is a secret of the job that is not sealed for the key of the cluster of its next run; empty: none.
 	ClosedSecret string
 	// RolloutWaitsUntil is when the window of its cluster opens, if a rollout waits for that; zero: none does.

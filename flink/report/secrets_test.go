@@ -11,7 +11,7 @@ import (
 func TestARefusedLoginLeadsToTheSecretsOfTheJob(t *testing.T) {
 	for cause, leads := range map[string]bool{"service-denied": true, "storage-denied": true, "out-of-memory": false} {
 		r := report.Of(report.Facts{
-			Job:     report.Job{Name: "clicks", Generation: 1, Secrets: []string{"kafka-password"}},
+			Job: report.Job{Name: "clicks", Generation: 1}, Secrets: []string{"kafka-password"},
 			Cluster: report.Cluster{Name: "eu-1", Freshness: report.Live}, Caller: report.AllRights(),
 			Status: flink.Status{
 				State: flink.Failed, RecordedGeneration: 1,

@@ -22,6 +22,14 @@ import (
 //	7  more fields in specs, statuses and notices: replays and findings
 const writtenSchema = 7
 
+// WrittenSchema is the version that this package writes. It is a function, since an exported constant must keep its value.
+func WrittenSchema() int { return writtenSchema }
+
+// CurrentSchema is the version that release 6bb4da7f writes.
+//
+// Deprecated: use WrittenSchema.
+const CurrentSchema = 6
+
 // Schema is the version that release 3fdd00e9 writes.
 //
 // Deprecated: use WrittenSchema.

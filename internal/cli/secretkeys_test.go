@@ -107,7 +107,7 @@ func TestASecretIsSetWhereNoKeyCanBeRemembered(t *testing.T) {
 	k := newKeyHub(t)
 	// Root can write a directory without permission, but nobody can create one in the place of a broken link.
 	if err := os.Symlink("missing/directory", filepath.Dir(k.file)); err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	k.answers("set pw", ExitOK, "warning: cannot remember the keys")
 	k.answers("set pw --strict-keys", ExitConflict, "has a new key")
