@@ -48,7 +48,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.RolloutWaitsUntil = s.cfg.Jobs.RolloutWaitsUntil(view, job)
 	}
 	known.Move, known.Restore = s.factsOfMove(view, job, c, known.Now), s.factsOfRestore(view, job)
-	if known.Move != nil || known.Restore != nil || job.Deleting || command.IsRemoved(c) { // else the job takes each remedy
+	if mayRefuseRemedies := known.Move != nil || known.Restore != nil || job.Deleting || command.IsRemoved(c); mayRefuseRemedies {
 		known.Accepts = command.WorldOf(view, s.cfg.Store, job).Accepted()
 	}
 	if row, said := s.cfg.Store.Status(job.UID); said && row.Term >= a.Term { // the last holder's word is not this one's

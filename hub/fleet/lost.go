@@ -117,7 +117,8 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		again := j.Move != nil && j.Move.Began.After(now.JoinedAt)
 		isIdle := command.Takes(r, j, command.Upkeep)
 		hasLostItsTarget := had != now.UID && command.StageOf(r, j, row) == command.AwaitsTarget && j.Move.To == had
-		if !isIdle && !hasLostItsTarget || again || !unknown || row.LastWords().State == flink.Finished {
+		needsRescue := unknown && !again && row.LastWords().State != flink.Finished
+		if mayBeRescued := isIdle || hasLostItsTarget; !needsRescue || !mayBeRescued {
 			continue
 		}
 		if had != now.UID && !inherits(r, now, had, j.Tenant) {
