@@ -40,6 +40,7 @@ type Program struct {
 	// WarmUpFor is the id of the job whose start a check prepares; empty: none.
 	WarmUpFor string
 	Uploads   []Library // see Spec.Uploads
+	Files     string    `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
 }
 
 // ProgramOf is the program of a spec.

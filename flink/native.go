@@ -8,7 +8,9 @@ const NativeSavepointAnnotation = "waterwheel.dev/native-savepoint"
 // TakesNativeSavepoint reports whether the state can go from a run of one spec to the next as RocksDB's own files. That is
 // much faster than the canonical format, but only the same state backend can read it.
 func TakesNativeSavepoint(running, next Spec) bool {
-	rocksDB := func(s Spec) bool { return strings.EqualFold(s.setting(keyBackend), "rocksdb") }
-	return rocksDB(running) && rocksDB(next) && running.FlinkVersion == next.FlinkVersion &&
+	return running.NamesRocksDB() && next.NamesRocksDB() && running.FlinkVersion == next.FlinkVersion &&
 		next.Switch != SwitchCold && next.State != StateSuspended
 }
+
+// NamesRocksDB reports whether the configuration or a SET chooses that state backend. A program can choose it too.
+func (s Spec) NamesRocksDB() bool { return strings.EqualFold(s.setting(keyBackend), "rocksdb") }

@@ -284,6 +284,9 @@ type JobObserved struct {
 	Position    Position   // in Latest; zero: not asked, or not answered
 	Replay      ReplayObserved
 	Sources     *SourcesObserved // nil: not asked, or not answered
+
+	LargeState int64          `json:",omitzero"` // bytes of its newest checkpoint; 0: fewer than LargeState
+	Files      SwitchObstacle `json:",omitzero"` // why no later run can borrow its files; it comes with Fence
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

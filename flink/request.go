@@ -39,4 +39,6 @@ type Check struct {
 	NoRoom bool `json:",omitzero"`
 	// RefusedChange is set if it failed because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
+	// Fetched is set if a run that stands by has fetched the job's state, and can start from a checkpoint.
+	Fetched bool `json:",omitzero"`
 }

@@ -24,8 +24,9 @@ const (
 // Values of Spec.Switch: whether the next run is warmed beside the old one
 // (outage of seconds, memory of two for a while) or started after it ended.
 const (
-	SwitchWarm = "warm"
-	SwitchCold = "cold"
+	SwitchWarm      = "warm"
+	SwitchSavepoint = "savepoint" // warm, and a large state is copied like a small one
+	SwitchCold      = "cold"
 )
 
 // DeletePolicy says what happens to the last run of a deleted job.

@@ -102,6 +102,7 @@ type Status struct {
 	Decisions []Decision    `json:",omitzero"` // about the job, by its agent: at most MaxDecisions, oldest first
 	Overrides []Override    `json:",omitzero"` // that apply now
 	Outage    time.Duration `json:",omitzero"` // for how long the last change kept the job from working; 0: not known
+	Files     StateFiles    `json:",omitzero"`
 	Fence     Fence         `json:",omitzero"` // of the last run that told
 	// RefusedChange is set while the order is refused because of the job's state.
 	RefusedChange RefusedChange `json:",omitzero"`
@@ -182,6 +183,7 @@ func (s Status) Equal(o Status) bool {
 		s.RecordedRestart == o.RecordedRestart && s.RefusedChange == o.RefusedChange && s.SettledRestart == o.SettledRestart && s.Outdated == o.Outdated &&
 		s.State == o.State && s.Term == o.Term && s.Run == o.Run && s.Flink == o.Flink &&
 		s.Snapshot == o.Snapshot && s.Restored == o.Restored && s.Situation == o.Situation &&
-		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check == o.Check && s.Outage == o.Outage && s.Links.FlinkUI == o.Links.FlinkUI &&
+		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check == o.Check && s.Outage == o.Outage && s.Files == o.Files &&
+		s.Links.FlinkUI == o.Links.FlinkUI &&
 		s.Links.CheckpointsDir == o.Links.CheckpointsDir && s.Links.SavepointsDir == o.Links.SavepointsDir
 }

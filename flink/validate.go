@@ -93,7 +93,7 @@ func validate(f faults, tenant, name string, labels map[string]string, s Spec) [
 	if s.StartFrom.Snapshot != "" {
 		f.location("spec.startFrom.snapshot", s.StartFrom.Snapshot)
 	}
-	f.oneOf("spec.switch", s.Switch, SwitchWarm, SwitchCold)
+	f.oneOf("spec.switch", s.Switch, SwitchWarm, SwitchSavepoint, SwitchCold)
 	if s.Rescale != "" {
 		f.oneOf("spec.rescale", s.Rescale, RescaleAuto, RescaleMayRepeat, RescaleNewRun)
 	}

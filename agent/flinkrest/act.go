@@ -44,6 +44,9 @@ func bodyOf(class string, p flink.Program) programBody {
 	if p.KeyGroups > 0 {
 		b.Settings[keyKeyGroups] = fmt.Sprint(p.KeyGroups)
 	}
+	if p.Files != "" {
+		b.Settings[keyFiles] = p.Files
+	}
 	if p.Edit && p.EntryClass == flink.SQLRunner {
 		b.Settings[keyEdit] = "true"
 	}

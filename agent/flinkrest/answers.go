@@ -151,11 +151,20 @@ type checkpointAnswer struct {
 	Discarded   bool   `json:"discarded"`
 	Failure     string `json:"failure_message"`
 	InFlight    int64  `json:"persisted_data"` // bytes
+	Bytes       int64  `json:"state_size"`
 }
 
 // rowsInFlight reports whether the newest checkpoint holds rows that were between two tasks.
 func (a checkpointsAnswer) rowsInFlight() bool {
 	return a.Latest.Completed != nil && a.Latest.Completed.InFlight > 0
+}
+
+// largeState is the size of the newest checkpoint; 0: it is small, or there is none.
+func (a checkpointsAnswer) largeState() int64 {
+	if a.Latest.Completed == nil || a.Latest.Completed.Bytes < flink.LargeState {
+		return 0
+	}
+	return a.Latest.Completed.Bytes
 }
 
 // snapshot is the checkpoint as something to start from; ok is false when it is

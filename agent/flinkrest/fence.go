@@ -20,7 +20,10 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		Sinks     []flink.SinkLimit `json:"sinks"` // nil: an older launcher
 		TakenOver bool              `json:"takenOver"`
 		SavedAs   string            `json:"savedAs"`
+
+		Files flink.SwitchObstacle `json:"files"`
 	}
+	a.Files = flink.SwitchOlderRun // unless the answer has the field
 	err := c.Tool(ctx, endpoint, "FenceState", []string{job.ID}, &a)
 	if errors.Is(err, ErrNoTools) {
 		a.Limits, err = []flink.Limit{flink.LimitOlderRun}, nil
@@ -29,6 +32,7 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		return err
 	}
 	job.Fence = flink.Fence{On: a.On, Limits: append([]flink.Limit(nil), a.Limits...), SinksChecked: a.Sinks != nil}
+	job.Files = a.Files.Known()
 	for _, s := range a.Sinks[:min(len(a.Sinks), flink.MaxRepeating)] {
 		job.Fence.Sinks = append(job.Fence.Sinks, flink.SinkLimit{Name: failure.OneLine(s.Name), Limit: s.Limit})
 	}

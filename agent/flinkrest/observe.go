@@ -122,6 +122,7 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 	if job.Unread = err != nil && !takesNone(err); !job.Unread {
 		job.Latest, job.Restored, job.Completed = checkpoints.latest(), checkpoints.restored(), checkpoints.Counts.Completed
 		job.CheckpointFailure, job.RowsInFlight = checkpoints.failure(), checkpoints.rowsInFlight()
+		job.LargeState = checkpoints.largeState()
 	}
 	note(err)
 	var wanted requirementsAnswer

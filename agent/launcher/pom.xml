@@ -41,10 +41,10 @@
         </flink.opens>
         <!-- Neither formatted nor linted. Add no file to this list. -->
         <unchecked>
-            **/launcher/Again.java, **/launcher/Answer.java, **/launcher/Check.java, **/launcher/CheckSetup.java, **/launcher/CheckState.java,
-            **/launcher/Cluster.java, **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
-            **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Export.java, **/launcher/Fence.java, **/launcher/FenceSetup.java,
-            **/launcher/FenceState.java, **/launcher/Fenced.java, **/launcher/FencedSession.java, **/launcher/Fetching.java, **/launcher/Hadoop.java,
+            **/launcher/Again.java, **/launcher/Answer.java, **/launcher/CheckSetup.java, **/launcher/CheckState.java,
+            **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
+            **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Export.java, **/launcher/Fence.java,
+            **/launcher/Fenced.java, **/launcher/Fetching.java, **/launcher/Hadoop.java,
             **/launcher/Heartbeat.java, **/launcher/Jar.java, **/launcher/JarCache.java, **/launcher/JarMissing.java, **/launcher/JarUnreachable.java,
             **/launcher/Jars.java, **/launcher/JavaText.java, **/launcher/JobManager.java, **/launcher/KafkaCommits.java,
             **/launcher/KafkaLogins.java, **/launcher/KafkaSinks.java, **/launcher/KeptFiles.java, **/launcher/LastRun.java,

@@ -165,6 +165,7 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts memory.TaskManager) settings {
 	var s settings
 	defaults(&s, spec, n, parts)
+	rocksDBDefaults(&s, spec, place)
 	if place.Kubernetes != nil {
 		place.Kubernetes.defaults(&s, spec, dirs)
 	}

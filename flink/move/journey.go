@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
 // standsBy is how long a run waits at the target for the job: longer than the phases before may take.
@@ -72,7 +73,8 @@ func (j *journey) sign(target flink.Status) flink.LifeSign {
 // awaitTarget reports whether the target can run the job. It gives up if the target cannot, or takes too long.
 func (j *journey) awaitTarget(f Facts) bool {
 	passed, failed := j.answer(f.Target)
-	switch late := j.late(f.Now, PrepareWithin); {
+	fetches := f.Target.Situation == string(plan.FetchingState) && !j.late(f.Now, standsBy-ReleaseWithin)
+	switch late := j.late(f.Now, PrepareWithin) && !fetches; {
 	case j.Canceled:
 		j.enter(Undoing, f.Now, canceled)
 	case passed:

@@ -63,7 +63,7 @@ func (m *plannedMove) advance(f Facts) {
 func (m *plannedMove) awaitStop(f Facts) {
 	s := f.Source
 	// Only processes without a job are left of its run.
-	saved := s.State == flink.Suspending && s.Situation == string(plan.OldRunNotEnded) && m.isNewSavepoint(s.Snapshot)
+	saved := s.State == flink.Suspending && s.Situation == string(plan.OldRunNotEnded) && (m.isNewSavepoint(s.Snapshot) || s.Files.Final)
 	knowsOrder := s.Term == m.Term && s.RecordedRestart >= m.SourceRestart
 	stopped := knowsOrder && (s.State == flink.Suspended || saved)
 	lostState := f.Stateful && s.Snapshot.IsZero() && s.Run > 0
@@ -129,13 +129,22 @@ func (m *plannedMove) carryOut(d *draft) {
 	switch j := &d.job; m.Phase {
 	case Preparing:
 		m.standBy(d, m.Spec, flink.Request{Target: m.Snapshot})
+		if m.switchesAtCheckpoint(d) {
+			d.annotateLastOrder(flink.FetchAnnotation, "true")
+		}
 	case Releasing:
 		m.Wish = d.openWish()
 		j.Fallback = interrupted(j.Job)
 		j.Unsaved = false
 		d.order(m.withSavepointFormat(d, d.pause(m.From, m.SourceRestart)), m.From, m.Term)
+		if d.said(m.To, m.Arrival).Status.Check.Fetched {
+			d.annotateLastOrder(flink.FetchAnnotation, "true")
+		}
 	case Starting:
 		m.arrive(d)
+		if source := d.said(m.From, m.Term).Status; source.Files.Final && sameSnapshot(source.Snapshot.Path, j.RestartFrom) {
+			d.annotateLastOrder(flink.BorrowAnnotation, j.RestartFrom)
+		}
 	case Returning:
 		d.order(d.pause(m.To, m.TargetRestart), m.To, m.Arrival)
 	case Tidying:
@@ -175,6 +184,21 @@ func (m *plannedMove) withSavepointFormat(d *draft, job flink.Job) flink.Job {
 		job.Annotations = withAnnotation(job.Annotations, flink.NativeSavepointAnnotation, "true")
 	}
 	return job
+}
+
+// switchesAtCheckpoint reports whether the target is to fetch the state. A move with an edit takes a savepoint: neither cluster
+// can compare the sinks of both versions.
+func (m *plannedMove) switchesAtCheckpoint(d *draft) bool {
+	source, running := d.said(m.From, m.Term).Status, d.job.RunningSpec()
+	agent := d.clusters[m.To].Agent
+	keepsSpec := m.Spec == nil || flink.SpecEqual(d.job.Spec.At(*m.Spec), *m.Spec)
+	return agent.Known && agent.Fallbacks && keepsSpec && running.Stateful() && flink.ObstacleToSwitch(running, running, source.Files, source.Fence) == ""
+}
+
+// annotateLastOrder adds to the order that was just written what the job itself does not keep.
+func (d *draft) annotateLastOrder(key, value string) {
+	j := &d.writes.Orders[len(d.writes.Orders)-1].Job
+	j.Annotations = withAnnotation(j.Annotations, key, value)
 }
 
 // ArrivedAnnotation names, on an order that stops a job, the snapshot that the job came with and has not reported starting from.

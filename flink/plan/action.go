@@ -99,4 +99,5 @@ type Outcome struct {
 	Graph    *Graph // of the job that a Preflight checked; nil: not known
 
 	Rescale *flink.RescaleCheck // the answer to a CheckRescale
+	Fetched *flink.Fetched      // the answer to a FetchAhead
 }

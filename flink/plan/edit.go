@@ -159,5 +159,8 @@ func switchOver(p *pass, n *RunRecord) *Plan {
 	if p.trial != nil {
 		return p.passes(n)
 	}
+	if pl := p.switchAtCheckpoint(n); pl != nil {
+		return pl
+	}
 	return p.stop(Switching, flink.Upgrading, fmt.Sprintf(nextIsReady, n.Run)+p.toNamed())
 }

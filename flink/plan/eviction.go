@@ -16,9 +16,12 @@ const (
 	nextRunTakes      = 90 * time.Second // a job does not wait for its turn if less than that would remain
 	lastCall          = 12 * time.Second // before the deadline, which pods do not know if it is earlier than theirs
 	roomReturnsWithin = 15 * time.Second // pods that the agent has ended count against a quota for so long
+	flinkStartsIn     = 30 * time.Second
 	orderAgainAfter   = 2 * time.Second
 	runsAtOnce        = 3 // that take over from one node
 	mostAttempts      = 2 // at an act for the next run: the replacements need none
+
+	savepointBytesPerSecond = 40 << 20 // of one TaskManager
 )
 
 // EvictionWay is how a job gets off a node.
@@ -101,8 +104,23 @@ func (p *facts) whyNoNextRun(c *RunRecord, seen flink.Eviction) string {
 		return evictedUnsaved
 	case grace < leastGrace, seen.Deadline.Sub(p.now) < reserveOf(seen):
 		return evictedWithoutTime
+	case p.savepointTakes(c) > seen.Deadline.Sub(p.now)-reserveOf(seen):
+		return evictedTooLarge
 	}
 	return ""
+}
+
+// savepointTakes is how long it is likely to be until a run with a large state has stopped with a savepoint; 0: it needs none.
+func (p *facts) savepointTakes(c *RunRecord) time.Duration {
+	why, until := p.obstacleToSwitch(c, c.Spec), flinkStartsIn
+	if n := p.m.Next; n != nil && n.Phase == PhaseChecked {
+		why, until = p.obstacleOf(c, n), 0
+	}
+	if why == "" || why == flink.SwitchSmall || !p.saves() {
+		return 0
+	}
+	perSecond := savepointBytesPerSecond * int64(c.Spec.TaskManagers())
+	return until + time.Duration(p.stateFiles(c).Bytes/perSecond)*time.Second
 }
 
 // reserveOf is the part of a grace that is left to replacements.
@@ -213,6 +231,9 @@ func loadProgram(p *pass, n *RunRecord) *Plan {
 }
 
 func switchFromEvicted(p *pass, n *RunRecord) *Plan {
+	if pl := p.switchAtCheckpoint(n); pl != nil {
+		return pl
+	}
 	return p.stop(Switching, flink.Upgrading, fmt.Sprintf(nextIsReady, n.Run))
 }
 

@@ -66,7 +66,7 @@ func (p *facts) tellEviction(sit Situation, st flink.JobState, s said) (Situatio
 	if c == nil || !c.Eviction.underWay() || p.m.Instability.lasts() || p.order.Deleted || p.suspend() {
 		return sit, st, s
 	}
-	preparesNextRun := (sit == Warming || sit == Checking) && c.Eviction.Way == ByNextRun && !p.outdated(c)
+	preparesNextRun := (sit == Warming || sit == Checking || sit == FetchingState) && c.Eviction.Way == ByNextRun && !p.outdated(c)
 	pauses := []Situation{Evicted, TasksNotRunning, Silent, Recovering, JobLost, JobManagerLost, OldRunNotEnded, ReadingSnapshots, Warming}
 	isPause := (st == flink.Failing || st == flink.Unknown) && slices.Contains(pauses, sit) && (live(c) || c.isLostByEviction())
 	switch {
@@ -77,6 +77,10 @@ func (p *facts) tellEviction(sit Situation, st flink.JobState, s said) (Situatio
 	default:
 		return sit, st, s
 	}
-	s.about.Why = p.ofEviction(c).Why
+	progress := ""
+	if sit == FetchingState {
+		progress = s.about.Why
+	}
+	s.about.Why = joinWords(p.ofEviction(c).Why, ": ", progress)
 	return Evicted, st, s
 }

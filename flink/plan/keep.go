@@ -114,11 +114,14 @@ func nextReplacement(s flink.RunObserved) time.Time {
 	return last.Add(backoff(ended, time.Second, time.Minute))
 }
 
-func stopToSuspend(p *pass, _ *RunRecord) *Plan {
+func stopToSuspend(p *pass, c *RunRecord) *Plan {
 	if !p.suspend() {
 		return nil
 	}
 	p.dropNext()
+	if pl := p.leaveAtCheckpoint(c); pl != nil {
+		return pl
+	}
 	return p.stop(Suspending, flink.Suspending, toSuspend)
 }
 
@@ -229,7 +232,7 @@ func (p *facts) worksSince(c *RunRecord) string {
 	if !c.Recovered.IsZero() {
 		msg += fmt.Sprintf(recoveredAt, when(c.Recovered), brief(c.Restored))
 	}
-	msg += p.rescaleWords(c)
+	msg += p.rescaleWords(c) + p.switchWords(c)
 	if p.m.Loss != nil {
 		msg += ". " + p.lossWords()
 	}

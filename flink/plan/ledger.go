@@ -134,6 +134,7 @@ func (p *ledger) dropPrevious() { p.m.Previous = nil }
 // intend records where a run starts from.
 func (p *ledger) intend(r *RunRecord, path, why string) {
 	r.Intended, r.StartReason = path, why
+	r.Borrows = p.mayBorrow(r)
 	r.Sources.GoesBack = p.goesBack(r)
 	p.m.Writer = p.writerOf(path, r)
 	r.Emptied = path == "" && p.emptied()

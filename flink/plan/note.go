@@ -426,6 +426,9 @@ func Note(m Memory, a Action, out Outcome, now time.Time) Memory {
 	if e, ok := a.(EndRun); ok {
 		return m.ended(e.Run, out, now)
 	}
+	if a, ok := a.(FetchAhead); ok && m.fetchOf(a) != nil {
+		m.fetchOf(a).note(a, out, now)
+	}
 	if c := m.Current; c != nil {
 		c.Rescales.Step.note(a, out, now)
 	}

@@ -42,7 +42,8 @@ type RunRecord struct {
 
 	End *End // nil: it is not over
 
-	Sources RunSources `json:",omitzero"`
+	Sources RunSources  `json:",omitzero"`
+	Fetch   FetchRecord `json:",omitzero"` // of the state that it starts from
 }
 
 // Origin is the snapshot that a run's job starts from. It is settled before the job is handed in, and stays.
@@ -56,6 +57,7 @@ type Origin struct {
 	StartReason  string // why from there, in words for people
 	Reads        string `json:",omitempty"` // version of the Flink that wrote what it starts from; empty: not known
 	WrittenBy    string `json:",omitempty"` // digest of the program that wrote the checkpoint that it starts from; empty: not known
+	Borrows      bool   `json:",omitempty"` // it may build on the files of that checkpoint
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 }
@@ -104,6 +106,8 @@ type Stopping struct {
 	StopSince   time.Time
 	CancelSince time.Time
 	Replaced    bool // it works and is to be replaced, which was counted: run after run ever later
+
+	LastCheckpoint LastCheckpoint `json:",omitzero"`
 }
 
 // Recovery is what is known of how a run with high availability heals itself: a JobManager that starts again goes on from

@@ -60,6 +60,7 @@ type RescaleStep struct {
 	Sent     bool                `json:",omitzero"`  // Flink has accepted the new parallelism
 	Attempts int                 `json:",omitzero"`  // of the phase's act
 	TriedAt  time.Time           `json:",omitzero"`  // when the last one was answered
+	Fetch    FetchRecord         `json:",omitzero"`
 }
 
 func (s *RescaleStep) enter(phase RescalePhase, now time.Time) {

@@ -31,6 +31,7 @@ const (
 	Rescaling        Situation = "Rescaling"        // the run gets another parallelism in place
 	RestartAsked     Situation = "RestartAsked"     // a next run of the same spec is needed
 	Evicted          Situation = "Evicted"          // its pods were told to leave their node
+	FetchingState    Situation = "FetchingState"    // the next tasks fetch a large state while the job works
 	TakingSavepoint  Situation = "TakingSavepoint"  // stop with savepoint under way
 	SavepointFailed  Situation = "SavepointFailed"  // the old run goes on; tried again later
 	Canceling        Situation = "Canceling"        // cancel under way

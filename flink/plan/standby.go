@@ -69,7 +69,11 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 		p.cannotTakeState(r, n)
 		return p.resting(ledBy(cannotTakeOver, naming(p.m.Trial.Message)))
 	}
+	if pl := p.fetchToStandBy(r, n); pl != nil {
+		return pl
+	}
 	p.standsBy(r, true, "")
+	p.m.Trial.Fetched = n.hasFetched()
 	return p.rest(Standby, standsReady, n.Run)
 }
 

@@ -175,6 +175,7 @@ var rescaling = []step{
 	checkRescale,
 	addTaskManagers,
 	warmAddedSlots,
+	fetchForRescale,
 	beginAsking,
 }
 

@@ -113,7 +113,8 @@ func waitForSavepoint(p *pass, c *RunRecord) *Plan {
 		}
 		return p.say(TakingSavepoint, st, fmt.Sprintf(stopSlow, c.Run, age(took)), said{stalled: "SavepointSlow", requeue: slow, about: about})
 	}
-	return p.wait(TakingSavepoint, st, quick, stopping, c.Run, age(took))
+	why := p.whySavepoint(c)
+	return p.say(TakingSavepoint, st, joinWords(fmt.Sprintf(stopping, c.Run, age(took)), ": ", why), said{requeue: quick, about: ownWords("%s", why)})
 }
 
 // stopStuck reports whether a stop with savepoint waits for tasks that are gone:

@@ -432,6 +432,7 @@ const (
 	evictedNotWorking     = "it does not work as it should"
 	evictedUnsaved        = "it cannot be stopped with a savepoint"
 	evictedWithoutTime    = "there is no time to start a second Flink"
+	evictedTooLarge       = "a savepoint of its state would take longer than its pods may stay"
 	evictedWithoutRoom    = "there is no room for a second Flink"
 	evictedNextFailed     = "a second Flink did not start"
 )

@@ -69,6 +69,10 @@ var steps = []Situation{
 		Means: "Kubernetes has told its pods to leave, for example for a drain. That is no failure",
 	},
 	{Name: "Rescaling", Says: "It gets another parallelism inside its run"},
+	{
+		Name: "FetchingState", Says: "Its state is fetched ahead of the switch", SaysWhileRunning: "Its state is fetched ahead of a switch",
+		Means: "The job keeps running meanwhile, and then stops at a checkpoint",
+	},
 	{Name: "TakingSavepoint", Says: "It stops with a savepoint", Remedies: []flink.RemedyKind{flink.RemedyRestartUnsaved}},
 	{Name: "Canceling", Says: "It is being canceled"},
 	{Name: "Switching", Says: "The next version takes over", SaysWhileRunning: "A new version is being prepared beside it"},

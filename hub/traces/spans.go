@@ -43,6 +43,7 @@ var names = map[plan.Situation]string{
 	plan.CheckingSnapshot: "check the snapshot",
 	plan.Submitting:       "start the job",
 	plan.Starting:         "deploy the tasks",
+	plan.FetchingState:    "fetch the state",
 	plan.TakingSavepoint:  "take a savepoint",
 	plan.SavepointFailed:  "wait after a failed savepoint",
 	plan.Canceling:        "cancel the old run",

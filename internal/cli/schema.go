@@ -117,7 +117,7 @@ func rules() map[string]manifest.Rule {
 		"JobSpec.flinkVersion":          {Required: true, Values: flink.FlinkVersions(), Also: number},
 		"JobSpec.parallelism":           {Default: "1", Min: 1, Max: flink.MaxParallelism},
 		"JobSpec.upgradeMode":           {Default: plain.UpgradeMode, Values: []string{flink.UpgradeSavepoint, flink.UpgradeLastState, flink.UpgradeStateless}},
-		"JobSpec.switch":                {Default: plain.Switch, Values: []string{flink.SwitchWarm, flink.SwitchCold}},
+		"JobSpec.switch":                {Default: plain.Switch, Values: []string{flink.SwitchWarm, flink.SwitchSavepoint, flink.SwitchCold}},
 		"JobSpec.rollback":              {Default: flink.RollbackAuto, Values: []string{flink.RollbackAuto, flink.RollbackNever}},
 		"JobSpec.rescale":               {Default: flink.RescaleAuto, Values: []string{flink.RescaleAuto, flink.RescaleMayRepeat, flink.RescaleNewRun}},
 		"JobSpec.check":                 {Default: flink.CheckAuto, Values: []string{flink.CheckAuto, flink.CheckNever}},

@@ -60,7 +60,9 @@ func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {
 	case !j.Spec.Stateful(): // only an edit or a resume is the word to start empty
 		o.say("It starts from its newest checkpoint, if it has one.")
 	default:
-		o.sayStop(j, j.Spec)
+		if !o.saySwitch(j, j.Spec) {
+			o.sayStop(j, j.Spec)
+		}
 		o.say("The new run starts from that state.")
 	}
 }
@@ -124,6 +126,7 @@ func OfMove(j *Job, from, to Cluster, forbidden string) Outcome {
 	}
 	o.addShortages(j.RunningSpec(), to)
 	o.sayMove(j.RunningSpec(), from, to)
+	o.saySwitch(j, j.RunningSpec())
 	o.say("Not checked yet: whether %s can run the job.", to.Name)
 	o.sayOutage(j)
 	return o

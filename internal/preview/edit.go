@@ -126,6 +126,7 @@ func (e Edit) sayAction(o *Outcome) {
 	switch {
 	case o.Action == Move:
 		o.sayMove(e.Want, *e.From, e.Cluster)
+		e.saySwitchOfMove(o)
 	case o.Action == Restart:
 		e.sayRestart(o)
 	case o.Action == Stop && (j.hasEnded() || !j.MayHaveRun):
@@ -180,7 +181,7 @@ func (e Edit) sayRestart(o *Outcome) {
 	default:
 		o.say("The job restarts: the new run comes up and is checked beside the old one, then takes over.")
 	}
-	o.sayStop(e.Job, e.Want)
+	e.saySwitchOfEdit(o)
 	e.sayRollback(o)
 }
 

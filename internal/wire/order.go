@@ -103,7 +103,7 @@ func checkWords(o flink.Order) error {
 	}{
 		{"spec.state", o.Spec.State, []string{"", flink.StateRunning, flink.StateSuspended}},
 		{"spec.upgradeMode", o.Spec.UpgradeMode, []string{"", flink.UpgradeStateless, flink.UpgradeSavepoint, flink.UpgradeLastState}},
-		{"spec.switch", o.Spec.Switch, []string{"", flink.SwitchWarm, flink.SwitchCold}},
+		{"spec.switch", o.Spec.Switch, []string{"", flink.SwitchWarm, flink.SwitchSavepoint, flink.SwitchCold}},
 	} {
 		if !slices.Contains(f.known, f.word) {
 			return fmt.Errorf("%s %q: %w", f.field, f.word, ErrUnknown)

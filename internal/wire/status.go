@@ -77,6 +77,9 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
 	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
+	if f := s.Files; f != (flink.StateFiles{}) {
+		p.StateFiles = flinkv1.StateFiles_builder{Bytes: f.Bytes, Obstacle: string(f.Obstacle), Final: f.Final}.Build()
+	}
 	if s.Outage > 0 {
 		p.LastOutage = durationpb.New(s.Outage)
 	}
@@ -108,10 +111,13 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		Check: flink.Check{
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
-			StateProven: p.GetCheck().GetStateProven(), NoRoom: p.GetCheck().GetNoRoom(),
+			StateProven: p.GetCheck().GetStateProven(), NoRoom: p.GetCheck().GetNoRoom(), Fetched: p.GetCheck().GetFetched(),
 		},
 		Explanation: explanationFromProto(p.GetExplanation()),
-		Outage:      p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
+		Files: flink.StateFiles{
+			Bytes: p.GetStateFiles().GetBytes(), Obstacle: flink.SwitchObstacle(p.GetStateFiles().GetObstacle()), Final: p.GetStateFiles().GetFinal(),
+		},
+		Outage: p.GetLastOutage().AsDuration(), Settled: slices.Clone(p.GetSettledGenerations()),
 	}
 	f := p.GetFlink()
 	s.Flink = flink.FlinkStatus{

@@ -1117,6 +1117,8 @@ type JobSpec_builder struct {
 	FlinkConfiguration map[string]string
 	StartFrom          *StartFrom
 	// warm (default): the next run's cluster is started and its program checked before the old run stops.
+	// A large state in RocksDB is fetched ahead, and the old run stops at a checkpoint.
+	// savepoint: the same, but each state is copied by a savepoint.
 	// cold: the old run is stopped first.
 	Switch string
 	// Start also where a snapshot has state of operators that the program lacks: that state is left behind. Default false.
@@ -3291,6 +3293,7 @@ type JobStatus struct {
 	xxx_hidden_Inventory            *Inventory             `protobuf:"bytes,20,opt,name=inventory"`
 	xxx_hidden_Check                *SpecCheck             `protobuf:"bytes,21,opt,name=check"`
 	xxx_hidden_LastOutage           *durationpb.Duration   `protobuf:"bytes,22,opt,name=last_outage,json=lastOutage"`
+	xxx_hidden_StateFiles           *StateFiles            `protobuf:"bytes,45,opt,name=state_files,json=stateFiles"`
 	xxx_hidden_Move                 *Move                  `protobuf:"bytes,23,opt,name=move"`
 	xxx_hidden_SettledGenerations   []int32                `protobuf:"varint,24,rep,packed,name=settled_generations,json=settledGenerations"`
 	xxx_hidden_EarlierMoves         *[]*Move               `protobuf:"bytes,25,rep,name=earlier_moves,json=earlierMoves"`
@@ -3495,6 +3498,13 @@ func (x *JobStatus) GetCheck() *SpecCheck {
 func (x *JobStatus) GetLastOutage() *durationpb.Duration {
 	if x != nil {
 		return x.xxx_hidden_LastOutage
+	}
+	return nil
+}
+
+func (x *JobStatus) GetStateFiles() *StateFiles {
+	if x != nil {
+		return x.xxx_hidden_StateFiles
 	}
 	return nil
 }
@@ -3746,6 +3756,10 @@ func (x *JobStatus) SetLastOutage(v *durationpb.Duration) {
 	x.xxx_hidden_LastOutage = v
 }
 
+func (x *JobStatus) SetStateFiles(v *StateFiles) {
+	x.xxx_hidden_StateFiles = v
+}
+
 func (x *JobStatus) SetMove(v *Move) {
 	x.xxx_hidden_Move = v
 }
@@ -3893,6 +3907,13 @@ func (x *JobStatus) HasLastOutage() bool {
 	return x.xxx_hidden_LastOutage != nil
 }
 
+func (x *JobStatus) HasStateFiles() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_StateFiles != nil
+}
+
 func (x *JobStatus) HasMove() bool {
 	if x == nil {
 		return false
@@ -4020,6 +4041,10 @@ func (x *JobStatus) ClearLastOutage() {
 	x.xxx_hidden_LastOutage = nil
 }
 
+func (x *JobStatus) ClearStateFiles() {
+	x.xxx_hidden_StateFiles = nil
+}
+
 func (x *JobStatus) ClearMove() {
 	x.xxx_hidden_Move = nil
 }
@@ -4109,6 +4134,8 @@ type JobStatus_builder struct {
 	Check *SpecCheck
 	// For how long the last change kept the job from working. Absent: not known.
 	LastOutage *durationpb.Duration
+	// Absent while the state is small.
+	StateFiles *StateFiles
 	// The move to another cluster that is under way, or the last one. Set by the hub.
 	Move *Move
 	// Generations that ran without failing, at most 50, the last one last.
@@ -4179,6 +4206,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Inventory = b.Inventory
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_LastOutage = b.LastOutage
+	x.xxx_hidden_StateFiles = b.StateFiles
 	x.xxx_hidden_Move = b.Move
 	x.xxx_hidden_SettledGenerations = b.SettledGenerations
 	x.xxx_hidden_EarlierMoves = &b.EarlierMoves
@@ -7619,6 +7647,7 @@ type SpecCheck struct {
 	xxx_hidden_RefusedChange *RefusedChange         `protobuf:"bytes,6,opt,name=refused_change,json=refusedChange"`
 	xxx_hidden_StateProven   bool                   `protobuf:"varint,7,opt,name=state_proven,json=stateProven"`
 	xxx_hidden_NoRoom        bool                   `protobuf:"varint,8,opt,name=no_room,json=noRoom"`
+	xxx_hidden_Fetched       bool                   `protobuf:"varint,9,opt,name=fetched"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -7704,6 +7733,13 @@ func (x *SpecCheck) GetNoRoom() bool {
 	return false
 }
 
+func (x *SpecCheck) GetFetched() bool {
+	if x != nil {
+		return x.xxx_hidden_Fetched
+	}
+	return false
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -7736,6 +7772,10 @@ func (x *SpecCheck) SetNoRoom(v bool) {
 	x.xxx_hidden_NoRoom = v
 }
 
+func (x *SpecCheck) SetFetched(v bool) {
+	x.xxx_hidden_Fetched = v
+}
+
 func (x *SpecCheck) HasRefusedChange() bool {
 	if x == nil {
 		return false
@@ -7763,6 +7803,8 @@ type SpecCheck_builder struct {
 	StateProven bool
 	// It did not pass since the cluster had no room for it. That says nothing about the spec.
 	NoRoom bool
+	// The run that stands by for a move has fetched the job's state, and can start from a checkpoint.
+	Fetched bool
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -7777,6 +7819,96 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_RefusedChange = b.RefusedChange
 	x.xxx_hidden_StateProven = b.StateProven
 	x.xxx_hidden_NoRoom = b.NoRoom
+	x.xxx_hidden_Fetched = b.Fetched
+	return m0
+}
+
+// StateFiles is what a job's run says of the files of a large state.
+type StateFiles struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Bytes    int64                  `protobuf:"varint,1,opt,name=bytes"`
+	xxx_hidden_Obstacle string                 `protobuf:"bytes,2,opt,name=obstacle"`
+	xxx_hidden_Final    bool                   `protobuf:"varint,3,opt,name=final"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *StateFiles) Reset() {
+	*x = StateFiles{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StateFiles) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StateFiles) ProtoMessage() {}
+
+func (x *StateFiles) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *StateFiles) GetBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_Bytes
+	}
+	return 0
+}
+
+func (x *StateFiles) GetObstacle() string {
+	if x != nil {
+		return x.xxx_hidden_Obstacle
+	}
+	return ""
+}
+
+func (x *StateFiles) GetFinal() bool {
+	if x != nil {
+		return x.xxx_hidden_Final
+	}
+	return false
+}
+
+func (x *StateFiles) SetBytes(v int64) {
+	x.xxx_hidden_Bytes = v
+}
+
+func (x *StateFiles) SetObstacle(v string) {
+	x.xxx_hidden_Obstacle = v
+}
+
+func (x *StateFiles) SetFinal(v bool) {
+	x.xxx_hidden_Final = v
+}
+
+type StateFiles_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The size of the newest checkpoint, with two digits that count.
+	Bytes int64
+	// Why no later run can borrow the files: SwitchedOff OtherBackend NotIncremental OtherStorage Unaligned FlinkBuild OlderRun.
+	Obstacle string
+	// The job's snapshot is the last checkpoint of a run that was canceled for a move.
+	Final bool
+}
+
+func (b0 StateFiles_builder) Build() *StateFiles {
+	m0 := &StateFiles{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Bytes = b.Bytes
+	x.xxx_hidden_Obstacle = b.Obstacle
+	x.xxx_hidden_Final = b.Final
 	return m0
 }
 
@@ -7796,7 +7928,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7808,7 +7940,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7977,7 +8109,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7989,7 +8121,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8264,7 +8396,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8276,7 +8408,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8401,7 +8533,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8413,7 +8545,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8525,7 +8657,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8537,7 +8669,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8727,7 +8859,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8739,7 +8871,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8920,7 +9052,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8932,7 +9064,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9057,7 +9189,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9069,7 +9201,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9144,7 +9276,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9156,7 +9288,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9273,7 +9405,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9285,7 +9417,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9439,7 +9571,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9451,7 +9583,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9538,7 +9670,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9550,7 +9682,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +9962,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x98\x11\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xda\x11\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -9857,7 +9989,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\tinventory\x18\x14 \x01(\v2\x1e.waterwheel.flink.v1.InventoryR\tinventory\x124\n" +
 	"\x05check\x18\x15 \x01(\v2\x1e.waterwheel.flink.v1.SpecCheckR\x05check\x12:\n" +
 	"\vlast_outage\x18\x16 \x01(\v2\x19.google.protobuf.DurationR\n" +
-	"lastOutage\x12-\n" +
+	"lastOutage\x12@\n" +
+	"\vstate_files\x18- \x01(\v2\x1f.waterwheel.flink.v1.StateFilesR\n" +
+	"stateFiles\x12-\n" +
 	"\x04move\x18\x17 \x01(\v2\x19.waterwheel.flink.v1.MoveR\x04move\x12/\n" +
 	"\x13settled_generations\x18\x18 \x03(\x05R\x12settledGenerations\x12>\n" +
 	"\rearlier_moves\x18\x19 \x03(\v2\x19.waterwheel.flink.v1.MoveR\fearlierMoves\x12/\n" +
@@ -10072,7 +10206,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x80\x02\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x9a\x02\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
@@ -10081,7 +10215,13 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06report\x18\x05 \x01(\tR\x06report\x12I\n" +
 	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12!\n" +
 	"\fstate_proven\x18\a \x01(\bR\vstateProven\x12\x17\n" +
-	"\ano_room\x18\b \x01(\bR\x06noRoom\"\xaf\x02\n" +
+	"\ano_room\x18\b \x01(\bR\x06noRoom\x12\x18\n" +
+	"\afetched\x18\t \x01(\bR\afetched\"T\n" +
+	"\n" +
+	"StateFiles\x12\x14\n" +
+	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x1a\n" +
+	"\bobstacle\x18\x02 \x01(\tR\bobstacle\x12\x14\n" +
+	"\x05final\x18\x03 \x01(\bR\x05final\"\xaf\x02\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
@@ -10185,7 +10325,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -10235,56 +10375,57 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Move)(nil),                  // 45: waterwheel.flink.v1.Move
 	(*MoveStep)(nil),              // 46: waterwheel.flink.v1.MoveStep
 	(*SpecCheck)(nil),             // 47: waterwheel.flink.v1.SpecCheck
-	(*Inventory)(nil),             // 48: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 49: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 50: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 51: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 52: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 53: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 54: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 55: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 56: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 57: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 58: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 59: waterwheel.flink.v1.Nack
-	nil,                           // 60: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 61: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 62: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 63: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 64: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 65: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 66: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 67: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 68: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 69: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 70: google.protobuf.Duration
+	(*StateFiles)(nil),            // 48: waterwheel.flink.v1.StateFiles
+	(*Inventory)(nil),             // 49: waterwheel.flink.v1.Inventory
+	(*Sign)(nil),                  // 50: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 51: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 52: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 53: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 54: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 55: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 56: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 57: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 58: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 59: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 60: waterwheel.flink.v1.Nack
+	nil,                           // 61: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 62: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 63: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 64: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 65: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 66: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 67: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 68: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 69: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 70: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 71: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	60,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	68,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	68,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	61,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	61,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	69,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	69,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	62,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	62,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	63,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	63,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	69,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	64,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	70,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	64,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	65,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -10295,91 +10436,92 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	65,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	66,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	66,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	67,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	67,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	68,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	53,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	54,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	55,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	68,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	56,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	57,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	58,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	59,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	48,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	54,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	55,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	56,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	69,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	57,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	58,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	59,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	60,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	49,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
 	47,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	70,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	45,  // 51: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	45,  // 52: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	44,  // 53: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	45,  // 54: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	43,  // 55: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	40,  // 56: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	42,  // 57: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	68,  // 58: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	38,  // 59: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	35,  // 60: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	37,  // 61: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	34,  // 62: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	32,  // 63: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	31,  // 64: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	29,  // 65: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	27,  // 66: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	28,  // 67: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	26,  // 68: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	68,  // 69: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	68,  // 70: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	68,  // 71: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	30,  // 72: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	68,  // 73: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	68,  // 74: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	33,  // 75: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	39,  // 76: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	68,  // 77: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	68,  // 78: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	36,  // 79: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	68,  // 80: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	39,  // 81: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	33,  // 82: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 83: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	68,  // 84: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	41,  // 85: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	68,  // 86: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	68,  // 87: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	68,  // 88: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	68,  // 89: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	70,  // 90: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	68,  // 91: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	68,  // 92: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	70,  // 93: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	46,  // 94: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	68,  // 95: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	68,  // 96: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	34,  // 97: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	68,  // 98: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	52,  // 99: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	51,  // 100: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	49,  // 101: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	70,  // 102: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	70,  // 103: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	70,  // 104: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	50,  // 105: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	70,  // 106: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	70,  // 107: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	70,  // 108: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	68,  // 109: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	68,  // 110: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	68,  // 111: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	68,  // 112: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	68,  // 113: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	68,  // 114: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	115, // [115:115] is the sub-list for method output_type
-	115, // [115:115] is the sub-list for method input_type
-	115, // [115:115] is the sub-list for extension type_name
-	115, // [115:115] is the sub-list for extension extendee
-	0,   // [0:115] is the sub-list for field type_name
+	71,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	48,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
+	45,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	45,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	44,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	45,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	43,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	40,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	42,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	69,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	38,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	35,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	37,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	34,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	32,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	31,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	29,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	27,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	28,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	26,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	69,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	69,  // 71: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	69,  // 72: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	30,  // 73: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	69,  // 74: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	69,  // 75: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	33,  // 76: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	39,  // 77: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	69,  // 78: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	69,  // 79: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	36,  // 80: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	69,  // 81: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	39,  // 82: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	33,  // 83: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 84: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	69,  // 85: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	41,  // 86: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	69,  // 87: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	69,  // 88: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	69,  // 89: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	69,  // 90: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	71,  // 91: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	69,  // 92: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	69,  // 93: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	71,  // 94: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	46,  // 95: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	69,  // 96: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	69,  // 97: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	34,  // 98: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	69,  // 99: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	53,  // 100: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	52,  // 101: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	50,  // 102: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	71,  // 103: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	71,  // 104: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	71,  // 105: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	51,  // 106: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	71,  // 107: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	71,  // 108: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	71,  // 109: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	69,  // 110: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	69,  // 111: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	69,  // 112: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	69,  // 113: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	69,  // 114: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	69,  // 115: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	116, // [116:116] is the sub-list for method output_type
+	116, // [116:116] is the sub-list for method input_type
+	116, // [116:116] is the sub-list for extension type_name
+	116, // [116:116] is the sub-list for extension extendee
+	0,   // [0:116] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -10393,7 +10535,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   68,
+			NumMessages:   69,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -46,7 +46,9 @@ public final class Check {
             if (snapshot != null && guard.applies()) {
                 graph.setJobName(Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
             }
-            FenceSetup.noteChecked(graph, env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY));
+            String directory = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
+            FenceSetup.noteChecked(graph, directory);
+            FetchAhead.noteChecked(graph, config, directory);
             Preparation.noteChecked(graph);
             compileOperators(graph, program.getUserCodeClassLoader());
             env.executeAsync(graph);

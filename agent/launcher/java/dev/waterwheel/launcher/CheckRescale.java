@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.files.Layout;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -43,6 +44,7 @@ public final class CheckRescale {
         final List<String> code = new ArrayList<>();
         final List<Integer> parallelism = new ArrayList<>();
         final List<String> names = new ArrayList<>();
+        final List<String> groups = new ArrayList<>();
 
         Built(StreamGraph graph) throws IOException, NoSuchAlgorithmException {
             shape = Outline.shapeOf(graph);
@@ -51,6 +53,7 @@ public final class CheckRescale {
                 code.add(OperatorCode.digest(graph, node));
                 parallelism.add(node.getParallelism());
                 names.add(node.getOperatorName());
+                groups.add(node.getSlotSharingGroup());
             }
         }
     }
@@ -94,6 +97,12 @@ public final class CheckRescale {
             parallelism.put(running.ids.get(i), builds.get(1).parallelism.get(i));
         }
         config.get(PipelineOptions.PARALLELISM_OVERRIDES).forEach((id, n) -> parallelism.put(id, Integer.valueOf(n)));
+        Layout layout = new Layout();
+        for (int i = 0; i < running.ids.size(); i++) {
+            String id = running.ids.get(i);
+            layout.add(id, id, builds.get(1).groups.get(i), parallelism.get(id));
+        }
+        FetchAhead.noteRescale(layout);
         Fence fence = Fence.of(job);
         return Map.of("parallelism", parallelism, "obstacle", fence != null && fence.setup.pooled ? "PooledIDs" : "");
     }

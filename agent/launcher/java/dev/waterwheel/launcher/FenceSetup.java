@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.files.Backend;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,8 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.EntropyInjector;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
+import org.apache.flink.util.StringUtils;
 import org.slf4j.LoggerFactory;
 
 /** What the fence must know of a job. It is part of the job's graph, so it outlives the JobManager. */
@@ -47,6 +50,12 @@ final class FenceSetup {
     /** The ids of its transactions are used again, so their numbers are not those of checkpoints. */
     public boolean pooled;
 
+    /** Why it cannot stop at a checkpoint whose files the next run borrows, as flink.SwitchObstacle; empty: it can. */
+    public String files = "";
+
+    /** A digest for each sink that commits: of its state's id, and of where it commits. */
+    public List<String> commits = new ArrayList<>();
+
     /** Gives a job its setup. If that fails, the job runs without a fence, and its status says so. */
     static void attach(Pipeline pipeline, Configuration given, String directory, ClassLoader classes) {
         if (!(pipeline instanceof StreamGraph)) {
@@ -60,10 +69,50 @@ final class FenceSetup {
             setup.read(graph, config, directory);
             FileSinks.rollTablesAtCheckpoints(graph);
             OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
+            setup.readCommits(graph, false);
+            if (setup.readFiles(graph, config)) {
+                Backend.attach(graph.getJobConfiguration(), config, directory);
+            }
             graph.getJobConfiguration().setString(KEY, Answer.JSON.writeValueAsString(setup));
         } catch (IOException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(FenceSetup.class).warn("The fence does not fit this job, which runs without it", e);
         }
+    }
+
+    /** What a program that is only checked would get, as far as a switch needs it. */
+    static FenceSetup ofChecked(StreamGraph graph, Configuration given, String directory) throws IOException {
+        Configuration config = new Configuration(given);
+        config.addAll(graph.getJobConfiguration());
+        FenceSetup setup = new FenceSetup();
+        setup.read(graph, config, directory);
+        setup.readCommits(graph, true);
+        setup.readFiles(graph, config);
+        return setup;
+    }
+
+    /** A program may restore an operator from the state of another id. It saves that state under the operator's own. */
+    private void readCommits(StreamGraph graph, boolean asRestored) {
+        Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+        Sinks.destinations(graph).forEach((node, destination) -> {
+            String own = StringUtils.byteToHexString(ids.get(node.getId()));
+            commits.add(Digest.of(asRestored && node.getUserHash() != null ? node.getUserHash() : own, destination));
+        });
+    }
+
+    /** The result is whether the job gets the {@link Backend}. */
+    private boolean readFiles(StreamGraph graph, Configuration config) throws IOException {
+        if (JobManager.unfenced != null) {
+            files = "FlinkBuild";
+        } else if (!fits() || Jobs.isLater(config)) {
+            files = "OtherStorage";
+        } else {
+            files = Backend.obstacleTo(graph, config, directory);
+        }
+        boolean getsBackend = files.isEmpty();
+        if (getsBackend && graph.getCheckpointConfig().isUnalignedCheckpointsEnabled()) {
+            files = "Unaligned";
+        }
+        return getsBackend;
     }
 
     /** Keeps the Kafka prefixes of a program that is only checked, for {@link #checkedPrefixes}. */

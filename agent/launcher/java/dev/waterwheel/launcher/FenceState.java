@@ -22,7 +22,7 @@ public final class FenceState {
             limits.add("NoCheckpoints");
         }
         limits.addAll(fence.setup.limits);
-        Answer.give(Map.of("on", on, "limits", limits, "repeating", fence.setup.repeating, "sinks", fence.setup.sinks,
+        Answer.give(Map.of("on", on, "files", fence.setup.files, "limits", limits, "repeating", fence.setup.repeating, "sinks", fence.setup.sinks,
                 "takenOver", fence.takenOver, "savedAs", Objects.toString(fence.savedAs, ""), "gates", fence.gateNanos.getCount(), "gateNanos", fence.gateNanos.getSum()));
     }
 }

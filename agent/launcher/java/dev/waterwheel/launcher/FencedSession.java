@@ -1,9 +1,11 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.launcher.Proxies.wrap;
+
+import dev.waterwheel.launcher.files.JobCheckpoints;
+import dev.waterwheel.launcher.files.Placement;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -28,6 +30,7 @@ import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.leaderelection.LeaderInformation;
+import org.apache.flink.runtime.leaderretrieval.LeaderRetrievalService;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
 import org.apache.flink.runtime.rpc.RpcService;
 import org.apache.flink.runtime.rpc.RpcSystemUtils;
@@ -95,6 +98,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                 case "getJobGraphStore":
                 case "getExecutionPlanStore":
                     return wrap(method.getReturnType(), flink.call(), FencedSession::noteJob);
+                case "getResourceManagerLeaderRetriever":
+                    return Placement.around((LeaderRetrievalService) flink.call());
                 case "getApplicationResultStore":
                     return wrap(method.getReturnType(), flink.call(), this::addMissingResults);
                 default:
@@ -118,6 +123,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
             Configuration config = (Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph);
             SavepointRestoreSettings start = (SavepointRestoreSettings) graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
             Outline.register(job, config);
+            JobCheckpoints.register(job, config);
             if (Outline.of(job) != null) {
                 AddedTaskManagers.noteJob(job, graph);
             }
@@ -135,7 +141,12 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         if (fence == null || !fence.setup.fits()) {
             return made;
         }
-        return made instanceof CheckpointIDCounter ? counter(fence, (CheckpointIDCounter) made) : store(fence, (JobID) args[0], made);
+        JobCheckpoints own = JobCheckpoints.of((JobID) args[0]);
+        if (made instanceof CheckpointIDCounter) {
+            CheckpointIDCounter counter = (CheckpointIDCounter) made;
+            return counter(fence, own == null ? counter : own.around(counter));
+        }
+        return store(fence, (JobID) args[0], own == null ? made : own.around((CompletedCheckpointStore) made));
     }
 
     private static Object askingSources(JobID job, Object store) {
@@ -207,23 +218,5 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                 .connect(leader.getLeaderAddress(), DispatcherId.fromUuid(leader.getLeaderSessionID()), DispatcherGateway.class)
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return Cluster.<T>ask(gateway, method, job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private interface Around {
-        Object call(Method method, Object[] args, Callable<Object> flink) throws Exception;
-    }
-
-    private static <T> T wrap(Class<T> type, Object inner, Around around) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) ->
-                around.call(method, args, () -> {
-                    try {
-                        return method.invoke(inner, args);
-                    } catch (InvocationTargetException e) {
-                        if (e.getCause() instanceof Error) {
-                            throw (Error) e.getCause();
-                        }
-                        throw (Exception) e.getCause();
-                    }
-                })));
     }
 }

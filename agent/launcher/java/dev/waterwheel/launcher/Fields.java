@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Looks into objects of Flink and its connectors, which have no getters for what decides about their state. */
-final class Fields {
+public final class Fields {
     private static final int MOST_OBJECTS = 20_000;
 
     private static final ClassValue<List<Field>> SERIALIZED = new ClassValue<>() {
@@ -28,7 +28,7 @@ final class Fields {
 
     private Fields() {}
 
-    static void set(Object owner, String name, Object value) {
+    public static void set(Object owner, String name, Object value) {
         Field field = of(owner.getClass()).stream()
                 .filter(any -> any.getName().equals(name))
                 .findFirst()
@@ -49,7 +49,7 @@ final class Fields {
     }
 
     /** The value of a field; null if the object is null or has no such field. */
-    static Object get(Object owner, String name) {
+    public static Object get(Object owner, String name) {
         if (owner == null) {
             return null;
         }

@@ -81,6 +81,10 @@ final class FileSinks {
         return path instanceof Path ? "files in " + ((Path) path).getName() : writer.getOperatorName();
     }
 
+    static String directoryOfTable(StreamNode writer) {
+        return String.valueOf(Fields.get(builderOf(writer), "basePath"));
+    }
+
     static List<String> limitsOfTable(StreamGraph graph, StreamNode writer, StreamNode last) {
         if (writer == null) {
             return List.of(Sinks.UNKNOWN);

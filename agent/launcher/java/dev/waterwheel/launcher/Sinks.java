@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,7 @@ final class Sinks {
     private final StreamGraph graph;
     private final FenceSetup setup;
     private final List<Properties> kafkaClients = new ArrayList<>();
+    private final Map<StreamNode, String> destinations = new HashMap<>();
     private boolean anyCommits;
 
     private Sinks(StreamGraph graph, FenceSetup setup) {
@@ -46,6 +48,13 @@ final class Sinks {
         Sinks sinks = new Sinks(graph, new FenceSetup());
         graph.getStreamNodes().forEach(sinks::judgeNode);
         return sinks.anyCommits || sinks.setup.limits.contains(UNKNOWN);
+    }
+
+    /** The writers of the sinks that commit, with all that decides where a restored commit goes. */
+    static Map<StreamNode, String> destinations(StreamGraph graph) {
+        Sinks sinks = new Sinks(graph, new FenceSetup());
+        graph.getStreamNodes().forEach(sinks::judgeNode);
+        return sinks.destinations;
     }
 
     private void judgeNode(StreamNode node) {
@@ -72,6 +81,7 @@ final class Sinks {
             anyCommits = true;
             StreamNode writer = FileSinks.writerOfTable(graph, last);
             String name = writer == null ? nameOf(last) : FileSinks.nameOfTable(writer);
+            destinations.put(writer == null ? last : writer, writer == null ? "" : FileSinks.directoryOfTable(writer));
             FileSinks.limitsOfTable(graph, writer, last).forEach(limit -> addLimit(limit, name));
         } else if (!last.getInEdges().isEmpty() && !isBlackhole(last, end)) {
             addLimit(UNKNOWN, nameOf(last));
@@ -96,11 +106,19 @@ final class Sinks {
         }
         anyCommits = true;
         noteKafkaPrefix(sink);
+        destinations.put(node, destinationOf(sink));
         if (FileSinks.isFileSink(sink)) {
             FileSinks.limitsOf(sink).forEach(limit -> addLimit(limit, name));
         } else if (!outer.getClass().getName().equals(KAFKA_SINK)) {
             addLimit(UNKNOWN, name);
         }
+    }
+
+    /** The state of a file sink has the whole path of each file. */
+    private static String destinationOf(Object sink) {
+        Object client = Fields.get(sink, "kafkaProducerConfig");
+        Object brokers = client instanceof Properties ? ((Properties) client).get("bootstrap.servers") : "";
+        return sink.getClass().getName() + " " + brokers + " " + Fields.get(sink, "transactionalIdPrefix");
     }
 
     private void noteKafkaPrefix(Object sink) {

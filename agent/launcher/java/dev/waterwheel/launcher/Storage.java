@@ -23,7 +23,7 @@ import org.apache.flink.util.WrappingProxy;
  * Calls to the state storage that mean the same on each of Flink's file systems. StorageContractTest shows that. A failure is an
  * IOException, never an empty answer.
  */
-final class Storage {
+public final class Storage {
     /** Takes a file of no bytes for a missing one, and deletes a file before it overwrites it. */
     private static final String NATIVE_S3 = "NativeS3FileSystem";
 
@@ -36,7 +36,7 @@ final class Storage {
      * A thread for calls to the storage. It must not inherit the class loader of a call to Flink, which Flink closes after that
      * call: the clients of S3 load their XML parser with it.
      */
-    static Thread newThread(Runnable task, String name) {
+    public static Thread newThread(Runnable task, String name) {
         Thread thread = Cluster.daemon(task, name);
         thread.setContextClassLoader(Storage.class.getClassLoader());
         return thread;

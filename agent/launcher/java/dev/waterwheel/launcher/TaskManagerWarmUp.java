@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.files.CacheEndpoint;
 import java.io.IOException;
 import java.net.URL;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
         }
         try {
             Environment task = (Environment) Fields.get(getRuntimeContext(), "taskEnvironment");
+            CacheEndpoint.start(task);
             Object taskExecutor = Fields.get(task.getTaskManagerActions(), "this$0");
             Object libraries = Fields.get(taskExecutor, "libraryCacheManager");
             Object loaded = Fields.get(libraries, "cacheEntries");

@@ -1,0 +1,104 @@
+package dev.waterwheel.launcher;
+
+import dev.waterwheel.launcher.files.Fetch;
+import dev.waterwheel.launcher.files.Layout;
+import dev.waterwheel.launcher.files.RunFiles;
+import dev.waterwheel.launcher.state.Metadata;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
+import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
+import org.apache.flink.runtime.taskmanager.TaskManagerLocation;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the TaskManagers fetch a checkpoint for the job that was checked last, and answers how far they are. Takes the path of the
+ * checkpoint, or of a directory whose newest counts. For a rescale in place it also takes the id of the job. Obstacles have the
+ * words of flink.SwitchObstacle.
+ */
+public final class FetchAhead {
+    /** Null: no check has built a job that this class can read. */
+    private static volatile FetchAhead checked;
+
+    private final Layout layout;
+    private final FenceSetup setup;
+
+    private FetchAhead(Layout layout, FenceSetup setup) {
+        this.layout = layout;
+        this.setup = setup;
+    }
+
+    /** Never fails: a check must not depend on it. */
+    static void noteChecked(StreamGraph graph, Configuration config, String directory) {
+        checked = null;
+        try {
+            Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+            checked = new FetchAhead(Layout.of(graph, ids, config), FenceSetup.ofChecked(graph, config, directory));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LoggerFactory.getLogger(FetchAhead.class).warn("The state of this job is not fetched ahead", e);
+        }
+    }
+
+    static void noteRescale(Layout layout) {
+        checked = new FetchAhead(layout, new FenceSetup());
+    }
+
+    public static void main(String[] args) throws Exception {
+        FetchAhead job = checked;
+        if (job == null || !job.setup.files.isEmpty()) {
+            Answer.give(Map.of("obstacle", job == null ? "Unchecked" : job.setup.files));
+            return;
+        }
+        Cluster cluster = new Cluster(StreamExecutionEnvironment.getExecutionEnvironment());
+        Collection<OperatorState> state = Metadata.read(checkpointAt(args[0]), FetchAhead.class.getClassLoader())
+                .getOperatorStates();
+        Map<String, List<String>> present = args.length > 1 ? tasksOf(cluster, args[1]) : Map.of();
+        Map<String, Object> answer = new HashMap<>();
+        try {
+            answer.putAll(Fetch.start(
+                    cluster.resourceManager(), new RunFiles(cluster.checkpoints), state, job.layout, present));
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            LoggerFactory.getLogger(FetchAhead.class).warn("No state can be fetched with this build of Flink", e);
+            answer.put("obstacle", "FlinkBuild");
+        }
+        answer.put("commits", job.setup.commits);
+        Answer.give(answer);
+    }
+
+    private static String checkpointAt(String address) throws IOException {
+        Path path = new Path(address);
+        Path checkpoint = Snapshots.number(path) >= 0 ? path : Snapshots.newestCheckpoint(path);
+        if (checkpoint == null) {
+            throw new FileNotFoundException("There is no complete checkpoint in " + address);
+        }
+        return checkpoint.toString();
+    }
+
+    private static Map<String, List<String>> tasksOf(Cluster cluster, String job) throws Exception {
+        AccessExecutionGraph graph = Cluster.<AccessExecutionGraph>ask(
+                        cluster.gateway, "requestJob", JobID.fromHexString(job))
+                .get();
+        Map<String, List<String>> taskManagers = new HashMap<>();
+        graph.getAllVertices().forEach((id, vertex) -> {
+            List<String> ofTasks = new ArrayList<>();
+            for (AccessExecutionVertex task : vertex.getTaskVertices()) {
+                TaskManagerLocation at = task.getCurrentAssignedResourceLocation();
+                ofTasks.add(at == null ? "" : at.getResourceID().getResourceIdString());
+            }
+            taskManagers.put(id.toHexString(), ofTasks);
+        });
+        return taskManagers;
+    }
+}

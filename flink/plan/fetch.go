@@ -1,0 +1,265 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// A large state is not copied in the gap. The next run fetches it while the old one works. The old one then takes a checkpoint
+// and is canceled, and the next one builds on the files of that checkpoint. From the cancel on, all goes as with upgradeMode
+// last-state.
+
+const (
+	lastCheckpointTakes = 20 * time.Second // of an eviction's grace
+	lastStateWaits      = 30 * time.Second // for a last checkpoint: the job may be edited because it completes none
+	leftToMove          = 45 * time.Minute // of the time in which a run stands by, for the stop and the start
+)
+
+// stateFiles is what is known of the state of a run that works.
+func (p *facts) stateFiles(c *RunRecord) flink.StateFiles {
+	j := p.look(c).REST.Job
+	if j == nil || p.m.Fencing.Run != c.Run {
+		return flink.StateFiles{}
+	}
+	return flink.LargeFiles(j.LargeState, p.m.Fencing.Files)
+}
+
+// filesToTell is what the status says of the job's state.
+func (p *facts) filesToTell() flink.StateFiles {
+	c := p.m.Current
+	switch {
+	case c == nil:
+		return flink.StateFiles{}
+	case c.End == nil:
+		return p.stateFiles(c)
+	}
+	return flink.StateFiles{Final: c.LastCheckpoint.Rounds > 0 && p.isFinalCheckpointOf(c, p.m.Snapshot.Path)}
+}
+
+// obstacleToSwitch is why a run that works cannot be stopped at a checkpoint for a run of a spec.
+func (p *facts) obstacleToSwitch(c *RunRecord, next flink.Spec) flink.SwitchObstacle {
+	next.UpgradeMode, next.Switch = p.order.Spec.UpgradeMode, p.order.Spec.Switch
+	why := flink.ObstacleToSwitch(c.Spec, next, p.stateFiles(c), p.m.Fencing.Fence)
+	if why == "" && (c.Elsewhere != "" || p.loses(c)) {
+		return flink.SwitchOtherStorage
+	}
+	return why
+}
+
+// obstacleOf adds what the successor's check and fetch have shown.
+func (p *facts) obstacleOf(c, n *RunRecord) flink.SwitchObstacle {
+	f, mayRepeat := n.Fetch, p.order.Spec.UpgradeMode == flink.UpgradeLastState
+	switch why := cmp.Or(p.obstacleToSwitch(c, n.Spec), f.Obstacle); {
+	case why != "":
+		return why
+	case n.Graph != nil && (len(n.Graph.Lost) > 0 || n.Graph.Replay.Accepted):
+		return flink.SwitchLosesState
+	case mayRepeat:
+		return ""
+	case f.OtherSinks:
+		return flink.SwitchOtherSinks
+	case f.PooledIDs && c.Spec.Parallelism != n.Spec.Parallelism:
+		return flink.SwitchPooledIDs
+	}
+	return ""
+}
+
+// passesStateOn reports whether the next run is to continue where a run that works now stops.
+func (p *facts) passesStateOn(c *RunRecord) bool {
+	j := p.look(c).REST.Job
+	keeps := p.order.Spec.Stateful() && !p.namesStart() && !p.goesUnsaved(c) && c.Run.Term == p.order.Term
+	return keeps && j != nil && j.AllRunning()
+}
+
+// switchAtCheckpoint fetches the state into a successor that is ready, and then stops the current run. nil: that run is to stop
+// as its upgrade mode says.
+func (p *pass) switchAtCheckpoint(n *RunRecord) *Plan {
+	c := p.m.Current
+	if !p.passesStateOn(c) {
+		return nil
+	}
+	p.watchFetch(&n.Fetch, p.fetchDeadline(c))
+	if why := p.obstacleOf(c, n); why != "" {
+		p.declineSwitch(n, why)
+		return nil
+	}
+	if n.Fetch.isDone(p.now) {
+		return p.cancel(c, cancelsAtCheckpoint, c.Run, n.Run, unfinishedWords(n.Fetch))
+	}
+	return p.sayFetch(&n.Fetch, p.goingOn(), FetchAhead{From: c.Run, Into: n.Run}, flink.FetchHold)
+}
+
+func (p *ledger) watchFetch(f *FetchRecord, deadline time.Time) {
+	f.watch(p.now, deadline)
+	limit := stopLimit
+	if p.order.Spec.UpgradeMode == flink.UpgradeLastState {
+		limit = lastStateWaits
+	}
+	if !f.TakingSince.IsZero() && p.now.Sub(f.TakingSince) > limit {
+		f.Obstacle = flink.SwitchCheckpointFailed
+	}
+}
+
+// declineSwitch remembers an obstacle that is worth a word. Small state may grow while a savepoint fails.
+func (p *ledger) declineSwitch(n *RunRecord, why flink.SwitchObstacle) {
+	if n.Fetch = (FetchRecord{}); why != flink.SwitchSmall {
+		n.Fetch.Obstacle = why
+	}
+}
+
+// fetchDeadline is when an evicted run has to take its last checkpoint; zero: it has time.
+func (p *facts) fetchDeadline(c *RunRecord) time.Time {
+	seen := p.look(c).Eviction
+	if seen == nil {
+		return time.Time{}
+	}
+	return seen.Deadline.Add(-reserveOf(*seen) - lastCheckpointTakes)
+}
+
+// fetchForRescale brings the state to the TaskManagers that will have it after a rescale in place. Without that, they download it
+// in the gap.
+func fetchForRescale(p *pass, c *RunRecord) *Plan {
+	f, files := &c.Rescales.Step.Fetch, p.stateFiles(c)
+	if files.Bytes == 0 || files.Obstacle != "" || p.order.Spec.Switch == flink.SwitchSavepoint {
+		return nil
+	}
+	if p.watchFetch(f, time.Time{}); f.Obstacle != "" || f.isDone(p.now) {
+		return nil
+	}
+	return p.sayFetch(f, p.goingOn(), FetchAhead{From: c.Run, Into: c.Run}, flink.FetchTake)
+}
+
+// fetchToStandBy fetches the state of a job that works in another cluster.
+func (p *pass) fetchToStandBy(r *flink.Request, n *RunRecord) *Plan {
+	checkpoint, f := flink.AddressOf(r.Target), &n.Fetch
+	_, isCheckpoint := checkpoint.CheckpointID()
+	hasAnswered := p.m.Trial != nil && p.m.Trial.ID == r.ID && p.m.Trial.Done
+	if p.order.Annotations[flink.FetchAnnotation] == "" || !isCheckpoint || hasAnswered {
+		return nil
+	}
+	if p.watchFetch(f, r.NotAfter.Add(-leftToMove)); f.Obstacle != "" || f.hasCaughtUp() && f.Failures == 0 {
+		return nil
+	}
+	return p.sayFetch(f, flink.Suspended, FetchAhead{Into: n.Run, Directory: checkpoint.Dir().String()}, flink.FetchNewest)
+}
+
+// hasFetched reports whether a run that stands by can start from a checkpoint without copying the state.
+func (n *RunRecord) hasFetched() bool { return !n.Fetch.LeastAt.IsZero() && n.Fetch.Obstacle == "" }
+
+// leaveAtCheckpoint stops a run whose state another cluster has fetched. nil: it is to stop as its upgrade mode says.
+func (p *pass) leaveAtCheckpoint(c *RunRecord) *Plan {
+	if p.order.Annotations[flink.FetchAnnotation] == "" || !p.passesStateOn(c) || p.obstacleToSwitch(c, c.Spec) != "" {
+		return nil
+	}
+	if c.LastCheckpoint.Restart != p.order.Restart {
+		c.LastCheckpoint = LastCheckpoint{Restart: p.order.Restart, FetchRecord: FetchRecord{AnsweredAt: p.now}}
+	}
+	f := &c.LastCheckpoint.FetchRecord
+	switch p.watchFetch(f, time.Time{}); {
+	case f.Obstacle != "":
+		return nil
+	case f.isDone(p.now):
+		return p.cancel(c, cancelsForMove, c.Run)
+	}
+	return p.sayFetch(f, flink.Suspending, FetchAhead{From: c.Run}, flink.FetchHold)
+}
+
+func (p *pass) sayFetch(f *FetchRecord, st flink.JobState, a FetchAhead, last string) *Plan {
+	how := said{requeue: fetchEvery - p.now.Sub(f.AnsweredAt), about: ownWords("%s", progressWords(*f))}
+	if a.Ask = f.nextAsk(p.now, last); a.Ask != "" {
+		how.action, how.requeue = a, quick
+	}
+	if !f.TakingSince.IsZero() {
+		how.about = ownWords(takingLastCheckpoint)
+	}
+	return p.say(FetchingState, st, fmt.Sprintf(fetchingRun, cmp.Or(a.Into, a.From), how.about.Detail), how)
+}
+
+func progressWords(f FetchRecord) string {
+	if f.Bytes == 0 {
+		return fetchBegins
+	}
+	return fmt.Sprintf(fetchProgress, flink.Size(f.Bytes-f.Missing), flink.Size(f.Bytes), 100*(f.Bytes-f.Missing)/f.Bytes)
+}
+
+func unfinishedWords(f FetchRecord) string {
+	why := map[FetchEnd]string{FetchDiskFull: fetchDiskFull, FetchLate: fetchLate, FetchStalled: fetchStalled}[f.Unfinished]
+	if why == "" {
+		return ""
+	}
+	return fmt.Sprintf(fetchUnfinished, flink.Size(f.Missing), why)
+}
+
+// whySavepoint explains the savepoint of a large state; empty: the state is small, or no successor is ready.
+func (p *facts) whySavepoint(c *RunRecord) string {
+	n := p.m.Next
+	if n == nil || n.Fetch.Obstacle == "" {
+		return ""
+	}
+	return fmt.Sprintf(savepointCopies, flink.Size(p.stateFiles(c).Bytes), n.Fetch.Obstacle.Reason())
+}
+
+// switchWords are what a run that has just started has to say about a switch that copied its state.
+func (p *facts) switchWords(c *RunRecord) string {
+	switch f := c.Fetch; {
+	case !p.recent(c.PhaseSince):
+		return ""
+	case f.Obstacle != "":
+		return fmt.Sprintf(stateWasCopied, f.Obstacle.Reason())
+	default:
+		return unfinishedWords(f)
+	}
+}
+
+// mayBorrow reports whether a run may build on the files of the checkpoint that it starts from. It is called while the run before
+// is the current one. In a failover the old run may live, and delete them. A snapshot that a person names may be anybody's.
+func (p *facts) mayBorrow(r *RunRecord) bool {
+	c := p.m.Current
+	switch {
+	case r.Intended == "":
+		return false
+	case flink.SamePath(r.Intended, p.order.Annotations[flink.BorrowAnnotation]):
+		return true
+	case c == nil || p.namesStart() || c.Run.Term != r.Run.Term || c.Spec.FlinkVersion != r.Spec.FlinkVersion:
+		return false
+	case flink.SamePath(r.Intended, c.Intended):
+		return c.Borrows
+	}
+	return p.isFinalCheckpointOf(c, r.Intended)
+}
+
+// isFinalCheckpointOf reports whether a path is the last checkpoint of a run whose job Flink itself has ended.
+func (p *facts) isFinalCheckpointOf(c *RunRecord, path string) bool {
+	e := c.End
+	hasEnded := e != nil && e.Listed && (e.Kind == EndFailed || e.Kind == EndCanceled && e.Cause == nil)
+	return hasEnded && e.Snapshot.Kind == flink.KindCheckpoint && flink.SamePath(e.Snapshot.Path, path)
+}
+
+// filesOf is what the launcher is told about the files of a run.
+func filesOf(r *RunRecord) string {
+	switch {
+	case r.Spec.Switch == flink.SwitchSavepoint || r.Spec.ShareWith != "":
+		return flink.FilesOff
+	case r.Borrows:
+		return flink.FilesBorrow
+	}
+	return ""
+}
+
+const (
+	fetchingRun          = "Run %s: %s"
+	fetchBegins          = "the job keeps running while its state is fetched"
+	fetchProgress        = "%s of %s of state are fetched (%d %%), and the job keeps running meanwhile"
+	takingLastCheckpoint = "the state is fetched, and the job takes its last checkpoint before the switch"
+	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state%s"
+	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state"
+	fetchUnfinished      = ". %s of state were left to download in the gap, because %s"
+	fetchDiskFull        = "a TaskManager has too little free disk: raise spec.taskManager.disk"
+	fetchLate            = "the time for the fetch ran out"
+	fetchStalled         = "the state changed faster than it was fetched"
+	savepointCopies      = "the savepoint copies %s of state, because %s"
+	stateWasCopied       = ". Its state was copied in the gap, because %s"
+)
