@@ -7,5 +7,7 @@
 //	…
 //	out.Check(t, in)
 //
+// A Ballast gives that job a large state, and checks every key of it.
+//
 // Everything ends with the test.
 package kafka
