@@ -23,6 +23,8 @@ const sizing = `  checkpointing: {interval: 3s}
   jobManager: {cpu: "0.05", memory: 640Mi}
   taskManager: {cpu: "0.05", memory: 640Mi, slots: 1}`
 
+const upgradeAgent = "helm upgrade waterwheel-agent charts/waterwheel-agent --reuse-values -n " + fleet.AgentNamespace
+
 // Platform implements framework.Platform, and has the faults that only Kubernetes knows.
 type Platform struct {
 	*fleet.Fleet
@@ -41,6 +43,8 @@ type Options struct {
 	Keep bool
 	// ChartDefaults leaves the limits of CPU to the chart. They do not suit the tiny requests of the scenarios.
 	ChartDefaults bool
+	// StorageSpeed limits the bytes a second that jobs read from the storage, and those that they write. Platform.Meter counts them.
+	StorageSpeed int
 }
 
 // Run is RunWith for all three clusters and a Flink version such as 2.3.
@@ -57,7 +61,7 @@ func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 	artifacts := filepath.Join(root, "artifacts", "kind-"+o.Version)
 	world := fleet.Options{
 		Name: "e2e", Version: o.Version, Anew: true, Workers: 2, Compact: o.Compact, ChartDefaults: o.ChartDefaults,
-		Artifacts: artifacts, Progress: os.Stdout,
+		StorageSpeed: o.StorageSpeed, Artifacts: artifacts, Progress: os.Stdout,
 	}
 	if o.Keep {
 		world.Name, world.Anew, world.Compact = "kept", false, true
@@ -65,6 +69,9 @@ func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 	base, err := fleet.Open(ctx, world)
 	if err != nil {
 		return err
+	}
+	if base.Meter != nil {
+		defer base.Meter.Close()
 	}
 	f, err := base.Fleet(ctx)
 	p := &Platform{Fleet: f, version: o.Version, clients: map[string]*http.Client{}}
@@ -78,6 +85,10 @@ func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 	}
 	if !o.Keep {
 		return errors.Join(err, f.Close(ctx))
+	}
+	if err == nil && f.Meter != nil { // it ends with this process
+		direct := map[string]any{"flink": map[string]any{"settings": f.Storage.Settings()}}
+		err = f.Helm(ctx, f.Customers[0], direct, upgradeAgent)
 	}
 	if err == nil {
 		fmt.Printf("The cluster stays until `make clean-e2e`. To use it:\n  export KUBECONFIG=%s WATERWHEEL_CONFIG=%s PATH=%s:$PATH\n",
@@ -143,7 +154,7 @@ func (p *Platform) UpgradeHub(t *testing.T, values map[string]any) {
 // UpgradeAgent upgrades an agent's release with further values.
 func (p *Platform) UpgradeAgent(t *testing.T, cluster string, values map[string]any) {
 	t.Helper()
-	framework.Must(t, p.Helm(framework.Context(t), p.Node(cluster), values, "helm upgrade waterwheel-agent charts/waterwheel-agent --reuse-values -n "+fleet.AgentNamespace))
+	framework.Must(t, p.Helm(framework.Context(t), p.Node(cluster), values, upgradeAgent))
 }
 
 // Path implements framework.Platform.

@@ -89,7 +89,11 @@ func (f *Fleet) GiveCredentials(ctx context.Context, c *cluster.Cluster) error {
 
 // AgentValues is what a customer says of its cluster.
 func (f *Fleet) AgentValues() map[string]any {
-	flink := map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "settings": f.Storage.Settings()}
+	settings := f.Storage.Settings()
+	if f.Meter != nil {
+		settings["s3.endpoint"] = f.Meter.Endpoint()
+	}
+	flink := map[string]any{"images": map[string]string{f.o.Version: f.Flink.Ref}, "settings": settings}
 	if !f.o.ChartDefaults {
 		flink["cpuLimitFactor"] = 30
 	}

@@ -29,6 +29,7 @@ type Options struct {
 	Workers       int       // of the first customer's cluster
 	Compact       bool      // only that cluster, with the hub on its control plane; one that exists is emptied and used again
 	ChartDefaults bool      // leave the limits of CPU to the chart; else they suit the tiny requests of tests
+	StorageSpeed  int       // bytes a second that jobs may read, and as many that they may write; 0: no Meter
 	Artifacts     string    // directory for logs; made if missing
 	Progress      io.Writer // told what goes on
 }
@@ -37,6 +38,7 @@ type Options struct {
 type Base struct {
 	Engine  *engine.Engine
 	Storage *storage.Server
+	Meter   *storage.Meter // through which jobs reach the storage; nil: none
 	Flink   image.Archive
 	Hub     image.Archive
 	Agent   image.Archive
@@ -110,6 +112,9 @@ func (b *Base) store(ctx context.Context) error {
 	b.Storage, err = storage.Start(ctx, storage.Options{
 		Dir: filepath.Join(root, "storage-"+b.o.Name), Host: host.String(), Buckets: []string{bucket}, Log: b.log,
 	})
+	if err == nil && b.o.StorageSpeed > 0 {
+		b.Meter, err = b.Storage.Meter(ctx, b.o.StorageSpeed)
+	}
 	return err
 }
 
