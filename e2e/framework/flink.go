@@ -71,6 +71,39 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 	return f, err
 }
 
+// Start is when a job and its present tasks began.
+type Start struct {
+	Job       time.Time // its JobManager process took it
+	Deploying time.Time // the first task
+	Running   time.Time // the last task had restored its state
+}
+
+// ReadStart asks the JobManager that a status names.
+func ReadStart(ctx context.Context, client *http.Client, s Status) (Start, error) {
+	var job struct {
+		Start    int64 `json:"start-time"`
+		Vertices []struct{ ID string }
+	}
+	url := s.Links.FlinkUI + "/jobs/" + s.Flink.JobID
+	if err := GetJSON(ctx, client, url, &job); err != nil {
+		return Start{}, err
+	}
+	var deploying, running int64
+	for _, v := range job.Vertices {
+		var vertex struct {
+			Subtasks []struct{ Timestamps map[string]int64 }
+		}
+		if err := GetJSON(ctx, client, url+"/vertices/"+v.ID+"/subtasktimes", &vertex); err != nil {
+			return Start{}, err
+		}
+		for _, task := range vertex.Subtasks {
+			deploying = min(cmp.Or(deploying, task.Timestamps["DEPLOYING"]), task.Timestamps["DEPLOYING"])
+			running = max(running, task.Timestamps["RUNNING"])
+		}
+	}
+	return Start{time.UnixMilli(job.Start), time.UnixMilli(deploying), time.UnixMilli(running)}, nil
+}
+
 // GetJSON decodes the answer to a GET request.
 func GetJSON(ctx context.Context, client *http.Client, url string, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)

@@ -69,7 +69,9 @@ type Status struct {
 
 // Transition is what tests read of a change of a job's situation.
 type Transition struct {
-	State string `json:"state"`
+	At        time.Time `json:"at"`
+	Situation string    `json:"situation"`
+	State     string    `json:"state"`
 }
 
 // Decision is what tests read of a decision that an agent made by itself.

@@ -3,46 +3,73 @@
 package jobs
 
 import (
-	"encoding/base64"
 	"fmt"
-	"math/rand/v2"
-
-	"github.com/twmb/franz-go/pkg/kgo"
+	"os"
+	"slices"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/fleet"
 )
 
-// addBallast gives the job a second statement that keeps the large state in RocksDB, as random values of 1 KiB.
-func (tr *trial) addBallast() {
-	t, broker, job := tr.t, tr.broker, tr.job
-	tr.ballast = true
-	client, random := broker.Client(t), rand.NewChaCha8([32]byte{})
-	for range *mib {
-		records := make([]*kgo.Record, 1024)
-		for i := range records {
-			var value [768]byte
-			_, _ = random.Read(value[:]) // never fails
-			records[i] = &kgo.Record{Topic: "ballast", Value: base64.StdEncoding.AppendEncode(nil, value[:])}
-		}
-		framework.Must(t, client.ProduceSync(t.Context(), records...).FirstErr())
+const (
+	// stateless is the part that those with state are compared with.
+	stateless = "stateless"
+	// copying is the last release that copies the state in each switch.
+	copying = "6bb4da7f"
+	// largeMiB is the state of that release, and the least one with goals.
+	largeMiB = 1024
+)
+
+// stateParts have the same events with each size of state. A kill and a frozen node happen only if -events asks for them.
+func stateParts() []part {
+	round := []event{nothing, edit, bothEvicted, rescale, rescaleBack}
+	if chosen != nil {
+		round = slices.Insert(round, 3, jobManagerKilled, nodeFrozen)
 	}
-	job.Spec.SQL = fmt.Sprintf(`CREATE TABLE ballast (v STRING, id BIGINT METADATA FROM 'offset' VIRTUAL) WITH ('connector' = 'kafka',
-  'topic' = 'ballast', 'format' = 'raw', 'scan.startup.mode' = 'earliest-offset', 'properties.group.id' = 'ballast', %s);
-CREATE TABLE kept (id BIGINT, v STRING) WITH ('connector' = 'blackhole');
-%s
-INSERT INTO kept SELECT id, MAX(v) FROM ballast GROUP BY id;`, broker.Connection(), job.Spec.SQL)
-	job.Spec.Extra += "  flinkConfiguration: {state.backend.type: rocksdb, execution.checkpointing.incremental: 'true'}\n"
-	job.Spec.Sizing += "\n  taskManager: {memory: 2Gi}"
+	all := []part{{name: stateless}}
+	for _, mib := range sizes {
+		all = append(all, part{name: fmt.Sprintf("state-%dMiB", mib), mib: mib})
+	}
+	all = append(all, part{name: "state-" + copying, release: copying, mib: largeMiB})
+	for i := range all {
+		all[i].events = slices.Repeat(round, *rounds)
+	}
+	return all
 }
 
-// waitForBallast waits in steps: on a small machine the whole state takes longer than one wait lasts.
-func (tr *trial) waitForBallast() {
-	const stepMiB = 128
-	for size := stepMiB; size < *mib; size += stepMiB {
-		tr.job.WaitFlink(tr.t, fmt.Sprintf("%d MiB of state", size), func(f framework.FlinkJob) bool { return f.StateBytes >= int64(size)<<20 })
-		tr.t.Logf("%d of %d MiB of state", size, *mib)
+// addBallast gives the job state in RocksDB.
+func (tr *trial) addBallast(p part) {
+	o := kafka.BallastOptions{MiB: p.mib, Updates: *updates}
+	if p.release == copying { // else its checkpoints fill the disk
+		o.Settings = map[string]string{"execution.checkpointing.incremental": "true"}
 	}
-	tr.job.WaitFlink(tr.t, "the whole state", func(f framework.FlinkJob) bool {
-		return f.StateBytes >= int64(*mib)<<20 && tr.broker.Lag(tr.t, "ballast", "ballast") == 0
-	})
+	tr.mib, tr.ballast = p.mib, tr.broker.AddBallast(tr.t, tr.env, tr.job, o)
+	if *memory != "" {
+		tr.job.Spec.Sizing += fmt.Sprintf("\n  taskManager: {memory: %s}", *memory)
+	}
+}
+
+// checkBallast prunes, kills the job and reads every key.
+func (tr *trial) checkBallast() string {
+	tr.ballast.Prune(tr.t)
+	killed := time.Now()
+	tr.ballast.Kill(tr.t)
+	restored := ""
+	if !*onHost {
+		read := mebibytes(traffic(killed, time.Now()).Read)
+		restored = fmt.Sprintf(" that read %.0f MiB", read)
+		if read < float64(tr.mib)/2 {
+			tr.t.Errorf("the restore read %.0f of %d MiB from the storage, so the check proves nothing about the files there", read, tr.mib)
+		}
+	}
+	return fmt.Sprintf("keys after a prune, a kill and a restore%s: %s", restored, tr.ballast.Read(tr.t))
+}
+
+// freeStorage removes what a deleted job has left, since the next part needs the disk.
+func (tr *trial) freeStorage() {
+	if uid := tr.job.Metadata.UID; uid != "" && !*onHost && !tr.t.Failed() {
+		framework.Must(tr.t, os.RemoveAll(tr.env.Path(tr.t, tr.env.StateRoot+"/"+fleet.Tenant+"/"+uid)))
+	}
 }

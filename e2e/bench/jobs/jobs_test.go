@@ -9,6 +9,8 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
@@ -24,21 +26,39 @@ var (
 	version = flag.String("flink", "2.3", "Flink version, major.minor")
 	onHost  = flag.Bool("host", false, "run Flink as processes, not on kind")
 	keep    = flag.Bool("keep", false, "use the kept cluster, and keep it")
-	rounds  = flag.Int("rounds", 3, "how often each event happens; in the parts large and moves it happens once")
-	mib     = flag.Int("state", 1024, "the large state, in MiB")
+	rounds  = flag.Int("rounds", 3, "how often each event happens; in the part moves it happens once")
+	speed   = flag.Int("storage", 100, "MiB a second that jobs may read from the storage on kind, and as many that they may write")
+	updates = flag.Int("updates", 100, "how many keys of the state change each second")
+	memory  = flag.String("memory", "", "memory of a TaskManager with state, such as 2Gi; default: that of a job")
 	logs    = flag.String("logs", "", "directory for all logs after each event")
 	chosen  *regexp.Regexp
+	sizes   = []int{8, largeMiB}
 
 	kube *kind.Platform
 )
 
 func TestMain(m *testing.M) {
-	flag.Func("events", "regular expression for the names of events; default: all, but of the release only the edit", func(text string) (err error) {
+	flag.Func("events", "regular expression for the names of events; default: the usual ones of each part", func(text string) (err error) {
 		chosen, err = regexp.Compile(text)
 		return err
 	})
+	flag.Func("state", "sizes of state in MiB, with commas; default: 8,1024", func(text string) error {
+		sizes = nil
+		for size := range strings.SplitSeq(text, ",") {
+			mib, err := strconv.Atoi(size)
+			if err != nil || mib < 1 {
+				return fmt.Errorf("%q must be a number greater than 0", size)
+			}
+			sizes = append(sizes, mib)
+		}
+		return nil
+	})
 	flag.Parse()
-	options := kind.Options{Version: *version, Compact: true, Keep: *keep, ChartDefaults: true}
+	if *speed < 1 {
+		fmt.Fprintln(os.Stderr, "-storage must be greater than 0")
+		os.Exit(2)
+	}
+	options := kind.Options{Version: *version, Compact: true, Keep: *keep, ChartDefaults: true, StorageSpeed: *speed << 20}
 	if *onHost {
 		m.Run()
 	} else if err := kind.RunWith(context.Background(), options, func(p *kind.Platform) { kube = p; m.Run() }); err != nil {
@@ -51,6 +71,7 @@ func TestMain(m *testing.M) {
 type part struct {
 	name    string
 	release string
+	mib     int // of state
 	// drains come first and in a row, while nothing else can have counted as a failure.
 	drains, events []event
 	// configure changes the job before it starts.
@@ -67,13 +88,10 @@ func parts() []part {
 	if chosen != nil {
 		ofRelease.drains, ofRelease.events = drains, slices.Repeat(round, *rounds)
 	}
-	return []part{
+	return slices.Concat([]part{
 		{name: "current", drains: drains, events: slices.Repeat(round, *rounds)},
 		{name: "standby", events: withStandby, configure: (*trial).addStandby},
-		ofRelease,
-		{name: "large", events: []event{edit, bothEvicted, jobManagerKilled, nodeFrozen, rescale}, configure: (*trial).addBallast},
-		{name: "moves", events: []event{coldEdit, move}},
-	}
+	}, stateParts(), []part{ofRelease, {name: "moves", events: []event{coldEdit, move}}})
 }
 
 func TestGaps(t *testing.T) {
@@ -97,12 +115,17 @@ func isLeftOut(e event) bool {
 
 func (p part) measure(t *testing.T, results *table) {
 	env, broker := setup(t, p.release)
-	tr := &trial{t: t, env: env, broker: broker, job: newJob(t, env, broker)}
+	tr := &trial{t: t, env: env, broker: broker}
+	t.Cleanup(tr.freeStorage) // after the job's deletion
+	tr.job = newJob(t, env, broker)
 	if !*onHost {
 		tr.useOneWorker()
 	}
 	if p.configure != nil {
 		p.configure(tr)
+	}
+	if p.mib > 0 {
+		tr.addBallast(p)
 	}
 	tr.start()
 	for _, e := range p.drains {
@@ -114,11 +137,14 @@ func (p part) measure(t *testing.T, results *table) {
 	for _, e := range p.events {
 		results.add(row{p.name, e.name}, tr.measure(e))
 	}
+	if p.mib > 0 {
+		results.addNote(p.name, tr.checkBallast())
+	}
 	results.addNote(p.name, "committed rows: "+tr.committed.Check(t, tr.producer).String())
 }
 
 func setup(t *testing.T, release string) (*framework.Env, *kafka.Broker) {
-	options := kafka.Options{Topics: []string{"in", "out", "ballast"}}
+	options := kafka.Options{Topics: []string{"in", "out"}}
 	if *onHost {
 		bin := t.TempDir()
 		framework.Must(t, host.Build(t.Context(), bin))

@@ -26,16 +26,18 @@ type trial struct {
 	// written also has the rows of aborted transactions: what a sink without transactions would have delivered.
 	committed, written *kafka.Consumer
 
-	standby, ballast bool
-	wasFailing       bool
+	ballast *kafka.Ballast // nil: no large state
+	mib     int
+
+	standby, wasFailing bool
 }
 
 func (tr *trial) start() {
 	tr.producer = tr.broker.Produce(tr.t, "in", 100)
 	tr.committed, tr.written = tr.broker.Consume(tr.t, "out"), tr.broker.ConsumeUncommitted(tr.t, "out")
 	tr.job.Start(tr.t)
-	if tr.ballast {
-		tr.waitForBallast()
+	if tr.ballast != nil {
+		tr.ballast.Fill(tr.t)
 	}
 	tr.waitUntilCalm()
 }
@@ -48,11 +50,18 @@ func (tr *trial) measure(e event) sample {
 	since, repeated, run := time.Now(), tr.repeated(), tr.job.Status.Flink.JobID
 	e.happen(tr)
 	tr.waitUntilCalm()
+	if tr.ballast != nil {
+		tr.committed.WaitFor(tr.t, tr.producer) // a checkpoint after the first may be the one that uploads
+	}
+	now := time.Now()
+	committed, written := tr.committed.Rows().LongestGap(since, now), tr.written.Rows().LongestGap(since, now)
+	still := standstill(committed, written)
 	s := sample{
-		committed: tr.committed.LongestGap(since), written: tr.written.LongestGap(since),
+		committed: committed.Length(), written: written.Length(),
+		mib: tr.mib, moved: traffic(still.From, still.Until), phases: tr.profile(still),
 		repeated: tr.repeated() - repeated, newRun: tr.job.Status.Flink.JobID != run,
 	}
-	tr.t.Logf("%s: %s; over after %.0f s", e.name, s, time.Since(since).Seconds())
+	tr.t.Logf("%s: %s; over after %.0f s%s", e.name, s, now.Sub(since).Seconds(), tr.explain(s, since, still))
 	if *logs != "" {
 		dir := filepath.Join(*logs, tr.t.Name(), since.UTC().Format("150405-")+strings.ReplaceAll(e.name, " ", "-"))
 		framework.Must(tr.t, tr.env.SaveLogs(tr.t.Context(), dir))

@@ -46,17 +46,30 @@ func (rows Rows) Compare(sent int64) Report {
 	return report
 }
 
-// LongestGap is the longest time without a new row between two moments. A gap that is open at the first counts whole.
-func (rows Rows) LongestGap(since, until time.Time) (gap time.Duration) {
+// Gap is a time without a new row.
+type Gap struct{ From, Until time.Time }
+
+// Length is how long it lasted.
+func (g Gap) Length() time.Duration { return g.Until.Sub(g.From) }
+
+// Has reports whether a moment is within it.
+func (g Gap) Has(t time.Time) bool { return t.After(g.From) && t.Before(g.Until) }
+
+// LongestGap is the longest one between two moments. A gap that is open at the first counts whole.
+func (rows Rows) LongestGap(since, until time.Time) (longest Gap) {
 	last := since
+	endAt := func(t time.Time) {
+		if g := (Gap{last, t}); t.After(since) && g.Length() > longest.Length() {
+			longest = g
+		}
+		last = t
+	}
 	for _, r := range rows {
 		if r.Arrived.After(until) {
 			break
 		}
-		if r.Arrived.After(since) {
-			gap = max(gap, r.Arrived.Sub(last))
-		}
-		last = r.Arrived
+		endAt(r.Arrived)
 	}
-	return max(gap, until.Sub(last))
+	endAt(until)
+	return longest
 }
