@@ -139,7 +139,7 @@ func ObstacleToSwitch(before, after Spec, files StateFiles, f Fence) SwitchObsta
 
 // Size is an amount of state for people.
 func Size(bytes int64) string {
-	if bytes >= 1<<30 {
+	if bytes >= 1000<<20 {
 		return fmt.Sprintf("%.1f GiB", float64(bytes)/(1<<30))
 	}
 	return fmt.Sprintf("%d MiB", bytes>>20)

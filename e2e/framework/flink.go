@@ -21,6 +21,7 @@ type FlinkJob struct {
 	Checkpoints int       // completed since then
 	Latest      int64     // number of the newest completed one
 	StateBytes  int64     // its size
+	FirstUpload int64     // bytes that the first checkpoint after the last restore has uploaded; 0: not known
 	Restores    int
 	Restored    string // path of the snapshot; empty: none
 }
@@ -47,8 +48,14 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 				Bytes int64 `json:"state_size"`
 			}
 			Restored struct {
+				ID   int64
 				Path string `json:"external_path"`
 			}
+		}
+		History []struct { // newest first
+			ID     int64
+			Status string
+			Bytes  int64 `json:"checkpointed_size"`
 		}
 	}
 	url := s.Links.FlinkUI + "/jobs/" + s.Flink.JobID
@@ -60,6 +67,11 @@ func ReadFlink(ctx context.Context, client *http.Client, s Status) (FlinkJob, er
 		ID: s.Flink.JobID, State: job.State, Running: job.State == "RUNNING" && len(job.Vertices) > 0, Started: time.UnixMilli(job.Start),
 		Checkpoints: checkpoints.Counts.Completed, Latest: checkpoints.Latest.Completed.ID, StateBytes: checkpoints.Latest.Completed.Bytes,
 		Restores: checkpoints.Counts.Restored, Restored: NormalPath(checkpoints.Latest.Restored.Path),
+	}
+	for _, c := range checkpoints.History {
+		if c.Status == "COMPLETED" && c.ID > checkpoints.Latest.Restored.ID {
+			f.FirstUpload = c.Bytes
+		}
 	}
 	for _, v := range job.Vertices {
 		f.Parallelism = max(f.Parallelism, v.Parallelism)

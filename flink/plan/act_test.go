@@ -36,7 +36,10 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		}
 		return out
 	case plan.Submit:
+		w.checkBorrow(a)
 		return w.submit(a)
+	case plan.FetchAhead:
+		return w.fetchAhead(a)
 	case plan.OrderDeparture:
 		return w.orderDeparture(a)
 	case plan.StopJob:

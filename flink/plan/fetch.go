@@ -140,7 +140,7 @@ func (p *pass) fetchToStandBy(r *flink.Request, n *RunRecord) *Plan {
 	if p.order.Annotations[flink.FetchAnnotation] == "" || !isCheckpoint || hasAnswered {
 		return nil
 	}
-	if p.watchFetch(f, r.NotAfter.Add(-leftToMove)); f.Obstacle != "" || f.hasCaughtUp() && f.Failures == 0 {
+	if p.watchFetch(f, r.NotAfter.Add(-leftToMove)); f.Obstacle != "" || f.hasCaughtUp() {
 		return nil
 	}
 	return p.sayFetch(f, flink.Suspended, FetchAhead{Into: n.Run, Directory: checkpoint.Dir().String()}, flink.FetchNewest)
@@ -253,7 +253,7 @@ const (
 	fetchingRun          = "Run %s: %s"
 	fetchBegins          = "the job keeps running while its state is fetched"
 	fetchProgress        = "%s of %s of state are fetched (%d %%), and the job keeps running meanwhile"
-	takingLastCheckpoint = "the state is fetched, and the job takes its last checkpoint before the switch"
+	takingLastCheckpoint = "the job takes its last checkpoint before the switch"
 	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state%s"
 	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state"
 	fetchUnfinished      = ". %s of state were left to download in the gap, because %s"

@@ -108,7 +108,7 @@ func (f *FetchRecord) lacksLittle() bool { return f.Missing <= max(littleBytes, 
 
 // hasCaughtUp reports whether more fetching would not help.
 func (f *FetchRecord) hasCaughtUp() bool {
-	return !f.AnsweredAt.IsZero() && (f.lacksLittle() || f.Unfinished != "")
+	return !f.AnsweredAt.IsZero() && f.Failures == 0 && (f.lacksLittle() || f.Unfinished != "")
 }
 
 // isDone reports whether the job has just taken a checkpoint from which the next tasks can start.

@@ -169,6 +169,7 @@ func (w *world) seeRescales(r *run, q plan.Questions, o *flink.RunObserved) {
 	if q.Fence == r.launch.Run && j.State == flink.JobRunning {
 		j.Fence = w.rescaler.fence
 	}
+	w.seeLargeState(j)
 	spec := r.jobSpec()
 	o.REST.SlotsFree = max(o.REST.SlotsTotal-spec.Parallelism, 0)
 	j.TasksTotal = 0

@@ -176,6 +176,8 @@ var verbs = map[string]func(s *script, rest string) error{
 	"turn":     (*script).setTurn,
 	"vertices": (*script).setVertices,
 	"in-place": (*script).setRescaler,
+	"large":    (*script).setLarge,
+	"annotate": (*script).annotate,
 	"program": func(s *script, rest string) error { // overrides its configuration, from the next hand-in on
 		if s.w.drops = rest == "drops"; !s.w.drops {
 			s.w.to = rest
@@ -448,7 +450,12 @@ func target(a plan.Action) string {
 		if from == "" {
 			from = "empty"
 		}
+		if s := a.Submission; s.Files == flink.FilesBorrow && strings.Contains(from, "/chk-") {
+			from += ", borrowing"
+		}
 		return a.Run.String() + " from " + from
+	case plan.FetchAhead:
+		return targetOfFetch(a)
 	case plan.StopJob:
 		return a.Run.String() + " into " + a.Directory
 	case plan.CancelJob:

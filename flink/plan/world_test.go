@@ -63,6 +63,7 @@ type world struct {
 	tidies     time.Duration // between the two
 	vertices   []*vertex     // of the program; none: nothing is told of them
 	rescaler   rescaler
+	large      largeState
 }
 
 // faults are what goes wrong next; the counts go down as they strike.

@@ -1,0 +1,113 @@
+//go:build e2e
+
+package suite
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+)
+
+// largeJob is a pipeline with enough state to switch at a checkpoint.
+type largeJob struct {
+	*kafkaPipeline
+	state *kafka.Ballast
+}
+
+func newLargeJob(t *testing.T) *largeJob {
+	t.Helper()
+	p := newKafkaPipeline(t, 2)
+	options := kafka.BallastOptions{MiB: 100, Updates: 100, Settings: map[string]string{"web.checkpoints.history": "500"}}
+	return &largeJob{p, p.broker.AddBallast(t, p.env, p.job, options)}
+}
+
+func (j *largeJob) fill(t *testing.T) {
+	j.state.Fill(t)
+	waitFenced(t, j.job)
+}
+
+func (j *largeJob) check(t *testing.T) { t.Log(j.state.Check(t)) }
+
+func (j *largeJob) applyEdit(t *testing.T) {
+	t.Helper()
+	j.job.Spec.SQL = strings.Replace(j.job.Spec.SQL, "WHERE", "WHERE k <> -1"+strings.Repeat("0", int(j.job.Metadata.Generation%8))+" AND", 1)
+	j.job.Apply(t)
+}
+
+// checkNotCopied checks that the job started from a checkpoint, and has not uploaded its state again.
+func (j *largeJob) checkNotCopied(t *testing.T) {
+	t.Helper()
+	f := j.job.WaitFlink(t, "a checkpoint after the switch", func(f framework.FlinkJob) bool { return f.Running && f.FirstUpload > 0 })
+	t.Logf("the first checkpoint uploaded %d of %d KiB", f.FirstUpload>>10, f.StateBytes>>10)
+	if !strings.Contains(f.Restored, "/chk-") || f.FirstUpload > f.StateBytes/10 {
+		t.Errorf("the job started from %s, and its first checkpoint uploaded %d of %d bytes", f.Restored, f.FirstUpload, f.StateBytes)
+	}
+	waitFenced(t, j.job)
+}
+
+func (j *largeJob) editAtCheckpoint(t *testing.T) {
+	j.applyEdit(t)
+	j.job.WaitNewRun(t)
+	j.checkNotCopied(t)
+}
+
+func (j *largeJob) moveAtCheckpoint(t *testing.T) {
+	j.env.Run(t, "move", j.job.Name, "--to", j.env.Clusters[1], timeout)
+	j.job.Spec.Cluster = j.env.Clusters[1]
+	j.job.WaitNewRun(t)
+	j.checkNotCopied(t)
+}
+
+func (j *largeJob) twiceTheTasks(t *testing.T) {
+	rescaleInPlace(t, j.job, 2)
+	j.checkNotCopied(t)
+}
+
+func (j *largeJob) halfTheTasks(t *testing.T) {
+	j.job.Spec.Parallelism = 1
+	j.job.Apply(t)
+	j.job.WaitNewRun(t)
+	j.checkNotCopied(t)
+}
+
+func (j *largeJob) editWithSavepoint(t *testing.T) {
+	j.job.Spec.Switch = "savepoint"
+	j.applyEdit(t)
+	j.job.WaitNewRun(t)
+	j.job.CheckFromSavepoint(t)
+	j.job.WaitWhy(t, "spec.switch is savepoint")
+}
+
+func TestKafkaLargeStateIsNotCopied(t *testing.T) {
+	j := newLargeJob(t)
+	steps := []func(*testing.T){j.fill, j.editAtCheckpoint, j.twiceTheTasks, j.halfTheTasks, j.moveAtCheckpoint, j.check, j.editWithSavepoint}
+	j.through(t, byLength([]func(*testing.T){j.fill, j.editAtCheckpoint, j.check}, steps)...)
+}
+
+// A step may be over before the kill comes. Then the kill hits the next one, which must do no harm either.
+func TestKafkaLargeStateSurvivesKillsInTheSwitch(t *testing.T) {
+	j := newLargeJob(t)
+	steps := []func(*testing.T){j.fill}
+	for _, situations := range []string{"FetchingState Canceling", "Canceling Submitting", "Submitting Starting"} {
+		for _, kill := range []func(*testing.T){
+			func(t *testing.T) { j.env.KillAgent(t, j.job.Spec.Cluster) },
+			func(t *testing.T) { j.env.KillFlink(t, j.job.Spec.Cluster, j.job.FlinkUID, framework.JobManager) },
+		} {
+			steps = append(steps, func(t *testing.T) {
+				j.applyEdit(t)
+				j.job.WaitAgent(t, "in one of "+situations, func(s framework.Status) bool {
+					isOver := s.Has("Ready") && s.ObservedGeneration == j.job.Metadata.Generation
+					return isOver || s.Situation != "" && strings.Contains(situations, s.Situation)
+				})
+				t.Logf("killed in %s", j.job.Status.Situation)
+				kill(t)
+				j.out.WaitFor(t, j.in)
+				j.job.WaitReady(t)
+				waitFenced(t, j.job)
+			})
+		}
+	}
+	j.through(t, append(steps, j.check)...)
+}
