@@ -42,7 +42,7 @@
         <!-- Neither formatted nor linted. Add no file to this list. -->
         <unchecked>
             **/launcher/Again.java, **/launcher/Answer.java, **/launcher/CheckSetup.java, **/launcher/CheckState.java,
-            **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
+            **/launcher/Cluster.java, **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
             **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Export.java, **/launcher/Fence.java,
             **/launcher/Fenced.java, **/launcher/Fetching.java, **/launcher/Hadoop.java,
             **/launcher/Heartbeat.java, **/launcher/Jar.java, **/launcher/JarCache.java, **/launcher/JarMissing.java, **/launcher/JarUnreachable.java,

@@ -102,8 +102,8 @@ public final class CheckRescale {
             String id = running.ids.get(i);
             layout.add(id, id, builds.get(1).groups.get(i), parallelism.get(id));
         }
-        FetchAhead.noteRescale(layout);
         Fence fence = Fence.of(job);
+        FetchAhead.noteRescale(layout, fence);
         return Map.of("parallelism", parallelism, "obstacle", fence != null && fence.setup.pooled ? "PooledIDs" : "");
     }
 

@@ -23,9 +23,7 @@ import org.apache.flink.runtime.execution.ExecutionState;
 import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
 import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
 import org.apache.flink.runtime.messages.FlinkJobNotFoundException;
-import org.apache.flink.runtime.rpc.RpcEndpoint;
 import org.apache.flink.runtime.scheduler.ExecutionGraphInfo;
-import org.apache.flink.runtime.webmonitor.retriever.GatewayRetriever;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.util.ExceptionUtils;
 import org.apache.flink.util.concurrent.ScheduledExecutor;
@@ -128,15 +126,6 @@ final class Cluster {
 
     /** The object behind the gateway, which has the JobManager's jars and class loaders. */
     Object dispatcher() {
-        return endpointOf(gateway);
-    }
-
-    RpcEndpoint resourceManager() {
-        GatewayRetriever<?> leader = (GatewayRetriever<?>) Fields.get(dispatcher(), "resourceManagerGatewayRetriever");
-        return (RpcEndpoint) endpointOf(leader.getNow().orElseThrow());
-    }
-
-    private static Object endpointOf(Object gateway) {
         Object address = Fields.get(Proxy.getInvocationHandler(gateway), "rpcEndpoint");
         Object actor = Fields.get(Fields.get(address, "actorCell"), "_actor");
         return Objects.requireNonNull(Fields.get(actor, "rpcEndpoint"), "This version of Flink has another dispatcher");

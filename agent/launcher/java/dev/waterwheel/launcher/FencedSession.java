@@ -32,6 +32,7 @@ import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.leaderelection.LeaderInformation;
 import org.apache.flink.runtime.leaderretrieval.LeaderRetrievalService;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
+import org.apache.flink.runtime.rpc.RpcEndpoint;
 import org.apache.flink.runtime.rpc.RpcService;
 import org.apache.flink.runtime.rpc.RpcSystemUtils;
 import org.apache.flink.runtime.util.EnvironmentInformation;
@@ -45,6 +46,8 @@ import org.apache.flink.runtime.util.SignalHandler;
  */
 final class FencedSession extends StandaloneSessionClusterEntrypoint {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static volatile FencedSession running;
 
     private volatile HighAvailabilityServices services;
 
@@ -83,7 +86,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         JvmShutdownSafeguard.installAsShutdownHook(LOG);
         EntrypointClusterConfiguration given =
                 ClusterEntrypointUtils.parseParametersOrExit(args, new EntrypointClusterConfigurationParserFactory(), FencedSession.class);
-        runClusterEntrypoint(new FencedSession(loadConfiguration(given)));
+        running = new FencedSession(loadConfiguration(given));
+        runClusterEntrypoint(running);
     }
 
     @Override
@@ -212,11 +216,21 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         return StackWalker.getInstance().walk(all -> all.anyMatch(f -> f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
     }
 
-    private <T> T askDispatcher(String method, JobID job) throws Exception {
-        LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(services.getDispatcherLeaderRetriever(), TIMEOUT);
-        DispatcherGateway gateway = ((RpcService) rpcField().get(this))
+    static <T> T askDispatcher(String method, JobID job) throws Exception {
+        return Cluster.<T>ask(dispatcher(), method, job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** For tools, to which Flink gives no {@link Cluster}. */
+    static DispatcherGateway dispatcher() throws Exception {
+        LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(running.services.getDispatcherLeaderRetriever(), TIMEOUT);
+        return ((RpcService) rpcField().get(running))
                 .connect(leader.getLeaderAddress(), DispatcherId.fromUuid(leader.getLeaderSessionID()), DispatcherGateway.class)
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        return Cluster.<T>ask(gateway, method, job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Null: another JobManager leads, or this Flink differs. */
+    static RpcEndpoint resourceManager() {
+        Object service = Fields.get(Fields.get(running, "clusterComponent"), "resourceManagerService");
+        return (RpcEndpoint) Fields.get(service, "leaderResourceManager");
     }
 }

@@ -18,9 +18,9 @@ import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
 import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
 import org.apache.flink.runtime.taskmanager.TaskManagerLocation;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * words of flink.SwitchObstacle.
  */
 public final class FetchAhead {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchAhead.class);
+
     /** Null: no check has built a job that this class can read. */
     private static volatile FetchAhead checked;
 
@@ -47,12 +49,12 @@ public final class FetchAhead {
             Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
             checked = new FetchAhead(Layout.of(graph, ids, config), FenceSetup.ofChecked(graph, config, directory));
         } catch (IOException | RuntimeException | LinkageError e) {
-            LoggerFactory.getLogger(FetchAhead.class).warn("The state of this job is not fetched ahead", e);
+            LOG.warn("The state of this job is not fetched ahead", e);
         }
     }
 
-    static void noteRescale(Layout layout) {
-        checked = new FetchAhead(layout, new FenceSetup());
+    static void noteRescale(Layout layout, Fence running) {
+        checked = running == null ? null : new FetchAhead(layout, running.setup);
     }
 
     public static void main(String[] args) throws Exception {
@@ -61,20 +63,23 @@ public final class FetchAhead {
             Answer.give(Map.of("obstacle", job == null ? "Unchecked" : job.setup.files));
             return;
         }
-        Cluster cluster = new Cluster(StreamExecutionEnvironment.getExecutionEnvironment());
-        Collection<OperatorState> state = Metadata.read(checkpointAt(args[0]), FetchAhead.class.getClassLoader())
-                .getOperatorStates();
-        Map<String, List<String>> present = args.length > 1 ? tasksOf(cluster, args[1]) : Map.of();
-        Map<String, Object> answer = new HashMap<>();
+        Map<String, Object> answer = new HashMap<>(Map.of("commits", job.setup.commits));
         try {
-            answer.putAll(Fetch.start(
-                    cluster.resourceManager(), new RunFiles(cluster.checkpoints), state, job.layout, present));
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            LoggerFactory.getLogger(FetchAhead.class).warn("No state can be fetched with this build of Flink", e);
+            answer.putAll(job.fetch(args[0], args.length > 1 ? tasksOf(args[1]) : Map.of()));
+        } catch (ReflectiveOperationException | NullPointerException | ClassCastException | LinkageError e) {
+            LOG.warn("No state can be fetched with this build of Flink", e);
             answer.put("obstacle", "FlinkBuild");
+        } catch (Exception e) {
+            LOG.warn("The state was not fetched", e); // Flink logs no failure of a tool
+            throw e;
         }
-        answer.put("commits", job.setup.commits);
         Answer.give(answer);
+    }
+
+    private Map<String, Object> fetch(String checkpoint, Map<String, List<String>> present) throws Exception {
+        Collection<OperatorState> state = Metadata.read(checkpointAt(checkpoint), FetchAhead.class.getClassLoader())
+                .getOperatorStates();
+        return Fetch.start(FencedSession.resourceManager(), new RunFiles(setup.directory), state, layout, present);
     }
 
     private static String checkpointAt(String address) throws IOException {
@@ -86,10 +91,8 @@ public final class FetchAhead {
         return checkpoint.toString();
     }
 
-    private static Map<String, List<String>> tasksOf(Cluster cluster, String job) throws Exception {
-        AccessExecutionGraph graph = Cluster.<AccessExecutionGraph>ask(
-                        cluster.gateway, "requestJob", JobID.fromHexString(job))
-                .get();
+    private static Map<String, List<String>> tasksOf(String job) throws Exception {
+        AccessExecutionGraph graph = FencedSession.askDispatcher("requestJob", JobID.fromHexString(job));
         Map<String, List<String>> taskManagers = new HashMap<>();
         graph.getAllVertices().forEach((id, vertex) -> {
             List<String> ofTasks = new ArrayList<>();

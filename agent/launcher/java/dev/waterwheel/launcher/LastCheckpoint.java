@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.runtime.dispatcher.DispatcherGateway;
 
 /**
  * Answers with the checkpoint that the next run is to fetch. Takes the job's id, and "newest", "take" or "hold". With "hold", the
@@ -24,11 +24,11 @@ public final class LastCheckpoint {
             Answer.give(Map.of("obstacle", "OlderRun"));
             return;
         }
-        Cluster cluster = new Cluster(StreamExecutionEnvironment.getExecutionEnvironment());
+        DispatcherGateway dispatcher = FencedSession.dispatcher();
         boolean takes = !args[1].equals("newest");
         String path = takes
                 ? checkpoints.take(
-                        args[1].equals("hold"), () -> Cluster.ask(cluster.gateway, "triggerCheckpoint", job), PATIENCE)
+                        args[1].equals("hold"), () -> Cluster.ask(dispatcher, "triggerCheckpoint", job), PATIENCE)
                 : checkpoints.release();
         Answer.give(Map.of(
                 "path", Objects.toString(path, ""),

@@ -46,7 +46,6 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
         }
         try {
             Environment task = (Environment) Fields.get(getRuntimeContext(), "taskEnvironment");
-            CacheEndpoint.start(task);
             Object taskExecutor = Fields.get(task.getTaskManagerActions(), "this$0");
             Object libraries = Fields.get(taskExecutor, "libraryCacheManager");
             Object loaded = Fields.get(libraries, "cacheEntries");
@@ -54,6 +53,7 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
             if (!runsJobAlready) {
                 PreparedClassLoader.prepare(libraries, job, jars, classPath, code::loadForTaskManager);
             }
+            CacheEndpoint.start(task);
         } catch (IOException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(TaskManagerWarmUp.class).warn("The job's classes are loaded only at its start", e);
         }

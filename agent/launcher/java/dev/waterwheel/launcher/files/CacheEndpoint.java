@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.flink.runtime.execution.Environment;
 import org.apache.flink.runtime.rpc.RpcEndpoint;
 import org.apache.flink.runtime.rpc.RpcService;
+import org.apache.flink.waterwheel.CacheGateway;
 
 /** Gives the JobManager a way to the {@link FileCache} of a TaskManager, also while all its slots are taken. */
 public final class CacheEndpoint extends RpcEndpoint implements CacheGateway {
@@ -42,9 +43,10 @@ public final class CacheEndpoint extends RpcEndpoint implements CacheGateway {
     }
 
     @Override
-    public CompletableFuture<FetchProgress> want(List<StateFile> files) {
+    @SuppressWarnings("unchecked")
+    public CompletableFuture<Object> want(List<?> files) {
         try {
-            return CompletableFuture.completedFuture(cache.want(files));
+            return CompletableFuture.completedFuture(cache.want((List<StateFile>) files));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -19,6 +19,7 @@ import org.apache.flink.runtime.state.IncrementalRemoteKeyedStateHandle;
 import org.apache.flink.runtime.state.KeyGroupRange;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.runtime.state.KeyedStateHandle;
+import org.apache.flink.waterwheel.CacheGateway;
 
 /** Tells each TaskManager which files of a checkpoint its next tasks need, and asks how far it is. */
 public final class Fetch {
@@ -51,15 +52,15 @@ public final class Fetch {
         }
         Homes homes = new Homes(layout, slots, present);
         Placement.expect(homes);
-        List<CompletableFuture<FetchProgress>> answers = new ArrayList<>();
+        List<CompletableFuture<Object>> answers = new ArrayList<>();
         filesByHome(checkpoint, layout, homes)
                 .forEach((home, wanted) -> answers.add(resourceManager
                         .getRpcService()
                         .connect(CacheEndpoint.beside(addresses.get(home)), CacheGateway.class)
                         .thenCompose(cache -> cache.want(new ArrayList<>(wanted.values())))));
         FetchProgress all = new FetchProgress();
-        for (CompletableFuture<FetchProgress> answer : answers) {
-            all.add(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        for (CompletableFuture<Object> answer : answers) {
+            all.add((FetchProgress) answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
         return Map.of("bytes", all.bytes, "missing", all.missing, "diskFull", all.diskFull);
     }

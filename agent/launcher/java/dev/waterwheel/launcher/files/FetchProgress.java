@@ -3,7 +3,7 @@ package dev.waterwheel.launcher.files;
 import java.io.Serializable;
 
 /** How far TaskManagers are with the files that they are to fetch. */
-public final class FetchProgress implements Serializable {
+final class FetchProgress implements Serializable {
     private static final long serialVersionUID = 1L;
 
     long bytes;

@@ -9,7 +9,7 @@ import org.apache.flink.runtime.state.IncrementalRemoteKeyedStateHandle;
 import org.apache.flink.runtime.state.filesystem.FileStateHandle;
 
 /** A file of RocksDB in the state storage. It never changes, so its path stands for its content. */
-public final class StateFile implements Serializable {
+final class StateFile implements Serializable {
     private static final long serialVersionUID = 1L;
 
     final Path path;
