@@ -67,6 +67,7 @@ func (j *largeJob) twiceTheTasks(t *testing.T) {
 
 func (j *largeJob) halfTheTasks(t *testing.T) {
 	j.job.Spec.Parallelism = 1
+	j.job.Spec.Extra += "  rescale: new-run\n"
 	j.job.Apply(t)
 	j.job.WaitNewRun(t)
 	j.checkNotCopied(t)

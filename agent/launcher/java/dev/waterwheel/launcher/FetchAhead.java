@@ -2,7 +2,7 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.files.Fetch;
 import dev.waterwheel.launcher.files.Layout;
-import dev.waterwheel.launcher.files.RunFiles;
+import dev.waterwheel.launcher.files.OwnFiles;
 import dev.waterwheel.launcher.state.Metadata;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -79,7 +79,7 @@ public final class FetchAhead {
     private Map<String, Object> fetch(String checkpoint, Map<String, List<String>> present) throws Exception {
         Collection<OperatorState> state = Metadata.read(checkpointAt(checkpoint), FetchAhead.class.getClassLoader())
                 .getOperatorStates();
-        return Fetch.start(FencedSession.resourceManager(), new RunFiles(setup.directory), state, layout, present);
+        return Fetch.start(FencedSession.resourceManager(), new OwnFiles(setup.directory), state, layout, present);
     }
 
     private static String checkpointAt(String address) throws IOException {

@@ -21,7 +21,7 @@ import org.apache.flink.util.DynamicCodeLoadingException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Flink's RocksDB, which writes to {@link RunFiles} and starts with a {@link Restore}. Its snapshots have Flink's own format. */
+/** Flink's RocksDB, which writes to {@link OwnFiles} and starts with a {@link Restore}. Its snapshots have Flink's own format. */
 public final class Backend implements StateBackendFactory<StateBackend> {
     /** The agent's option for a start: "off", "borrow", or none. */
     public static final String OPTION = "waterwheel.files";
@@ -53,7 +53,7 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             return "OtherStorage";
         }
         try {
-            FsCheckpointStorageAccess.class.getDeclaredField(RunFiles.SHARED_DIRECTORY);
+            FsCheckpointStorageAccess.class.getDeclaredField(OwnFiles.SHARED_DIRECTORY);
             Borrowing.checkFlink();
             return "";
         } catch (ReflectiveOperationException | LinkageError e) {
@@ -70,9 +70,9 @@ public final class Backend implements StateBackendFactory<StateBackend> {
     }
 
     /** Null: the job with this configuration has another backend. */
-    static RunFiles filesOf(Configuration job) {
+    static OwnFiles filesOf(Configuration job) {
         String directory = job.getString(DIRECTORY, "");
-        return directory.isEmpty() ? null : new RunFiles(directory);
+        return directory.isEmpty() ? null : new OwnFiles(directory);
     }
 
     @Override
@@ -86,13 +86,15 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             }
             Configuration config = new Configuration((Configuration) given);
             config.set(StateBackendOptions.STATE_BACKEND, ROCKSDB);
-            return around(StateBackendLoader.loadStateBackendFromConfig(config, classes, null), filesOf(config));
+            boolean compacts = Boolean.parseBoolean(config.getString(LateCompaction.OPTION, "false"));
+            config.setString(LateCompaction.OPTION, "false");
+            return around(StateBackendLoader.loadStateBackendFromConfig(config, classes, null), filesOf(config), compacts);
         } catch (ReflectiveOperationException | DynamicCodeLoadingException e) {
             throw new IllegalConfigurationException("RocksDB cannot be loaded", e);
         }
     }
 
-    private static StateBackend around(StateBackend rocksDb, RunFiles files) {
+    private static StateBackend around(StateBackend rocksDb, OwnFiles files, boolean compacts) {
         return Proxies.wrap(StateBackend.class, rocksDb, (method, args, flink) -> {
             if (!method.getName().equals("createKeyedStateBackend")) {
                 return flink.call();
@@ -100,15 +102,17 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             StateBackend.KeyedStateBackendParameters<?> parameters =
                     (StateBackend.KeyedStateBackendParameters<?>) args[0];
             FileCache cache = prepare(parameters.getEnv(), files);
-            if (cache == null || !files.canBorrow(parameters.getStateHandles())) {
-                return flink.call();
+            boolean isOwn = cache != null && files.canBorrow(parameters.getStateHandles());
+            Object backend = isOwn ? Restore.create(rocksDb, parameters, cache) : flink.call();
+            if (compacts && !parameters.getStateHandles().isEmpty()) {
+                LateCompaction.start(backend, parameters.getKeyGroupRange());
             }
-            return Restore.create(rocksDb, parameters, cache);
+            return backend;
         });
     }
 
     /** Null: this Flink differs. No run can borrow from a task whose files stay in Flink's own directory. */
-    private static FileCache prepare(Environment task, RunFiles files) {
+    private static FileCache prepare(Environment task, OwnFiles files) {
         try {
             files.redirect(task.getCheckpointStorageAccess());
             FileCache cache = CacheEndpoint.startIn(task);

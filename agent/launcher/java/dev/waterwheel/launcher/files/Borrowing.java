@@ -25,12 +25,12 @@ final class Borrowing {
     }
 
     /** Takes the snapshot that a job starts from, before Flink stores it. After an exception the job must not start. */
-    static void borrow(CompletedCheckpoint origin, SharedStateRegistry registry, RunFiles files)
+    static void borrow(CompletedCheckpoint origin, SharedStateRegistry registry, OwnFiles files)
             throws ReflectiveOperationException {
         boolean canBorrow = origin.getProperties().isUnclaimed()
                 && registry instanceof SharedStateRegistryImpl
                 && files.canBorrow(
-                        RunFiles.keyedStateOf(origin.getOperatorStates().values()));
+                        OwnFiles.keyedStateOf(origin.getOperatorStates().values()));
         if (!canBorrow) {
             return;
         }

@@ -34,12 +34,12 @@ public final class Fetch {
      */
     public static Map<String, Object> start(
             RpcEndpoint resourceManager,
-            RunFiles files,
+            OwnFiles files,
             Collection<OperatorState> checkpoint,
             Layout layout,
             Map<String, List<String>> present)
             throws Exception {
-        if (!files.canBorrow(RunFiles.keyedStateOf(checkpoint))) {
+        if (!files.canBorrow(OwnFiles.keyedStateOf(checkpoint))) {
             return Map.of("obstacle", "OtherStorage");
         }
         Map<String, Integer> slots = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ public final class Fetch {
             }
             int groups = state.getMaxParallelism();
             int tasks = Math.min(operator.parallelism, groups);
-            for (KeyedStateHandle handle : RunFiles.keyedStateOf(List.of(state))) {
+            for (KeyedStateHandle handle : OwnFiles.keyedStateOf(List.of(state))) {
                 KeyGroupRange range = handle.getKeyGroupRange();
                 int first = KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(groups, tasks, range.getStartKeyGroup());
                 int last = KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(groups, tasks, range.getEndKeyGroup());

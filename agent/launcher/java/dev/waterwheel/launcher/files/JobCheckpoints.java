@@ -24,7 +24,7 @@ public final class JobCheckpoints {
 
     private static final long NONE = Long.MAX_VALUE;
 
-    private final RunFiles files;
+    private final OwnFiles files;
     private final boolean borrows;
     private volatile CheckpointIDCounter counter;
 
@@ -38,14 +38,14 @@ public final class JobCheckpoints {
     private boolean hasFailed;
     private long heldUntil = System.nanoTime();
 
-    JobCheckpoints(RunFiles files, boolean borrows) {
+    JobCheckpoints(OwnFiles files, boolean borrows) {
         this.files = files;
         this.borrows = borrows;
     }
 
     /** Takes the configuration of a job that starts or comes back. */
     public static void register(JobID job, Configuration config) {
-        RunFiles files = Backend.filesOf(config);
+        OwnFiles files = Backend.filesOf(config);
         if (files != null) {
             ALL.putIfAbsent(
                     job,

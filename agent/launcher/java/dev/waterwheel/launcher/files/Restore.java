@@ -48,7 +48,7 @@ final class Restore {
         directory = cache.directory.resolve("restore-" + UUID.randomUUID());
     }
 
-    /** The state must be one that {@link RunFiles#canBorrow}. */
+    /** The state must be one that {@link OwnFiles#canBorrow}. */
     static <K> Object create(StateBackend rocksDb, StateBackend.KeyedStateBackendParameters<K> given, FileCache cache)
             throws Exception {
         Restore restore = new Restore(given.getStateHandles(), cache);

@@ -180,7 +180,7 @@ class BorrowedFilesTest {
 
     /** The files of RocksDB's tables that a checkpoint names. */
     private static Set<Path> filesOf(String checkpoint) throws Exception {
-        return RunFiles.keyedStateOf(Metadata.read(checkpoint, BorrowedFilesTest.class.getClassLoader())
+        return OwnFiles.keyedStateOf(Metadata.read(checkpoint, BorrowedFilesTest.class.getClassLoader())
                         .getOperatorStates())
                 .stream()
                 .flatMap(state -> StateFile.allOf((IncrementalRemoteKeyedStateHandle) state).stream())

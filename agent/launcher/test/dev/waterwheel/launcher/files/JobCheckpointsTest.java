@@ -14,7 +14,7 @@ import org.apache.flink.runtime.checkpoint.StandaloneCheckpointIDCounter;
 import org.junit.jupiter.api.Test;
 
 class JobCheckpointsTest {
-    private final JobCheckpoints job = new JobCheckpoints(new RunFiles("file:///s/job/t1/r1/checkpoints"), false);
+    private final JobCheckpoints job = new JobCheckpoints(new OwnFiles("file:///s/job/t1/r1/checkpoints"), false);
     private final CheckpointIDCounter numbers = job.around(new StandaloneCheckpointIDCounter());
     private CompletableFuture<Void> triggered;
     private int triggers;

@@ -19,7 +19,7 @@ import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
  * Where a run keeps the files of RocksDB: in JOB/files/tT-rR, apart from its own directory. An older agent deletes only the
  * directories of runs, so it cannot delete a file that a later run has borrowed.
  */
-public final class RunFiles {
+public final class OwnFiles {
     static final String SHARED_DIRECTORY = "sharedStateDirectory";
 
     private static final Pattern RUN = Pattern.compile("(.*)/(t[0-9]{1,9})/(r[0-9]{1,10})/checkpoints");
@@ -28,7 +28,7 @@ public final class RunFiles {
     private final Path own;
 
     /** Takes the directory that the agent has named for the run's checkpoints. */
-    public RunFiles(String checkpoints) {
+    public OwnFiles(String checkpoints) {
         Matcher run = RUN.matcher(checkpoints);
         if (!run.matches()) {
             throw new IllegalArgumentException(checkpoints + " is not the directory of a run's checkpoints");
