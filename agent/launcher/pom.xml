@@ -42,8 +42,8 @@
         <!-- Neither formatted nor linted. Add no file to this list. -->
         <unchecked>
             **/launcher/Again.java, **/launcher/Answer.java, **/launcher/Check.java, **/launcher/CheckSetup.java, **/launcher/CheckState.java,
-            **/launcher/Cluster.java, **/launcher/Delete.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
-            **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Export.java, **/launcher/Fence.java, **/launcher/FenceSetup.java,
+            **/launcher/Cluster.java, **/launcher/Download.java, **/launcher/Ended.java, **/launcher/Environment.java,
+            **/launcher/Exit.java, **/launcher/ExpectStop.java, **/launcher/Fence.java, **/launcher/FenceSetup.java,
             **/launcher/FenceState.java, **/launcher/Fenced.java, **/launcher/FencedSession.java, **/launcher/Fetching.java, **/launcher/Hadoop.java,
             **/launcher/Heartbeat.java, **/launcher/Jar.java, **/launcher/JarCache.java, **/launcher/JarMissing.java, **/launcher/JarUnreachable.java,
             **/launcher/Jars.java, **/launcher/JavaText.java, **/launcher/JobManager.java, **/launcher/KafkaCommits.java,
@@ -51,7 +51,7 @@
             **/launcher/Launcher.java, **/launcher/Main.java, **/launcher/MainRecord.java, **/launcher/Newest.java, **/launcher/OldTransactions.java,
             **/launcher/Program.java, **/launcher/PyFlink.java, **/launcher/Python.java, **/launcher/PythonException.java,
             **/launcher/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java, **/launcher/Shared.java,
-            **/launcher/Snapshots.java, **/launcher/Source.java, **/launcher/Stored.java,
+            **/launcher/Snapshots.java, **/launcher/Source.java,
             **/launcher/Submitter.java, **/launcher/TermFiles.java, **/launcher/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
             **/launcher/Witness.java,
             **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java,

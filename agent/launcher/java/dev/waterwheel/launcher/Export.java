@@ -1,88 +1,146 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.state.Copies;
+import dev.waterwheel.launcher.state.Relocation;
+import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.flink.core.fs.FSDataInputStream;
-import org.apache.flink.core.fs.FSDataOutputStream;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.util.IOUtils;
+import org.apache.flink.util.function.SupplierWithException;
 
 /**
- * Copies a savepoint, whose files all lie in its own directory, to another one. Takes both. A large one takes several calls:
- * each goes on where the one before ended, and the last one answers that it is done. A directory that holds
- * another snapshot is left as it is, and the answer is "occupied".
+ * Copies a snapshot with all its files to another directory. Takes the directory of a savepoint or the _metadata of a checkpoint,
+ * and the target. Older versions of this tool fail for the latter: they would copy a checkpoint without its files.
+ *
+ * <p>A large one takes several calls: each continues where the one before ended, and the last one answers that it is done. A
+ * directory that holds another snapshot is left as it is, and the answer is "occupied". See flink/testdata/retention.json.
  */
 public final class Export {
     private static final long BUDGET_MILLIS = 30_000;
+    private static final long WAIT_MILLIS = 40_000;
     private static final int BUFFER = 1 << 20;
+    private static final Map<String, Object> UNFINISHED = Map.of("done", false);
+    private static final Map<String, Object> OCCUPIED = Map.of("occupied", true);
+    private static final Copies<Map<String, Object>> COPIES = new Copies<>();
 
     private Export() {}
 
+    private interface Content extends SupplierWithException<InputStream, IOException> {}
+
     public static void main(String[] args) throws Exception {
-        Answer.give(savepoint(new Path(args[0]), new Path(args[1])));
+        Answer.give(snapshot(new Path(args[0]), new Path(args[1])));
     }
 
-    static Map<String, Boolean> savepoint(Path from, Path to) throws IOException {
-        Path copied = new Path(to, Snapshots.COMPLETE);
+    static Map<String, Object> snapshot(Path from, Path to) throws Exception {
+        boolean isCheckpoint = from.getName().equals(Snapshots.COMPLETE);
+        return COPIES.await(
+                        from + "\n" + to,
+                        () -> isCheckpoint ? checkpoint(from.getParent(), to, BUDGET_MILLIS) : savepoint(from, to),
+                        WAIT_MILLIS)
+                .orElse(UNFINISHED);
+    }
+
+    static Map<String, Object> savepoint(Path from, Path to) throws IOException {
         Path metadata = new Path(from, Snapshots.COMPLETE);
         if (!from.getFileSystem().exists(metadata)) {
             throw new FileNotFoundException("There is no complete savepoint at " + from);
         }
-        if (differs(copied, metadata)) {
-            return Map.of("occupied", true);
-        }
-        long end = System.currentTimeMillis() + BUDGET_MILLIS;
+        Map<Path, Long> files = new LinkedHashMap<>();
         for (FileStatus file : Storage.list(from)) {
-            if (file.isDir() || file.getPath().getName().equals(Snapshots.COMPLETE)) {
-                continue;
+            if (!file.isDir() && !file.getPath().getName().equals(Snapshots.COMPLETE)) {
+                files.put(file.getPath(), file.getLen());
             }
-            if (System.currentTimeMillis() > end) {
-                return Map.of("done", false);
+        }
+        return export(from, files, contentOf(metadata), Storage.status(metadata).getLen(), to, BUDGET_MILLIS);
+    }
+
+    static Map<String, Object> checkpoint(Path from, Path to, long budgetMillis) throws IOException {
+        Relocation relocation;
+        try {
+            relocation = new Relocation(from);
+        } catch (Relocation.Impossible e) {
+            return Map.of("refused", e.getMessage());
+        }
+        Map<Path, Long> files = new LinkedHashMap<>();
+        relocation.files().forEach(file -> files.put(file.getFilePath(), file.getStateSize()));
+        byte[] metadata = relocation.metadata();
+        return export(from, files, () -> new ByteArrayInputStream(metadata), metadata.length, to, budgetMillis);
+    }
+
+    /** Takes the files with their lengths. Each call copies at least one. */
+    private static Map<String, Object> export(
+            Path from, Map<Path, Long> files, Content metadata, long metadataLength, Path to, long budgetMillis)
+            throws IOException {
+        Path copied = new Path(to, Snapshots.COMPLETE);
+        if (differs(copied, metadata)) {
+            return OCCUPIED;
+        }
+        Map<String, Long> present = new HashMap<>();
+        for (FileStatus file : Storage.list(to)) {
+            present.put(file.getPath().getName(), file.getLen());
+        }
+        long end = System.currentTimeMillis() + budgetMillis;
+        int count = 0;
+        for (Map.Entry<Path, Long> file : files.entrySet()) {
+            String name = file.getKey().getName();
+            if (file.getValue().equals(present.get(name))) {
+                continue; // Flink gives data files random names, so one of the same name and length is the same file
             }
-            copy(file, new Path(to, file.getPath().getName()));
+            if (count++ > 0 && System.currentTimeMillis() > end) {
+                return UNFINISHED;
+            }
+            Path target = new Path(to, name);
+            copy(contentOf(file.getKey()), target);
+            if (target.getFileSystem().getFileStatus(target).getLen() != file.getValue()) {
+                throw new IOException(file.getKey() + " is damaged: it must have " + file.getValue() + " bytes");
+            }
         }
         if (differs(copied, metadata)) { // another export was faster
-            return Map.of("occupied", true);
+            return OCCUPIED;
         }
-        copyPlan(from, to);
-        copyGraph(from, to);
-        copy(metadata.getFileSystem().getFileStatus(metadata), copied); // last: without it, nothing takes the copy for complete
+        copyPlanAndGraph(from, to);
+        FileStatus complete = Storage.status(copied);
+        if (complete == null || complete.getLen() != metadataLength) {
+            copy(metadata, copied); // last: without it, nothing takes the copy for complete
+        }
         return Map.of("done", true);
     }
 
-    /** The state of SQL needs the plan of the run that wrote it, see the runner's PlanStore. */
-    private static void copyPlan(Path savepoint, Path to) throws IOException {
-        Path copy = new Path(to, "_plan.json");
-        Path plan = new Path(savepoint.toString().replaceFirst("(.*)/savepoints/(t\\d+-r\\d+)-.*", "$1/plans/$2.json"));
-        Storage.delete(copy); // of an export that was interrupted
-        if (!plan.equals(savepoint) && plan.getFileSystem().exists(plan)) {
-            copy(plan.getFileSystem().getFileStatus(plan), copy);
+    /** State needs the plan or the graph of the run that wrote it: see {@link GraphStore}, and PlanStore in the runner of SQL. */
+    private static void copyPlanAndGraph(Path snapshot, Path to) throws IOException {
+        Path planCopy = new Path(to, "_plan.json");
+        Path graph = GraphStore.fileOf(snapshot.toString());
+        if (graph == null) {
+            Storage.delete(planCopy); // of an export that was interrupted
+            return;
         }
+        replace(planCopy, new Path(graph.getParent().getParent(), "plans/" + graph.getName()));
+        replace(new Path(to, GraphStore.EXPORTED), graph);
     }
 
-    /** The same for a jar or Python. */
-    private static void copyGraph(Path savepoint, Path to) throws IOException {
-        Path copy = new Path(to, GraphStore.EXPORTED);
-        Path graph = GraphStore.fileOf(savepoint.toString());
-        if (graph != null) {
-            Storage.delete(copy);
-            if (graph.getFileSystem().exists(graph)) {
-                copy(graph.getFileSystem().getFileStatus(graph), copy);
-            }
+    private static void replace(Path copy, Path original) throws IOException {
+        Storage.delete(copy);
+        if (original.getFileSystem().exists(original)) {
+            copy(contentOf(original), copy);
         }
     }
 
     /** Whether a file exists and is neither the original nor its beginning, which an interrupted copy leaves. */
-    private static boolean differs(Path file, Path original) throws IOException {
+    private static boolean differs(Path file, Content original) throws IOException {
         if (!file.getFileSystem().exists(file)) {
             return false;
         }
-        try (FSDataInputStream have = file.getFileSystem().open(file);
-                FSDataInputStream want = original.getFileSystem().open(original)) {
+        try (InputStream have = contentOf(file).get();
+                InputStream want = original.get()) {
             for (byte[] part = have.readNBytes(BUFFER); part.length > 0; part = have.readNBytes(BUFFER)) {
                 if (!Arrays.equals(part, want.readNBytes(part.length))) {
                     return true;
@@ -92,14 +150,13 @@ public final class Export {
         return false;
     }
 
-    /** Flink gives data files random names, so one of the same name and length is the same file. */
-    private static void copy(FileStatus file, Path to) throws IOException {
-        FileSystem files = to.getFileSystem();
-        if (files.exists(to) && files.getFileStatus(to).getLen() == file.getLen()) {
-            return;
-        }
-        try (FSDataInputStream in = file.getPath().getFileSystem().open(file.getPath());
-                FSDataOutputStream out = files.create(to, FileSystem.WriteMode.OVERWRITE)) {
+    private static Content contentOf(Path file) {
+        return () -> file.getFileSystem().open(file);
+    }
+
+    private static void copy(Content content, Path to) throws IOException {
+        try (InputStream in = content.get();
+                OutputStream out = to.getFileSystem().create(to, FileSystem.WriteMode.OVERWRITE)) {
             IOUtils.copyBytes(in, out, BUFFER, false);
         }
     }

@@ -23,7 +23,7 @@ import org.apache.flink.util.WrappingProxy;
  * Calls to the state storage that mean the same on each of Flink's file systems. StorageContractTest shows that. A failure is an
  * IOException, never an empty answer.
  */
-final class Storage {
+public final class Storage {
     /** Takes a file of no bytes for a missing one, and deletes a file before it overwrites it. */
     private static final String NATIVE_S3 = "NativeS3FileSystem";
 
@@ -36,7 +36,7 @@ final class Storage {
      * A thread for calls to the storage. It must not inherit the class loader of a call to Flink, which Flink closes after that
      * call: the clients of S3 load their XML parser with it.
      */
-    static Thread newThread(Runnable task, String name) {
+    public static Thread newThread(Runnable task, String name) {
         Thread thread = Cluster.daemon(task, name);
         thread.setContextClassLoader(Storage.class.getClassLoader());
         return thread;
@@ -62,7 +62,7 @@ final class Storage {
      * Creates or replaces a small file, which is never missing in between. On Azure and HDFS a reader can find it empty. A file
      * without content gets a line break.
      */
-    static void write(Path file, byte[] content) throws IOException {
+    public static void write(Path file, byte[] content) throws IOException {
         FileSystem files = file.getFileSystem();
         byte[] bytes = content.length == 0 ? NOT_EMPTY : content;
         try {
@@ -107,7 +107,7 @@ final class Storage {
     }
 
     /** The first bytes of a file; null: there is no such file. */
-    static byte[] read(Path file, int mostBytes) throws IOException {
+    public static byte[] read(Path file, int mostBytes) throws IOException {
         // The error of open() does not tell: Presto has no FileNotFoundException, and "file" has one for each cause.
         if (status(file) == null) {
             return null;
@@ -120,7 +120,7 @@ final class Storage {
     }
 
     /** Null: nothing is there. */
-    static FileStatus status(Path path) throws IOException {
+    public static FileStatus status(Path path) throws IOException {
         try {
             FileSystem files = path.getFileSystem();
             if ("file".equals(files.getUri().getScheme())
@@ -137,7 +137,7 @@ final class Storage {
     }
 
     /** A directory that is not there is empty: object storage has no directories. */
-    static FileStatus[] list(Path directory) throws IOException {
+    public static FileStatus[] list(Path directory) throws IOException {
         FileNotFoundException lastError = null;
         for (int i = 0; i < LIST_TRIES; i++) {
             try {
@@ -158,7 +158,7 @@ final class Storage {
     }
 
     /** Returns when no file is left at or below a path. The result of Flink's call does not tell a refusal from a missing file. */
-    static void delete(Path path) throws IOException {
+    public static void delete(Path path) throws IOException {
         FileSystem files = path.getFileSystem();
         try {
             files.delete(path, true);

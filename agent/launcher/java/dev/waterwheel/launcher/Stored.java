@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.state.RunFiles;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.util.ArrayList;
@@ -17,13 +18,15 @@ import org.apache.flink.core.fs.Path;
 
 /**
  * Answers with what lies in a job's state storage and can be deleted alone: each savepoint, and what each run left. Newest
- * first. Takes the directory of the job.
+ * first. Takes the directory of the job. The answer also has the size of everything, and of the released {@link RunFiles}, which
+ * belong to no part. See flink/testdata/retention.json.
  */
 public final class Stored {
     private static final int PARTS = 2000;
 
     /** The name of a run's checkpoints, or of the savepoint of its stop. */
-    private static final Pattern COMMITTING = Pattern.compile("(?:savepoints/)?t([0-9]{1,9})[/-]r([0-9]{1,9})(?:-[0-9]+)?");
+    private static final Pattern COMMITTING =
+            Pattern.compile("(?:savepoints/)?t([0-9]{1,9})[/-]r([0-9]{1,9})(?:-[0-9]+)?");
 
     private Stored() {}
 
@@ -40,9 +43,14 @@ public final class Stored {
                 parts.add(new Part("savepoints/" + path.getName(), path, Snapshots.savepoint(path), true, count));
             }
         }
-        Map<String, List<Part>> stops = parts.stream().filter(Part::canCommit).collect(Collectors.groupingBy(Part::writer));
+        Map<String, List<Part>> stops =
+                parts.stream().filter(Part::canCommit).collect(Collectors.groupingBy(Part::writer));
+        List<Path> others = new ArrayList<>();
         for (FileStatus term : Snapshots.list(job)) {
             if (!term.getPath().getName().matches("t[0-9]+")) {
+                if (term.isDir() && !term.getPath().getName().matches("savepoints|files")) {
+                    others.add(term.getPath());
+                }
                 continue;
             }
             for (FileStatus run : Snapshots.list(term.getPath())) {
@@ -57,16 +65,72 @@ public final class Stored {
                 }
             }
         }
-        List<Map<String, Object>> told = newest(parts, limit).stream().map(Part::told).collect(Collectors.toList());
-        return Map.of("stored", told, "more", parts.size() - told.size());
+        long released = addRunFiles(job, parts, count);
+        long[] rest = new long[2];
+        for (Path directory : others) {
+            count.add(directory, rest);
+        }
+        long bytes = released
+                + rest[0]
+                + parts.stream().mapToLong(part -> part.bytes).sum();
+        List<Map<String, Object>> told =
+                newest(parts, limit).stream().map(Part::told).collect(Collectors.toList());
+        return Map.of(
+                "stored",
+                told,
+                "more",
+                parts.size() - told.size(),
+                "bytes",
+                bytes,
+                "released",
+                released,
+                "partly",
+                count.isSpent());
+    }
+
+    /** Adds the files of each run to its part, which may have no other file. Returns the size of those that are released. */
+    private static long addRunFiles(Path job, List<Part> parts, Count count) throws IOException {
+        Map<String, Part> byName = parts.stream().collect(Collectors.toMap(part -> part.name, part -> part));
+        long released = 0;
+        for (Path directory : RunFiles.directories(job)) {
+            RunFiles files = count.isSpent() && !RunFiles.isMarked(directory) ? null : RunFiles.read(directory);
+            if (files != null) {
+                released +=
+                        files.released().stream().mapToLong(FileStatus::getLen).sum();
+                if (!files.isPart()) {
+                    continue;
+                }
+            }
+            String name = RunFiles.partOf(directory);
+            Part part = byName.get(name);
+            if (part == null) {
+                part = new Part(name, new Path(job, name), null, false, count);
+                parts.add(part);
+            }
+            if (files == null) {
+                part.partly = true;
+            } else {
+                files.own().forEach(part::add);
+                count.left -= files.own().size();
+            }
+        }
+        return released;
     }
 
     /** The newest parts by their file times. Times can be wrong, so the limit never cuts off what a term continues from. */
     private static List<Part> newest(List<Part> parts, int limit) {
-        Map<Integer, Integer> lastRuns = parts.stream().filter(Part::canCommit).collect(Collectors.toMap(Part::term, Part::run, Math::max));
-        Comparator<Part> byTime = Comparator.comparingLong((Part part) -> part.at).reversed();
-        Comparator<Part> lastRunsFirst = Comparator.comparing((Part part) -> part.canCommit() && part.run() == lastRuns.get(part.term()) ? part.term() : -1).reversed();
-        return parts.stream().sorted(lastRunsFirst.thenComparing(byTime)).limit(limit).sorted(byTime).collect(Collectors.toList());
+        Map<Integer, Integer> lastRuns =
+                parts.stream().filter(Part::canCommit).collect(Collectors.toMap(Part::term, Part::run, Math::max));
+        Comparator<Part> byTime =
+                Comparator.comparingLong((Part part) -> part.at).reversed();
+        Comparator<Part> lastRunsFirst = Comparator.comparing(
+                        (Part part) -> part.canCommit() && part.run() == lastRuns.get(part.term()) ? part.term() : -1)
+                .reversed();
+        return parts.stream()
+                .sorted(lastRunsFirst.thenComparing(byTime))
+                .limit(limit)
+                .sorted(byTime)
+                .collect(Collectors.toList());
     }
 
     /**
@@ -74,14 +138,21 @@ public final class Stored {
      * first. No run continues from those.
      */
     private static FileStatus[] filesOfFirstJob(Path run) throws IOException {
-        Optional<Path> first = Stream.of(Snapshots.list(new Path(run, "checkpoints"))).filter(FileStatus::isDir).map(FileStatus::getPath)
-                .filter(path -> path.getName().matches("[0-9a-f]{32}")).min(Comparator.comparing(Path::getName));
+        Optional<Path> first = Stream.of(Snapshots.list(new Path(run, "checkpoints")))
+                .filter(FileStatus::isDir)
+                .map(FileStatus::getPath)
+                .filter(path -> path.getName().matches("[0-9a-f]{32}"))
+                .min(Comparator.comparing(Path::getName));
         return first.isPresent() ? Snapshots.list(first.get()) : new FileStatus[0];
     }
 
     /** Counts files in all parts together, and stops at a limit: there can be very many. */
     private static final class Count {
         private int left = 100_000;
+
+        boolean isSpent() {
+            return left < 0;
+        }
 
         /** Adds up the sizes below a directory. The second number is when the last file was written. */
         boolean add(Path directory, long[] sum) throws IOException {
@@ -106,10 +177,10 @@ public final class Stored {
         private final String name;
         private final Path snapshot;
         private final boolean savepoint;
-        private final long bytes;
-        private final long at;
-        private final boolean partly;
         private final Matcher committing;
+        private long bytes;
+        private long at;
+        private boolean partly;
         private long number;
         private boolean isVoid;
 
@@ -122,6 +193,13 @@ public final class Stored {
             this.partly = !count.add(directory, sum);
             this.bytes = sum[0];
             this.at = snapshot == null ? sum[1] : Snapshots.completedAt(snapshot);
+        }
+
+        void add(FileStatus file) {
+            bytes += file.getLen();
+            if (snapshot == null) {
+                at = Math.max(at, file.getModificationTime());
+            }
         }
 
         /** Only such a part has a term, a run and a writer. */
@@ -143,14 +221,17 @@ public final class Stored {
 
         /** Only its number tells whether the savepoint of a stop is void, or newer than a checkpoint of its run. */
         void placeAmong(FileStatus[] files, Path checkpoint) throws IOException {
-            if (checkpoint == null && Stream.of(files).noneMatch(file -> file.getPath().getName().startsWith(Snapshots.VOID))) {
+            if (checkpoint == null
+                    && Stream.of(files)
+                            .noneMatch(file -> file.getPath().getName().startsWith(Snapshots.VOID))) {
                 return;
             }
             try {
                 number = Snapshots.savepointNumber(snapshot);
                 isVoid = Snapshots.isVoid(files, number);
             } catch (StreamCorruptedException e) {
-                number = 0; // not known, so a failover asks a person. The list must work: it is needed to delete the savepoint
+                number = 0; // not known, so a failover asks a person. The list must work: it is needed to delete the
+                // savepoint
             }
         }
 
