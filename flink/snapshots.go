@@ -73,6 +73,10 @@ type Inventory struct {
 	Trouble string           // what could not be done for the snapshots, in one sentence; empty: nothing
 	Results []SnapshotResult `json:",omitzero"` // of requests that are still in the order
 	Sign    LifeSign         `json:",omitzero"` // of the term that a request has watched
+
+	Bytes    int64 `json:",omitzero"` // of the job's whole directory, listed or not; 0: an older agent has not told
+	Released int64 `json:",omitzero"` // of those: files of deleted runs, which stay while a later checkpoint names them
+	Partly   bool  `json:",omitzero"` // there is more than was counted
 }
 
 // MaxStored is how many parts an Inventory lists.
@@ -81,7 +85,7 @@ const MaxStored = 50
 // Equal reports whether two inventories say the same.
 func (i Inventory) Equal(o Inventory) bool {
 	return i.At.Equal(o.At) && i.More == o.More && i.Sign == o.Sign && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored) &&
-		slices.EqualFunc(i.Results, o.Results, SnapshotResult.equal)
+		i.Bytes == o.Bytes && i.Released == o.Released && i.Partly == o.Partly && slices.EqualFunc(i.Results, o.Results, SnapshotResult.equal)
 }
 
 // storedName is the form of Stored.Name.

@@ -39,6 +39,12 @@ func (c *Client) Saved(ctx context.Context, endpoint, jobID, triggerID string) (
 
 // Stored is what lies in a job's state storage, newest first, and how much more there is.
 func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored []flink.Stored, more int32, err error) {
+	have, err := c.Inventory(ctx, endpoint, directory)
+	return have.Stored, have.More, err
+}
+
+// Inventory is what Stored tells, with the sizes of the whole directory.
+func (c *Client) Inventory(ctx context.Context, endpoint, directory string) (flink.Inventory, error) {
 	var a struct {
 		Stored []struct {
 			Name      string `json:"name"`
@@ -50,11 +56,15 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 			Number    int64  `json:"number"`
 			Void      bool   `json:"void"`
 		} `json:"stored"`
-		More int32 `json:"more"`
+		More     int32 `json:"more"`
+		Bytes    int64 `json:"bytes"`
+		Released int64 `json:"released"`
+		Partly   bool  `json:"partly"`
 	}
 	if err := c.tool(ctx, listLimit, endpoint, "Stored", []string{directory}, &a); err != nil {
-		return nil, 0, err
+		return flink.Inventory{}, err
 	}
+	have := flink.Inventory{More: a.More, Bytes: a.Bytes, Released: a.Released, Partly: a.Partly}
 	for _, p := range a.Stored {
 		if !flink.IsStoredName(p.Name) {
 			continue // it is none of ours
@@ -66,20 +76,34 @@ func (c *Client) Stored(ctx context.Context, endpoint, directory string) (stored
 		if p.Path != "" {
 			s.Path = flink.NormalizePath(p.Path)
 		}
-		stored = append(stored, s)
+		have.Stored = append(have.Stored, s)
+		if a.Bytes == 0 { // the tool of an older agent gives no sum
+			have.Bytes, have.Partly = have.Bytes+s.Bytes, have.Partly || s.Partly || a.More > 0
+		}
 	}
-	return stored, a.More, nil
+	return have, nil
 }
 
-// Copy copies a savepoint to another directory. done is false while there is more to copy: it is to be asked again.
+// Copy copies a snapshot to another directory. done is false while there is more to copy: it is to be asked again.
 // It returns flink.ErrOccupied, and changes nothing, if the directory holds another snapshot.
+// An error that is errors.ErrUnsupported says why a checkpoint cannot be copied.
 func (c *Client) Copy(ctx context.Context, endpoint, from, to string) (done bool, err error) {
 	var a struct {
-		Done     bool `json:"done"`
-		Occupied bool `json:"occupied"`
+		Done     bool   `json:"done"`
+		Occupied bool   `json:"occupied"`
+		Refused  string `json:"refused"`
+	}
+	_, checkpoint := flink.CheckpointID(from)
+	if checkpoint {
+		from += "/_metadata" // an older tool finds no savepoint there. It would copy the directory without the files elsewhere
 	}
 	err = c.tool(ctx, deleteLimit, endpoint, "Export", []string{from, to}, &a)
-	if errors.Is(err, ErrNoTools) {
+	switch {
+	case a.Refused != "":
+		return false, uncopyable(a.Refused + ". Export a savepoint: `waterwheel snapshot create JOB` takes one")
+	case checkpoint && (errors.Is(err, ErrNoTools) || noSavepoint(err)):
+		return false, uncopyable("an older agent started the job's run, which copies only savepoints. Run `waterwheel restart JOB` first")
+	case errors.Is(err, ErrNoTools):
 		// A run of an older agent has only Copy, which overwrites. A copy of the target onto itself writes nothing, and
 		// fails unless the target holds a snapshot.
 		err = c.tool(ctx, deleteLimit, endpoint, "Copy", []string{to, to}, new(any))
@@ -93,7 +117,14 @@ func (c *Client) Copy(ctx context.Context, endpoint, from, to string) (done bool
 	return a.Done, err
 }
 
-// noSavepoint reports whether the tool Copy found nothing to copy.
+// uncopyable says why a snapshot cannot be copied. Trying again does not help.
+type uncopyable string
+
+func (u uncopyable) Error() string { return string(u) }
+
+func (uncopyable) Is(target error) bool { return target == errors.ErrUnsupported }
+
+// noSavepoint reports whether a tool found nothing to copy.
 func noSavepoint(err error) bool {
 	if e, ok := errors.AsType[*answerError](err); ok {
 		for _, l := range e.Chain {
@@ -107,5 +138,15 @@ func noSavepoint(err error) bool {
 
 // Delete deletes parts of a job's state storage by their names.
 func (c *Client) Delete(ctx context.Context, endpoint, directory string, names []string) error {
-	return c.tool(ctx, deleteLimit, endpoint, "Delete", append([]string{directory}, names...), new(any))
+	_, err := c.Sweep(ctx, endpoint, directory, names)
+	return err
+}
+
+// Sweep deletes parts, if any, and then the files of deleted runs that no checkpoint names. done is false while such files are left.
+func (c *Client) Sweep(ctx context.Context, endpoint, directory string, names []string) (done bool, err error) {
+	var a struct {
+		Unfinished bool `json:"unfinished"`
+	}
+	err = c.tool(ctx, deleteLimit, endpoint, "Delete", append([]string{directory}, names...), &a)
+	return err == nil && !a.Unfinished, err
 }

@@ -23,15 +23,15 @@ func (k *Keeper) toCopy(j *job, o flink.Order, now time.Time) *flink.Request {
 }
 
 // copy continues an export. It is tried again after an error, but not after a refusal.
-func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, c *plan.RunRecord, seen flink.Observed) error {
+func (k *Keeper) copy(ctx context.Context, j *job, name string, r flink.Request, c *plan.RunRecord, seen flink.Observed) error {
 	refuse := func(why string) { j.results.refuse(r.ID, fmt.Sprintf("Snapshot %s is not copied: %s", r.Target, why)) }
 	if why := seen.ForbidsPath("--to", r.To); why != "" {
 		refuse(why)
 		return nil
 	}
-	i := slices.IndexFunc(j.stored, func(s flink.Stored) bool { return s.Name == r.Target && s.Path != "" && s.Kind == flink.KindSavepoint })
+	i := slices.IndexFunc(j.stored, func(s flink.Stored) bool { return s.Name == r.Target && s.Path != "" })
 	if i < 0 {
-		refuse("the state storage has no complete savepoint of that name")
+		refuse("the state storage has no complete savepoint of that name, and no checkpoint of such a run that is over")
 		return nil
 	}
 	if config.DirsOf(c.Spec, "", c.Run, c.Entropy) != config.Dirs(c.Spec.StateStorage.Root, "", c.Run) {
@@ -41,6 +41,8 @@ func (k *Keeper) copy(ctx context.Context, j *job, r flink.Request, c *plan.RunR
 	switch done, err := k.flink.Copy(ctx, endpointOf(seen, c.Run), j.stored[i].Path, r.To); {
 	case errors.Is(err, flink.ErrOccupied):
 		refuse(r.To + " already holds a snapshot. Export to a new directory")
+	case errors.Is(err, errors.ErrUnsupported):
+		refuse(forJob(err.Error(), name))
 	case err != nil:
 		return fmt.Errorf("snapshot %s cannot be copied: %w", r.Target, err)
 	case done:

@@ -1,6 +1,7 @@
 package snapshots
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -68,6 +69,9 @@ type job struct {
 	readAt   time.Time // of the state storage; zero: it is to be read
 	stored   []flink.Stored
 	more     int32
+	size     size
+	sweep    sweep
+	yields   bool // a deletion has failed, so a copy or a savepoint has the next turn
 	saving   *saving
 	taken    []string // the last that were asked for: their storage may be another one by now
 	copied   []string // requests for a copy that are done
@@ -140,6 +144,9 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 		if j.when.run != when.run || j.when.requests != when.requests {
 			j.readAt = time.Time{}
 		}
+		if j.when.requests != when.requests && pruneID(o.Requests) != "" {
+			j.sweep.at = time.Time{}
+		}
 		j.when, j.nextAt, j.failures = when, now, 0
 	}
 	if begins := m.Current.PhaseSince.Add(calmAfter); !when.own && when.requests == "" && now.Before(begins) {
@@ -163,7 +170,7 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 	default:
 		j.failures, j.nextAt = 0, now.Add(judgeEvery)
 	}
-	j.tell(trouble)
+	j.tell(forJob(cmp.Or(trouble, j.sweep.trouble), o.Name))
 	return j.nextAt
 }
 
@@ -182,25 +189,31 @@ func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory,
 	if err != nil {
 		return "", err
 	}
-	if now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 { // never delete by an old list: another cluster may have the job now
-		stored, more, err := k.flink.Stored(ctx, endpoint, directory)
-		if err != nil {
+	if now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 || s.Sweep { // never delete by an old list: another cluster may have the job now
+		if err := k.list(ctx, j, endpoint, directory); err != nil {
 			return "", fmt.Errorf("the state storage cannot be read: %w", err)
 		}
-		j.readAt, j.stored, j.more = now, stored, more
+		j.readAt = now
 		if s, err = k.decide(ctx, j, o, m, now); err != nil {
 			return "", err
 		}
 	}
 	j.stored = s.Stored
 	j.results.note(o.Requests, s.Results)
+	export := k.toCopy(j, o, now)
+	yields := j.yields && (export != nil || s.Take != "")
+	j.yields = false
 	switch {
-	case len(s.Delete) > 0:
-		return s.Denied, k.delete(ctx, j, o, endpoint, directory, s.Delete[:min(len(s.Delete), atOnce)])
-	case k.toCopy(j, o, now) != nil:
-		return s.Denied, k.copy(ctx, j, *k.toCopy(j, o, now), c, seen)
+	case len(s.Delete) > 0 && !yields:
+		return s.Denied, k.delete(ctx, j, o, endpoint, directory, batch(s.Delete, o.Requests))
+	case export != nil:
+		err := k.copy(ctx, j, o.Name, *export, c, seen)
+		j.yields = yields && err == nil
+		return s.Denied, err
 	case s.Take != "":
 		return s.Denied, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run})
+	case s.Sweep:
+		k.sweep(ctx, j, o, endpoint, directory)
 	}
 	return s.Denied, nil
 }
@@ -210,12 +223,12 @@ func (k *Keeper) decide(ctx context.Context, j *job, o flink.Order, m plan.Memor
 	c := m.Current
 	facts := retain.Facts{
 		Order: o, Run: c.Run, Runs: remembered(m), Since: c.PhaseSince, Own: j.when.own, Stored: j.stored, More: j.more,
-		Scattered: c.Entropy != "", Now: now,
+		Scattered: c.Entropy != "", Now: now, Released: j.size.released, SweptAt: j.sweep.at,
 	}
 	if facts.Names, err = names(m, o); err != nil {
 		return s, err
 	}
-	if s = retain.Next(facts); len(s.Delete) == 0 { // the rest only spares more
+	if s = retain.Next(facts); len(s.Delete) == 0 && !s.Sweep { // the rest only spares more
 		return s, nil
 	}
 	facts.CutOff = k.CutOff()
@@ -238,7 +251,8 @@ func (j *job) over(r flink.Request) bool {
 func (k *Keeper) delete(ctx context.Context, j *job, o flink.Order, endpoint, directory string, names []string) error {
 	k.log.Info("deleting snapshots", telemetry.KeyJob, o.Tenant+"/"+o.Name, "names", names)
 	j.readAt = time.Time{}
-	if err := k.flink.Delete(ctx, endpoint, directory, names); err != nil {
+	if err := k.deleteAndSweep(ctx, j, endpoint, directory, names); err != nil {
+		j.yields = true
 		return fmt.Errorf("snapshot %s cannot be deleted: %w", names[0], err)
 	}
 	j.results.deleted(o.Requests, names)
@@ -287,6 +301,7 @@ func (j *job) tell(trouble string) {
 		more := min(int64(j.more)+int64(len(j.stored)-most), math.MaxInt32)
 		j.inventory = flink.Inventory{At: j.readAt.UTC().Round(0), Stored: slices.Clone(j.stored[:most]), More: int32(more), Copied: slices.Clone(j.copied)}
 		j.inventory.Results, j.inventory.Sign = j.results.all(), j.watch.Sign
+		j.inventory.Bytes, j.inventory.Released, j.inventory.Partly = j.size.bytes, j.size.released, j.size.partly
 	}
 	j.inventory.Trouble = trouble
 }

@@ -42,7 +42,7 @@ func (k *Keeper) survey(ctx context.Context, o flink.Order, m plan.Memory, seen 
 		return now.Add(never) // a marker stops a job that may still work, and only the check knows the program's Kafka prefixes
 	}
 	if j.surveyed != r.ID {
-		j.surveyed, j.nextAt, j.failures, j.stored, j.more = r.ID, now, 0, nil, 0
+		j.surveyed, j.nextAt, j.failures, j.stored, j.more, j.size = r.ID, now, 0, nil, 0, size{}
 	}
 	if now.Before(j.nextAt) {
 		return j.nextAt
@@ -79,11 +79,10 @@ func (k *Keeper) inspect(ctx context.Context, j *job, r flink.Request, run flink
 	if stopping && j.stored != nil {
 		return stopEvery, ""
 	}
-	stored, more, err := k.flink.Stored(ctx, endpoint, r.Below)
-	if err != nil {
+	if err := k.list(ctx, j, endpoint, r.Below); err != nil {
 		return 0, "The state storage of the lost cluster cannot be read: " + err.Error()
 	}
-	j.stored, j.more, j.failures = newestFirst(stored), more, 0
+	j.stored, j.failures = newestFirst(j.stored), 0
 	if stopping {
 		return stopEvery, ""
 	}

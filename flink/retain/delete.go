@@ -37,6 +37,13 @@ func (f Facts) deletions() (names []string, denied string) {
 	return names, denied
 }
 
+// sweeps reports whether released files are to be deleted now. It has the guards of other deletions.
+func (f Facts) sweeps() bool {
+	return f.sweepIsDue() && f.Own && f.forbidden() == "" && f.CutOff.IsZero()
+}
+
+func (f Facts) sweepIsDue() bool { return f.Released > 0 && f.Now.Sub(f.SweptAt) >= sweepEvery }
+
 // forbidden says why nothing may be deleted; empty: no such reason exists.
 func (f Facts) forbidden() string {
 	switch {
@@ -114,7 +121,7 @@ func (f Facts) pruned(p flink.Prune) (r flink.SnapshotResult, over bool) {
 	switch {
 	case f.forbidden() != "":
 		return flink.SnapshotResult{Refused: f.forbidden()}, true
-	case len(old) > 0 && !p.DryRun:
+	case (len(old) > 0 || f.sweepIsDue()) && !p.DryRun:
 		return r, false
 	}
 	r.Refused = f.unread()

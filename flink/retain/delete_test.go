@@ -58,3 +58,35 @@ func TestRetentionSparesOnlyWhatMayBeNeeded(t *testing.T) {
 		}
 	}
 }
+
+func TestASweepHasTheGuardsOfADeletion(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*retain.Facts)
+		want   bool
+	}{
+		"due":                    {func(*retain.Facts) {}, true},
+		"a check left a part":    {func(f *retain.Facts) { f.Stored = []flink.Stored{{Name: "t2/r1", Bytes: 7}} }, true},
+		"nothing is released":    {func(f *retain.Facts) { f.Released = 0 }, false},
+		"just swept":             {func(f *retain.Facts) { f.SweptAt = now.Add(-time.Minute) }, false},
+		"no snapshot of its own": {func(f *retain.Facts) { f.Own = false }, false},
+		"cut off":                {func(f *retain.Facts) { f.CutOff = now }, false},
+		"entropy":                {func(f *retain.Facts) { f.Scattered = true }, false},
+		"it has a successor":     {func(f *retain.Facts) { f.Stored = []flink.Stored{checkpoints("t2/r1", 0)} }, false},
+	} {
+		f := facts(flink.Snapshots{})
+		f.Released, f.SweptAt = 1, now.Add(-time.Hour)
+		if c.change(&f); retain.Next(f).Sweep != c.want {
+			t.Errorf("%s: sweeps is %t", name, !c.want)
+		}
+	}
+}
+
+func TestFilesWithoutACheckpointGoOnlyIfTheirRunIsOver(t *testing.T) {
+	f := facts(flink.Snapshots{Keep: 5})
+	for _, name := range []string{"t2/r1", "t1/r6", "t1/r5", "t1/r4"} {
+		f.Stored = append(f.Stored, flink.Stored{Name: name, Kind: flink.KindCheckpoint, At: now.Add(-9 * time.Hour), Bytes: 1})
+	}
+	if got := retain.Next(f).Delete; !slices.Equal(got, []string{"t1/r4"}) {
+		t.Errorf("deletes %q", got)
+	}
+}

@@ -3,5 +3,6 @@
 //
 // Next is pure. It deletes nothing that anything on record names, nothing of a
 // run that is remembered, and nothing before the current run has a snapshot of
-// its own.
+// its own. The launcher keeps each file of a deleted run that a remaining
+// checkpoint names.
 package retain

@@ -12,6 +12,9 @@ import (
 // leftAfter is how old a savepoint must be that is not complete, to be taken for a remainder.
 const leftAfter = time.Hour
 
+// sweepEvery is how often released files are looked at. Compaction frees them over time.
+const sweepEvery = time.Hour
+
 // Facts are what is known of a job that runs, and of what lies in its state storage.
 type Facts struct {
 	Order     flink.Order
@@ -25,12 +28,15 @@ type Facts struct {
 	CutOff    time.Time         // since when the order may be out of date; zero: it is up to date
 	Scattered bool              // by s3.entropy.key: the files of a snapshot have no directory of their own
 	Now       time.Time
+	Released  int64     // bytes in files of deleted runs, which later checkpoints may name
+	SweptAt   time.Time // when those that none names were last deleted; zero: not since a person asked
 }
 
 // Step is what to do next; the zero Step: nothing.
 type Step struct {
 	Take    string // name of a savepoint that is due
 	Delete  []string
+	Sweep   bool // delete the released files that no checkpoint names; Delete does that too
 	Stored  []flink.Stored         // what there is, and whether it is in use
 	Denied  string                 // why something that a person asked for is not done
 	Results []flink.SnapshotResult // of the deletions and prunes that are over
@@ -48,6 +54,7 @@ func Next(f Facts) Step {
 	}
 	f.Stored = s.Stored
 	s.Delete, s.Denied = f.deletions()
+	s.Sweep = f.sweeps()
 	s.Results = f.results()
 	s.Take = f.due()
 	return s

@@ -19,6 +19,7 @@ func InventoryToProto(i flink.Inventory) *flinkv1.Inventory {
 	for _, r := range i.Results {
 		p.Results = append(p.Results, flinkv1.SnapshotResult_builder{Id: r.ID, Refused: r.Refused, Count: r.Count, Bytes: r.Bytes, Names: slices.Clone(r.Names)}.Build())
 	}
+	p.Bytes, p.ReleasedBytes, p.Partly = i.Bytes, i.Released, i.Partly
 	p.Sign = signToProto(i.Sign)
 	return p.Build()
 }
@@ -34,6 +35,7 @@ func inventoryFromProto(p *flinkv1.Inventory) flink.Inventory {
 	for _, r := range p.GetResults() {
 		i.Results = append(i.Results, flink.SnapshotResult{ID: r.GetId(), Refused: r.GetRefused(), Count: r.GetCount(), Bytes: r.GetBytes(), Names: slices.Clone(r.GetNames())})
 	}
+	i.Bytes, i.Released, i.Partly = p.GetBytes(), p.GetReleasedBytes(), p.GetPartly()
 	i.Sign = signFromProto(p.GetSign())
 	return i
 }

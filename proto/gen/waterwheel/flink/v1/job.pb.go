@@ -7782,16 +7782,19 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 
 // Inventory is what is in a job's state storage.
 type Inventory struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_ReadAt  *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=read_at,json=readAt"`
-	xxx_hidden_Items   *[]*StoredSnapshot     `protobuf:"bytes,2,rep,name=items"`
-	xxx_hidden_More    int32                  `protobuf:"varint,3,opt,name=more"`
-	xxx_hidden_Trouble string                 `protobuf:"bytes,4,opt,name=trouble"`
-	xxx_hidden_Copied  []string               `protobuf:"bytes,5,rep,name=copied"`
-	xxx_hidden_Results *[]*SnapshotResult     `protobuf:"bytes,6,rep,name=results"`
-	xxx_hidden_Sign    *Sign                  `protobuf:"bytes,7,opt,name=sign"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_ReadAt        *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=read_at,json=readAt"`
+	xxx_hidden_Items         *[]*StoredSnapshot     `protobuf:"bytes,2,rep,name=items"`
+	xxx_hidden_More          int32                  `protobuf:"varint,3,opt,name=more"`
+	xxx_hidden_Trouble       string                 `protobuf:"bytes,4,opt,name=trouble"`
+	xxx_hidden_Copied        []string               `protobuf:"bytes,5,rep,name=copied"`
+	xxx_hidden_Results       *[]*SnapshotResult     `protobuf:"bytes,6,rep,name=results"`
+	xxx_hidden_Sign          *Sign                  `protobuf:"bytes,7,opt,name=sign"`
+	xxx_hidden_Bytes         int64                  `protobuf:"varint,8,opt,name=bytes"`
+	xxx_hidden_ReleasedBytes int64                  `protobuf:"varint,9,opt,name=released_bytes,json=releasedBytes"`
+	xxx_hidden_Partly        bool                   `protobuf:"varint,10,opt,name=partly"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *Inventory) Reset() {
@@ -7872,6 +7875,27 @@ func (x *Inventory) GetSign() *Sign {
 	return nil
 }
 
+func (x *Inventory) GetBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_Bytes
+	}
+	return 0
+}
+
+func (x *Inventory) GetReleasedBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_ReleasedBytes
+	}
+	return 0
+}
+
+func (x *Inventory) GetPartly() bool {
+	if x != nil {
+		return x.xxx_hidden_Partly
+	}
+	return false
+}
+
 func (x *Inventory) SetReadAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ReadAt = v
 }
@@ -7898,6 +7922,18 @@ func (x *Inventory) SetResults(v []*SnapshotResult) {
 
 func (x *Inventory) SetSign(v *Sign) {
 	x.xxx_hidden_Sign = v
+}
+
+func (x *Inventory) SetBytes(v int64) {
+	x.xxx_hidden_Bytes = v
+}
+
+func (x *Inventory) SetReleasedBytes(v int64) {
+	x.xxx_hidden_ReleasedBytes = v
+}
+
+func (x *Inventory) SetPartly(v bool) {
+	x.xxx_hidden_Partly = v
 }
 
 func (x *Inventory) HasReadAt() bool {
@@ -7938,6 +7974,12 @@ type Inventory_builder struct {
 	Results []*SnapshotResult
 	// What the storage shows of the job in a cluster that is silent.
 	Sign *Sign
+	// The size of the job's whole directory, also of what is not listed. 0: an older agent has not told.
+	Bytes int64
+	// How much of that is in files of deleted runs, which stay while a later checkpoint needs them.
+	ReleasedBytes int64
+	// The directory has more files than were counted.
+	Partly bool
 }
 
 func (b0 Inventory_builder) Build() *Inventory {
@@ -7951,6 +7993,9 @@ func (b0 Inventory_builder) Build() *Inventory {
 	x.xxx_hidden_Copied = b.Copied
 	x.xxx_hidden_Results = &b.Results
 	x.xxx_hidden_Sign = b.Sign
+	x.xxx_hidden_Bytes = b.Bytes
+	x.xxx_hidden_ReleasedBytes = b.ReleasedBytes
+	x.xxx_hidden_Partly = b.Partly
 	return m0
 }
 
@@ -10081,7 +10126,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06report\x18\x05 \x01(\tR\x06report\x12I\n" +
 	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12!\n" +
 	"\fstate_proven\x18\a \x01(\bR\vstateProven\x12\x17\n" +
-	"\ano_room\x18\b \x01(\bR\x06noRoom\"\xaf\x02\n" +
+	"\ano_room\x18\b \x01(\bR\x06noRoom\"\x84\x03\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
@@ -10089,7 +10134,11 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\atrouble\x18\x04 \x01(\tR\atrouble\x12\x16\n" +
 	"\x06copied\x18\x05 \x03(\tR\x06copied\x12=\n" +
 	"\aresults\x18\x06 \x03(\v2#.waterwheel.flink.v1.SnapshotResultR\aresults\x12-\n" +
-	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\"\xdc\x03\n" +
+	"\x04sign\x18\a \x01(\v2\x19.waterwheel.flink.v1.SignR\x04sign\x12\x14\n" +
+	"\x05bytes\x18\b \x01(\x03R\x05bytes\x12%\n" +
+	"\x0ereleased_bytes\x18\t \x01(\x03R\rreleasedBytes\x12\x16\n" +
+	"\x06partly\x18\n" +
+	" \x01(\bR\x06partly\"\xdc\x03\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
