@@ -55,7 +55,7 @@ func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doub
 
 // withLast is the list of a job's snapshots with that of its stop, which no run was left to read.
 func withLast(read flink.Inventory, last flink.Snapshot) flink.Inventory {
-	have := flink.Inventory{At: read.At, More: read.More, Stored: slices.Clone(read.Stored)}
+	have := flink.Inventory{At: read.At, More: read.More, Stored: slices.Clone(read.Stored), Bytes: read.Bytes, Released: read.Released, Partly: read.Partly}
 	for i := range have.Stored {
 		have.Stored[i].InUse = false
 	}

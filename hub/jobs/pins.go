@@ -46,23 +46,36 @@ func (s *Service) savePins(t *store.Txn, owner store.Job, pins []store.Pin) erro
 	return err
 }
 
-// neededPins are the pins of a job whose snapshot the other job still names, or would recover from.
-func (s *Service) neededPins(job func(uid string) (store.Job, bool), owner store.Job) []store.Pin {
+// pinHolders finds the jobs that pins are for.
+type pinHolders interface {
+	Job(uid string) (store.Job, bool)
+	DeletedJob(uid string) (store.DeletedJob, bool)
+}
+
+// neededPins are the pins of a job whose snapshot the other job still names, would recover from, or would be undeleted with.
+func (s *Service) neededPins(holders pinHolders, owner store.Job) []store.Pin {
 	return slices.DeleteFunc(slices.Clone(owner.Pins), func(pin store.Pin) bool {
-		j, ok := job(pin.For)
-		if !ok || j.Moving() {
-			return !ok
+		j, ok := holders.Job(pin.For)
+		if !ok {
+			deleted, _ := holders.DeletedJob(pin.For)
+			return !isPinned(owner, pin, deleted.Snapshot)
+		}
+		if j.Moving() {
+			return false
 		}
 		row, _ := s.store.Status(j.UID)
 		paths := []string{j.Spec.StartFrom.Snapshot, j.RestartFrom, row.LastWords().Snapshot.Path, row.Status.Restored.Intended}
 		if old := row.Status.OldState(); old != nil {
 			paths = append(paths, old.Path)
 		}
-		return !slices.ContainsFunc(paths, func(path string) bool {
-			uid, name, _ := flink.PartOf(path)
-			return uid == owner.UID && name == pin.Name
-		})
+		return !slices.ContainsFunc(paths, func(path string) bool { return isPinned(owner, pin, path) })
 	})
+}
+
+// isPinned reports whether a snapshot lies in the part that a pin protects.
+func isPinned(owner store.Job, pin store.Pin, path string) bool {
+	uid, name, _ := flink.PartOf(path)
+	return uid == owner.UID && name == pin.Name
 }
 
 // RestorePins finds the pins in the store, and adds those that an older hub did not write.
@@ -87,7 +100,7 @@ func (s *Service) ReleasePins(ctx context.Context) error {
 	for key := range s.pinned.Range {
 		uid, view := key.(string), s.store.View()
 		j, _ := view.Job(uid)
-		if n := len(j.Pins); n > 0 && len(s.neededPins(view.Job, j)) == n {
+		if n := len(j.Pins); n > 0 && len(s.neededPins(view, j)) == n {
 			continue
 		}
 		audit := store.Audit{Who: "hub", Verb: "job.unpin-snapshots", Object: object(j.Tenant, j.Name)}
@@ -97,7 +110,7 @@ func (s *Service) ReleasePins(ctx context.Context) error {
 				s.pinned.Delete(uid) // inside the write, so that no new pin comes between
 				return nil
 			}
-			return s.savePins(t, owner, s.neededPins(t.Job, owner))
+			return s.savePins(t, owner, s.neededPins(t, owner))
 		})
 		if err != nil {
 			errs = append(errs, fmt.Errorf("release snapshots of job %s: %w", audit.Object, err))

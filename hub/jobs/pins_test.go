@@ -65,6 +65,37 @@ func TestASnapshotStaysWhileAJobInAnotherClusterNeedsIt(t *testing.T) {
 	expect("named at an older hub", true)
 }
 
+func TestACheckpointStaysWhileADeletedJobWouldBeUndeletedWithIt(t *testing.T) {
+	const part = "t1/r1"
+	w := twoClusters(t)
+	owner := w.apply(t, wanted("clicks"), jobs.Created)
+	w.report(t, owner.UID, stored(part, false))
+	want := wanted("fork")
+	want.Spec.StartFrom.Snapshot = "s3://b/default/" + owner.UID + "/" + part + "/checkpoints/x/chk-3"
+	fork := w.apply(t, want, jobs.Created)
+	after := func(change func(*store.Txn)) error {
+		t.Helper()
+		if _, err := w.store.Write(t.Context(), store.Audit{Who: "admin/test", Verb: "set up"}, func(txn *store.Txn) error { change(txn); return nil }); err != nil {
+			t.Fatal(err)
+		}
+		if err := w.ReleasePins(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return w.DeleteSnapshots(t.Context(), "admin/ann", "default", "clicks", []string{part})
+	}
+
+	err := after(func(txn *store.Txn) {
+		txn.DeleteJob(fork.UID)
+		txn.PutDeletedJob(store.DeletedJob{UID: fork.UID, Tenant: "default", Name: "fork", Snapshot: want.Spec.StartFrom.Snapshot}, store.Remains{})
+	})
+	if err == nil || !strings.Contains(err.Error(), "an undelete of job fork starts from it") || w.sentTo(t, "c1", owner.UID).Annotations[flink.PinnedAnnotation] == "" {
+		t.Errorf("delete: %v", err)
+	}
+	if err := after(func(txn *store.Txn) { txn.ForgetDeletedJob(fork.UID) }); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestTheLastSnapshotOfFlink1FollowsTheJob(t *testing.T) {
 	const stop = "s3://b/stop"
 	earlier := flink.OldState{Version: "1.20", Path: "s3://b/v1.20 state/savepoint-1"}

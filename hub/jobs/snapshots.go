@@ -67,7 +67,7 @@ func (s *Service) PruneSnapshots(ctx context.Context, who, tenant, name string, 
 	return id, err
 }
 
-// ExportSnapshot asks for a copy of a savepoint in another directory. It is given up at notAfter; zero: after 15 minutes.
+// ExportSnapshot asks for a copy of a snapshot in another directory. It is given up at notAfter; zero: after 15 minutes.
 func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapshot, to string, notAfter time.Time) (id string, err error) {
 	if faults := flink.ValidateSnapshot("to", to); len(faults) > 0 {
 		return "", fmt.Errorf("job %s: %w", object(tenant, name), &Invalid{Faults: faults})
@@ -88,8 +88,8 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 		case i < 0 && row.Status.Inventory.More > 0 && flink.IsStoredName(snapshot): // the agent knows the older ones
 		case i < 0:
 			remedy = "is not in the job's state storage: see `waterwheel snapshot list " + name + "`"
-		case row.Status.Inventory.Stored[i].Kind != flink.KindSavepoint || row.Status.Inventory.Stored[i].Path == "":
-			remedy = "must be a complete savepoint: a checkpoint cannot be copied, since it refers to files elsewhere"
+		case row.Status.Inventory.Stored[i].Path == "":
+			remedy = "must be a complete savepoint, or the checkpoint of a run that is over. To copy the current state, run `waterwheel snapshot create " + name + "` first"
 		}
 		if remedy != "" {
 			return nil, &Invalid{Faults: []flink.Fault{{Field: "snapshot", Value: snapshot, Remedy: remedy}}}
@@ -105,9 +105,15 @@ func (s *Service) ExportSnapshot(ctx context.Context, who, tenant, name, snapsho
 func pinnedBy(t *store.Txn, owner store.Job) map[string]string {
 	by := map[string]string{}
 	for _, pin := range owner.Pins {
-		if j, ok := t.Job(pin.For); ok && j.Tenant == owner.Tenant {
+		j, exists := t.Job(pin.For)
+		d, _ := t.DeletedJob(pin.For)
+		switch {
+		case exists && j.Tenant == owner.Tenant:
 			by[pin.Name] = "job " + j.Name
-		} else if ok {
+		case !exists && !isPinned(owner, pin, d.Snapshot):
+		case d.Tenant == owner.Tenant:
+			by[pin.Name] = "an undelete of job " + d.Name
+		default:
 			by[pin.Name] = "a job of another tenant"
 		}
 	}
