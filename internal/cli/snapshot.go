@@ -228,8 +228,9 @@ func (a *app) snapshotExportCmd() *cobra.Command {
 	var to string
 	var timeout time.Duration
 	cmd := &cobra.Command{
-		Use: "export JOB SNAPSHOT --to URI", Short: "Copy a savepoint to another directory, for example in another bucket", Args: args(2, 2),
-		Long: `Copy a savepoint to another directory. A job can start from the copy. Only savepoints can be copied, not checkpoints.
+		Use: "export JOB SNAPSHOT --to URI", Short: "Copy a snapshot to another directory, for example in another bucket", Args: args(2, 2),
+		Long: `Copy a savepoint, or the checkpoint of a run that is over, to another directory. A job can start from the copy, which
+needs no other file and can be moved.
 The job's own Flink copies it, so it needs access to both places. A directory that holds another snapshot is refused.`,
 		Example: "  waterwheel snapshot export clicks savepoints/t1-r3-0 --to s3://archive/clicks-december",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {

@@ -111,7 +111,7 @@ func TestPruneLeavesWhatIsNeededAndTheNewest(t *testing.T) {
 	f.inventory.SetMore(0)
 	got := f.do(t.Context(), "", "snapshot", "prune", "clicks", "--keep", "1", "--dry-run")
 	want := "savepoints/t1-r2-1\nsavepoints/t1-r1-0\n"
-	if got.code != ExitOK || got.out != want || !strings.Contains(got.err, "2 snapshots with 90 GiB would be deleted") || f.deleted != nil {
+	if got.code != ExitOK || got.out != want || !strings.Contains(got.err, "2 snapshots would be deleted, which frees up to 90 GiB") || f.deleted != nil {
 		t.Errorf("exit %d\n%s%s deleted %q", got.code, got.out, got.err, f.deleted)
 	}
 	got = f.do(t.Context(), "", "snapshot", "prune", "clicks", "--keep", "1")

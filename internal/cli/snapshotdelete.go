@@ -108,7 +108,7 @@ func (a *app) snapshotPruneCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "prune JOB", Short: "Delete old snapshots of a job from the storage", Args: args(1, 1),
 		Long: `Delete old snapshots of a job from the storage. Those stay that a job may still need, the newest --keep others, and
-those taken with "waterwheel snapshot create".`,
+those taken with "waterwheel snapshot create". Files of a deleted run stay for as long as a later checkpoint needs them.`,
 		Example: "  waterwheel snapshot prune clicks --keep 3 --dry-run",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
@@ -149,7 +149,8 @@ func (h *hub) prune(cmd *cobra.Command, name string, have *flinkv1.Inventory, ke
 			return err
 		}
 	}
-	if have.GetMore() > 0 {
+	onlyFiles := count == 0 && have.GetReleasedBytes() > 0 // a deletion would have freed them too
+	if have.GetMore() > 0 || onlyFiles {
 		result, err := h.pruneByAgent(cmd.Context(), name, keep, false, wait, timeout)
 		if err != nil {
 			if count > 0 {
@@ -162,6 +163,10 @@ func (h *hub) prune(cmd *cobra.Command, name string, have *flinkv1.Inventory, ke
 			return nil
 		}
 		count += int(result.GetCount())
+	}
+	if onlyFiles && count == 0 {
+		say(cmd, "job/%s has no snapshot to delete; files that no checkpoint needs are deleted", name)
+		return nil
 	}
 	sayDeleted(cmd, name, count, wait)
 	return nil
@@ -190,7 +195,7 @@ func (h *hub) previewPrune(cmd *cobra.Command, name string, have *flinkv1.Invent
 	if count > len(old) {
 		cmd.PrintErrf("%d older ones are not listed.\n", count-len(old))
 	}
-	cmd.PrintErrf("%s with %s would be deleted. Nothing was changed.\n", snapshotCount(count), flink.SizeText(bytes))
+	cmd.PrintErrf("%s would be deleted, which frees up to %s. Nothing was changed.\n", snapshotCount(count), flink.SizeText(bytes+have.GetReleasedBytes()))
 	return nil
 }
 
@@ -205,7 +210,7 @@ func (h *hub) pruneByAgent(ctx context.Context, name string, keep int, dry, wait
 	case err != nil || !wait:
 		return nil, err
 	}
-	err = h.awaitSnapshots(ctx, name, "the unlisted snapshots", timeout, func(have *flinkv1.Inventory) bool {
+	err = h.awaitSnapshots(ctx, name, "the prune", timeout, func(have *flinkv1.Inventory) bool {
 		result = snapshotResult(have, resp.GetId())
 		return result != nil
 	})
