@@ -36,7 +36,7 @@ type Facts struct {
 type Step struct {
 	Take    string // name of a savepoint that is due
 	Delete  []string
-	Sweep   bool // delete the released files that no checkpoint names; Delete does that too
+	Sweep   bool                   // delete the released files that no checkpoint names; Delete does that too
 	Stored  []flink.Stored         // what there is, and whether it is in use
 	Denied  string                 // why something that a person asked for is not done
 	Results []flink.SnapshotResult // of the deletions and prunes that are over
