@@ -1,6 +1,7 @@
 package flink
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -27,13 +28,23 @@ func NeedsConsent(before, after Spec) []Fault {
 // backendKey is the option that names a job's state backend.
 const backendKey = "state.backend.type"
 
+// heapBackend is Flink's default.
+const heapBackend = "hashmap"
+
+func (s Spec) backend() string {
+	return cmp.Or(strings.ToLower(strings.TrimSpace(s.setting(backendKey))), heapBackend)
+}
+
+// StateIsOnHeap reports whether the job keeps state, and on the heap, unless its program or its cluster's owner
+// chooses another backend.
+func (s Spec) StateIsOnHeap() bool { return s.Stateful() && s.backend() == heapBackend }
+
 // NeedsSavepoint says what stands against an edit that has another state backend start from a checkpoint: only the one that
-// wrote a checkpoint can read it.
+// wrote a checkpoint can read it. Program or cluster may have chosen the same backend, but that is not known.
 func NeedsSavepoint(before, after Spec) []Fault {
-	was, is := before.FlinkConfiguration[backendKey], after.FlinkConfiguration[backendKey]
-	if after.UpgradeMode != UpgradeLastState || was == "" || is == "" || was == is {
+	if after.UpgradeMode != UpgradeLastState || before.backend() == after.backend() {
 		return nil
 	}
-	return []Fault{{Field: configurationField(backendKey), Value: is, Remedy: fmt.Sprintf(
-		"cannot read a checkpoint of %s: set spec.upgradeMode to savepoint for this change", was)}}
+	return []Fault{{Field: configurationField(backendKey), Value: after.backend(), Remedy: fmt.Sprintf(
+		"cannot read a checkpoint of %s: set spec.upgradeMode to savepoint for this change", before.backend())}}
 }

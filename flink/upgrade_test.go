@@ -38,7 +38,10 @@ func TestAnotherStateBackendNeedsASavepoint(t *testing.T) {
 		{"hashmap", "rocksdb", flink.UpgradeLastState, true},
 		{"hashmap", "rocksdb", flink.UpgradeSavepoint, false},
 		{"rocksdb", "rocksdb", flink.UpgradeLastState, false},
-		{"", "rocksdb", flink.UpgradeLastState, false}, // the program may have chosen it before
+		{"", "rocksdb", flink.UpgradeLastState, true},
+		{"rocksdb", "", flink.UpgradeLastState, true},
+		{"", "hashmap", flink.UpgradeLastState, false},
+		{"RocksDB", "rocksdb", flink.UpgradeLastState, false},
 	} {
 		if faults := flink.NeedsSavepoint(with(c.before, c.mode), with(c.after, c.mode)); len(faults) > 0 != c.refused {
 			t.Errorf("%q to %q, %s: %v", c.before, c.after, c.mode, faults)

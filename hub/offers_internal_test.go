@@ -44,9 +44,13 @@ func withOfferer(t *testing.T, test func(offerer)) {
 }
 
 // lostRow is an order for c1 that the hub signed in a write which it does not have.
-func (o offerer) lostRow() store.FeedRow {
+func (o offerer) lostRow(changes ...func(*flink.Order)) store.FeedRow {
 	o.t.Helper()
-	body, err := wire.OrderBytes(flink.Order{UID: "u1", Tenant: "shop", Name: "clicks", Generation: 4, Term: 2, Spec: flink.Spec{Cluster: "eu-1"}})
+	order := flink.Order{UID: "u1", Tenant: "shop", Name: "clicks", Generation: 4, Term: 2, Spec: flink.Spec{Cluster: "eu-1"}}
+	for _, change := range changes {
+		change(&order)
+	}
+	body, err := wire.OrderBytes(order)
 	if err != nil {
 		o.t.Fatal(err)
 	}
@@ -78,6 +82,17 @@ func TestALostOrderIsAdoptedWithItsTenantAndItsBytes(t *testing.T) {
 		order, _ := view.Order("c1", "u1")
 		if _, tenant := view.Tenant("shop"); !adopted || !tenant || j.Generation != 4 || order.Term != 2 || !bytes.Equal(order.Body, row.Body) {
 			t.Errorf("adopted %t, tenant %t, job %+v, order %+v", adopted, tenant, j, order)
+		}
+	})
+}
+
+func TestAnAdoptedJobHasItsDefaultForSnapshotsOutsideItsSpec(t *testing.T) {
+	withOfferer(t, func(o offerer) {
+		o.adopts("c1", o.lostRow(func(order *flink.Order) {
+			order.Spec.Snapshots.Keep, order.Annotations = 5, map[string]string{"waterwheel.dev/default-keep": "5"}
+		}))
+		if j, _ := o.store.View().Job("u1"); j.DefaultKeep != 5 || j.Spec.Snapshots.Keep != 0 || len(j.Annotations) > 0 {
+			t.Errorf("job %+v", j)
 		}
 	})
 }

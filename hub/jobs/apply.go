@@ -141,10 +141,12 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 	have := o.have
 	if o.exists && (mayHaveState(c.heard) || s.world(t, have, t.Now()).ArrivedWith() != "") {
 		wrote := have.Spec // the state
-		if f := s.store.Reported(have, holderOf(t, have).UID).Fallback; f.IsRefused() {
+		f := s.store.Reported(have, holderOf(t, have).UID).Fallback
+		if f.IsRefused() {
 			wrote = f.Running.Spec
 		}
-		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec))
+		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec),
+			needsWorkingJob(wrote, c.want.Spec, f.Good, c.heard))
 	}
 	if isOfSpec := c.heard.ObservedGeneration == have.Generation; o.exists && isOfSpec {
 		place = append(place, c.heard.TaskLimit.Refuses(have.Spec, c.want.Spec)...)
@@ -202,7 +204,7 @@ func destined(t *store.Txn, j store.Job) flink.Spec {
 }
 
 func newJob(t *store.Txn, uid string, want flink.Job) store.Job {
-	return store.Job{Job: flink.Job{
+	return store.Job{DefaultKeep: newJobKeeps, Job: flink.Job{
 		UID: uid, Tenant: want.Tenant, Name: want.Name, Labels: want.Labels, Annotations: want.Annotations, Generation: 1, Spec: want.Spec,
 		CreatedAt: t.Now(), UpdatedAt: t.Now(),
 	}}

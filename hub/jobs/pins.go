@@ -144,7 +144,7 @@ func (s *Service) Pins(ctx context.Context, failed func(error)) {
 func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 	j, _ := t.Job(o.UID)
 	added := map[string]string{}
-	if len(j.Pins) > 0 && s.mayDelete(j) {
+	if len(j.Pins) > 0 && (o.Spec.Snapshots.Keep > 0 || s.mayDelete(j)) {
 		var parts []string
 		for _, pin := range j.Pins {
 			parts = append(parts, "/"+j.UID+"/"+pin.Name+"/")

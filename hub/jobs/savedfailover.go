@@ -16,19 +16,19 @@ func (s *Service) annotateFailover(t *store.Txn, clusterUID string, o *flink.Ord
 		return
 	}
 	canFence, known := s.offers(clusterUID, o.UID, feed.Fences)
-	if f != (flink.Failover{}) && canFence && known || s.carriesFailover(t, clusterUID, o.UID) {
+	if f != (flink.Failover{}) && canFence && known || s.carries(t, clusterUID, o.UID, recovery.FailoverAnnotation) {
 		annotations := map[string]string{recovery.FailoverAnnotation: recovery.FailoverText(f)}
 		maps.Copy(annotations, o.Annotations)
 		o.Annotations = annotations
 	}
 }
 
-// carriesFailover reports whether the order that a cluster has so far is annotated.
-func (s *Service) carriesFailover(t *store.Txn, clusterUID, uid string) bool {
+// carries reports whether the order that a cluster has so far has an annotation.
+func (s *Service) carries(t *store.Txn, clusterUID, uid, annotation string) bool {
 	row, told := t.Order(clusterUID, uid)
 	if !told {
 		return false
 	}
 	last, err := s.Decode(row.Body)
-	return err == nil && last.Annotations[recovery.FailoverAnnotation] != ""
+	return err == nil && last.Annotations[annotation] != ""
 }

@@ -218,7 +218,9 @@ func (r *recording) printWrites() {
 	}
 	view := r.store.View()
 	a, _ := view.Assignment(r.uid)
-	r.printRow("job", r.job())
+	job := r.job()
+	job.DefaultKeep = 0 // it is no part of a move
+	r.printRow("job", job)
 	r.printRow("assignment", a)
 	for _, cluster := range slices.Sorted(maps.Keys(recordedClusters)) {
 		row, _ := view.Order(cluster, r.uid)

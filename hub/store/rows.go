@@ -189,6 +189,9 @@ type Job struct {
 
 	ReturnsTo int32                `json:",omitzero"` // see flink.ReturnsToAnnotation; until the next edit or restart
 	Planned   flink.PlannedRestart `json:",omitzero"` // its last one
+
+	// DefaultKeep is how many snapshots it keeps if its spec does not say; 0: all, as for each job of an earlier hub.
+	DefaultKeep int32 `json:",omitzero"`
 }
 
 // Namesake is an order that a cluster offered after a restore, for an unknown job whose name was taken.
