@@ -135,13 +135,17 @@ func (r rule) change(c Case) (changes []flink.Change, holds string) {
 			}
 		}
 	}
+	beyond := ""
+	if r.beyond != nil {
+		beyond = r.beyond(c.Spec)
+	}
 	if len(undone) > 0 {
-		return nil, "what the agent can change did not help: correct the cause, or set what the job needs in its spec"
+		return nil, "what the agent can change did not help: correct the cause, or set what the job needs in its spec" + beyond
 	}
 	if user, is := r.cures[0].(put); is {
 		return nil, user.against(c)
 	}
-	return nil, "the agent raises this no further by itself: set what the job needs in " + r.cures[0].field()
+	return nil, "the agent raises this no further by itself: set what the job needs in " + r.cures[0].field() + beyond
 }
 
 // undone are the decisions of the rule that were taken back since the spec was last changed.

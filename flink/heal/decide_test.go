@@ -237,3 +237,13 @@ func TestJobsFailAlikeIfARuleWouldActOnBoth(t *testing.T) {
 		}
 	}
 }
+
+func TestAHeapThatCannotGrowIsSentToRocksDB(t *testing.T) {
+	for backend, advised := range map[string]bool{"": true, "hashmap": true, "rocksdb": false} {
+		spec := flink.Spec{}.With(flink.FieldTaskManagerMemory, "2Gi").With(flink.SettingField("state.backend.type"), backend)
+		changes, holds := ruleFor("out-of-heap", taskManager).change(Case{Spec: spec, Most: 2 << 30})
+		if len(changes) > 0 || strings.Contains(holds, "first give it enough memory to run. Then move the state to disk") != advised {
+			t.Errorf("%q: %v, %q", backend, changes, holds)
+		}
+	}
+}

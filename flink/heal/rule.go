@@ -25,6 +25,7 @@ type rule struct {
 	hiddenBy []string // signs of what the failure may only follow from: no change while there is a recent one
 	cures    []cure   // weakest first
 	proof    time.Duration
+	beyond   func(flink.Spec) string // what else a person can do if the cures are used up; nil or empty: nothing
 
 	user  bool   // a user wrote it
 	stop  string // why the job is stopped and what to correct; %s is the newest failure

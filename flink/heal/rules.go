@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
@@ -30,7 +31,7 @@ var rules = slices.Concat(diskRules, []rule{
 		id: "taskmanager-heap", symptom: "a TaskManager runs out of heap memory",
 		signs: []string{"out-of-heap"}, process: taskManager,
 		times: 2, within: oneDay, lasts: 30 * time.Second, proof: 2 * time.Hour,
-		cures: []cure{grow{taskManagers, heapOf, []int64{50, 100, 200}}},
+		cures: []cure{grow{taskManagers, heapOf, []int64{50, 100, 200}}}, beyond: toRocksDB,
 	},
 	{
 		id: "taskmanager-metaspace", symptom: "a TaskManager runs out of metaspace, the memory for classes",
@@ -178,3 +179,12 @@ var rules = slices.Concat(diskRules, []rule{
 		signs: []string{"service-unreachable", "service-unavailable", "service-unknown-host", "storage-unreachable", "connection-refused"}, within: oneDay,
 	},
 })
+
+// toRocksDB names the order of the steps: a job that keeps failing takes no savepoint, and RocksDB reads no checkpoint of the heap.
+func toRocksDB(s flink.Spec) string {
+	if !s.StateIsOnHeap() {
+		return ""
+	}
+	return ". If its state fills the heap, first give it enough memory to run. Then move the state to disk with the edit " +
+		"`flinkConfiguration: {state.backend.type: rocksdb}`"
+}

@@ -31,6 +31,7 @@ type Job struct {
 	CreatedAt           time.Time
 	Suspended, Deleting bool
 	IsSQL               bool
+	StateIsOnHeap       bool // known only while its state grows
 	HasOtherVersion     bool // one that ran differs from the spec
 	// LeftState is the last snapshot of a deleted job of its name, which this job did not start from; empty: none.
 	LeftState string

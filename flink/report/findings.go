@@ -160,6 +160,7 @@ var cures = map[string]cure{
 const (
 	unblockCheckpoints = "If the step is full, raise spec.parallelism or set execution.checkpointing.unaligned.enabled. Otherwise look at its log."
 	catchUp            = "Raise spec.parallelism, or switch on spec.autoscale. To gain time, raise the topic's retention.ms and restart the job."
+	toRocksDB          = "If all of it is needed, move it from the heap to disk while the job still works: add state.backend.type: rocksdb to spec.flinkConfiguration."
 	moreTasks          = "Raise spec.parallelism, or switch on spec.autoscale. If the step waits for another system, make that one faster."
 )
 
@@ -169,9 +170,13 @@ func (f *Facts) cured(a Advice) Advice {
 	if !is || a.Kind != flink.RemedyEdit {
 		return a
 	}
+	outgrowsHeap := a.Target == string(flink.StateGrows) && f.Job.StateIsOnHeap
 	a.Target, a.Title, a.Note, a.Warning = "", c.title, c.inProgram, c.warning
 	if f.Job.IsSQL {
 		a.Note = c.inSQL
+	}
+	if outgrowsHeap {
+		a.Note += " " + toRocksDB
 	}
 	return a
 }

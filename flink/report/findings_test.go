@@ -16,6 +16,19 @@ func reportWithFindings(silence string, findings ...flink.Finding) report.Report
 	})
 }
 
+func TestStateThatGrowsOnTheHeapIsSentToRocksDB(t *testing.T) {
+	for _, onHeap := range []bool{true, false} {
+		got := report.Of(report.Facts{
+			Job:     report.Job{Name: "pulse", StateIsOnHeap: onHeap},
+			Status:  flink.Status{State: flink.Running, Findings: []flink.Finding{{Kind: flink.StateGrows}}},
+			Cluster: report.Cluster{Freshness: report.Live}, Caller: report.AllRights(),
+		})
+		if len(got.Advice) != 1 || strings.Contains(got.Advice[0].Note, "state.backend.type: rocksdb") != onHeap {
+			t.Errorf("on the heap %t: the advice is %+v", onHeap, got.Advice)
+		}
+	}
+}
+
 func TestEachFindingHasItsPlaceAndACure(t *testing.T) {
 	for kind, needsPerson := range map[flink.FindingKind]bool{
 		flink.EventTimeStands: true, flink.RowsAreLate: true, flink.SourcePassesNothing: true, flink.NoOutput: true, flink.CheckpointsStall: true,

@@ -58,6 +58,8 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
 		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)
+		grows := slices.ContainsFunc(st.Findings, func(f flink.Finding) bool { return f.Kind == flink.StateGrows })
+		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL
 		known.Status = fallback.Shown(job.Job, st)
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
