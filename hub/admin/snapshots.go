@@ -19,11 +19,12 @@ func (s *service) ListSnapshots(_ context.Context, req *adminv1.ListSnapshotsReq
 		return nil, err
 	}
 	row, _ := s.cfg.Store.Status(job.UID)
+	resp := adminv1.ListSnapshotsResponse_builder{DefaultKeep: job.DefaultKeep}
 	if i := row.Status.Inventory; !i.At.IsZero() || i.Trouble != "" {
-		return adminv1.ListSnapshotsResponse_builder{Inventory: wire.InventoryToProto(i)}.Build(), nil
+		resp.Inventory = wire.InventoryToProto(i)
 	}
 
-	return &adminv1.ListSnapshotsResponse{}, nil
+	return resp.Build(), nil
 }
 
 // CreateSnapshot implements JobService.

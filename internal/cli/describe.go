@@ -19,9 +19,6 @@ import (
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
-// snapshotsStay is said wherever snapshots are shown.
-const snapshotsStay = "Old checkpoints and savepoints stay unless spec.snapshots.keep is set. See: `waterwheel snapshot list %s`\n"
-
 func (a *app) describeCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "describe job|cluster|move NAME", Short: "Show everything about a job, a cluster, or the moves of a job", Args: args(1, 2),
@@ -71,7 +68,7 @@ func (p *sheet) describe(ctx context.Context, h *hub, kind, name string) error {
 		p.moves(j)
 		return nil
 	}
-	p.job(j)
+	p.job(ctx, h, j)
 	p.flow(ctx, h, name)
 	if err := p.figures(ctx, h, j); err != nil {
 		return err
@@ -95,7 +92,7 @@ func (p *sheet) at(t *timestamppb.Timestamp) string {
 	return fmt.Sprintf("%s (%s ago)", t.AsTime().Format(time.RFC3339), age(p.now, t))
 }
 
-func (p *sheet) job(j *flinkv1.Job) {
+func (p *sheet) job(ctx context.Context, h *hub, j *flinkv1.Job) {
 	m, spec, s := j.GetMetadata(), j.GetSpec(), j.GetStatus()
 	p.field("Name", "%s", m.GetName())
 	p.field("Tenant", "%s", m.GetTenant())
@@ -116,7 +113,7 @@ func (p *sheet) job(j *flinkv1.Job) {
 	p.decisions(j)
 	p.section("Links")
 	p.links(s.GetLinks())
-	fmt.Fprintf(p, snapshotsStay, m.GetName())
+	p.storage(ctx, h, j)
 	p.section("Conditions")
 	p.conditions(s.GetConditions())
 	p.section("History, newest last")

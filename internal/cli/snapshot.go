@@ -109,6 +109,9 @@ func (a *app) snapshotTable(cmd *cobra.Command, name string, have *flinkv1.Inven
 	if more := have.GetMore(); more > 0 {
 		cmd.PrintErrf("%d older ones are not listed.\n", more)
 	}
+	if len(have.GetItems()) > 0 {
+		cmd.PrintErrf("In total: %s.\n", storedSize(have))
+	}
 	if trouble := have.GetTrouble(); trouble != "" {
 		cmd.PrintErrln(oneLine(trouble))
 	}

@@ -7757,10 +7757,11 @@ func (b0 ListSnapshotsRequest_builder) Build() *ListSnapshotsRequest {
 }
 
 type ListSnapshotsResponse struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Inventory *v1.Inventory          `protobuf:"bytes,1,opt,name=inventory"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Inventory   *v1.Inventory          `protobuf:"bytes,1,opt,name=inventory"`
+	xxx_hidden_DefaultKeep int32                  `protobuf:"varint,2,opt,name=default_keep,json=defaultKeep"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *ListSnapshotsResponse) Reset() {
@@ -7795,8 +7796,19 @@ func (x *ListSnapshotsResponse) GetInventory() *v1.Inventory {
 	return nil
 }
 
+func (x *ListSnapshotsResponse) GetDefaultKeep() int32 {
+	if x != nil {
+		return x.xxx_hidden_DefaultKeep
+	}
+	return 0
+}
+
 func (x *ListSnapshotsResponse) SetInventory(v *v1.Inventory) {
 	x.xxx_hidden_Inventory = v
+}
+
+func (x *ListSnapshotsResponse) SetDefaultKeep(v int32) {
+	x.xxx_hidden_DefaultKeep = v
 }
 
 func (x *ListSnapshotsResponse) HasInventory() bool {
@@ -7815,6 +7827,8 @@ type ListSnapshotsResponse_builder struct {
 
 	// Absent: nothing was reported yet.
 	Inventory *v1.Inventory
+	// How many snapshots the job keeps if spec.snapshots sets nothing. 0: all.
+	DefaultKeep int32
 }
 
 func (b0 ListSnapshotsResponse_builder) Build() *ListSnapshotsResponse {
@@ -7822,6 +7836,7 @@ func (b0 ListSnapshotsResponse_builder) Build() *ListSnapshotsResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Inventory = b.Inventory
+	x.xxx_hidden_DefaultKeep = b.DefaultKeep
 	return m0
 }
 
@@ -9004,9 +9019,10 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x0eday_event_time\x18\x04 \x03(\v2%.waterwheel.flink.v1.EventTimeFiguresR\fdayEventTime\"B\n" +
 	"\x14ListSnapshotsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"U\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"x\n" +
 	"\x15ListSnapshotsResponse\x12<\n" +
-	"\tinventory\x18\x01 \x01(\v2\x1e.waterwheel.flink.v1.InventoryR\tinventory\"|\n" +
+	"\tinventory\x18\x01 \x01(\v2\x1e.waterwheel.flink.v1.InventoryR\tinventory\x12!\n" +
+	"\fdefault_keep\x18\x02 \x01(\x05R\vdefaultKeep\"|\n" +
 	"\x15CreateSnapshotRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x127\n" +

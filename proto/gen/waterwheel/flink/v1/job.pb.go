@@ -2682,7 +2682,8 @@ type Snapshots_builder struct {
 	// Take a savepoint this often while the job runs, such as 6h. Default: never.
 	Every string
 	// Keep so many snapshots and delete older ones, also from the storage. A snapshot that the job may still need stays, and so
-	// does one taken with `waterwheel snapshot create`. Default: 5 if `every` is set, otherwise all.
+	// does one taken with `waterwheel snapshot create`. Default: 5. A job that an earlier hub created keeps all, unless `every`
+	// is set.
 	Keep int32
 }
 
