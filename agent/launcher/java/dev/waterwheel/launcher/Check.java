@@ -38,13 +38,15 @@ public final class Check {
         Pipeline[] pipeline = new Pipeline[1];
         Exit.guard(() -> pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, true));
         if (pipeline[0] == null) {
-            throw new ProgramInvocationException("The program contains no execute() calls: it called System.exit(0) before.");
+            throw new ProgramInvocationException(
+                    "The program contains no execute() calls: it called System.exit(0) before.");
         }
         if (pipeline[0] instanceof StreamGraph) {
             StreamGraph graph = (StreamGraph) pipeline[0];
             StateGuard guard = new StateGuard(config, args);
             if (snapshot != null && guard.applies()) {
-                graph.setJobName(Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
+                graph.setJobName(
+                        Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
             }
             String directory = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
             FenceSetup.noteChecked(graph, directory);

@@ -135,8 +135,11 @@ final class FenceSetup {
     }
 
     private void read(StreamGraph graph, Configuration config, String checkpoints) {
-        beatMillis = Math.max(FASTEST_BEAT, Math.min(graph.getCheckpointConfig().getCheckpointInterval(), SLOWEST_BEAT));
-        checkpointMillis = Math.max(graph.getCheckpointConfig().getCheckpointInterval(), graph.getCheckpointConfig().getMinPauseBetweenCheckpoints());
+        beatMillis =
+                Math.max(FASTEST_BEAT, Math.min(graph.getCheckpointConfig().getCheckpointInterval(), SLOWEST_BEAT));
+        checkpointMillis = Math.max(
+                graph.getCheckpointConfig().getCheckpointInterval(),
+                graph.getCheckpointConfig().getMinPauseBetweenCheckpoints());
         if (checkpoints != null && RUN.matcher(checkpoints).matches()) {
             directory = checkpoints;
         } else {
@@ -158,7 +161,8 @@ final class FenceSetup {
     }
 
     private static boolean is(Configuration config, String value, String... keys) {
-        return List.of(keys).stream().anyMatch(key -> config.getString(key, "").trim().equalsIgnoreCase(value));
+        return List.of(keys).stream()
+                .anyMatch(key -> config.getString(key, "").trim().equalsIgnoreCase(value));
     }
 
     /** Null: the job has none. */

@@ -57,10 +57,17 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     /** Fails if this build of Flink lacks a place where the fence stands. A gate that is never called would protect nothing. */
     static void checkFlink() throws ReflectiveOperationException {
-        ClusterEntrypoint.class.getDeclaredMethod("createHaServices", Configuration.class, Executor.class, RpcSystemUtils.class);
+        ClusterEntrypoint.class.getDeclaredMethod(
+                "createHaServices", Configuration.class, Executor.class, RpcSystemUtils.class);
         rpcField();
-        require(HighAvailabilityServices.class, "getCheckpointRecoveryFactory", "getJobGraphStore|getExecutionPlanStore");
-        require(CheckpointRecoveryFactory.class, "createRecoveredCompletedCheckpointStore", "createCheckpointIDCounter");
+        require(
+                HighAvailabilityServices.class,
+                "getCheckpointRecoveryFactory",
+                "getJobGraphStore|getExecutionPlanStore");
+        require(
+                CheckpointRecoveryFactory.class,
+                "createRecoveredCompletedCheckpointStore",
+                "createCheckpointIDCounter");
         require(CompletedCheckpointStore.class, "addCheckpointAndSubsumeOldestOne", "getLatestCheckpoint", "shutdown");
         require(CheckpointIDCounter.class, "getAndIncrement", "get");
         require(CheckpointCoordinator.class, "restoreLatestCheckpointedStateInternal");
@@ -70,7 +77,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     private static void require(Class<?> type, String... names) throws NoSuchMethodException {
         for (String name : names) {
-            if (Stream.of(type.getDeclaredMethods()).noneMatch(method -> method.getName().matches(name))) {
+            if (Stream.of(type.getDeclaredMethods())
+                    .noneMatch(method -> method.getName().matches(name))) {
                 throw new NoSuchMethodException(type.getName() + "." + name);
             }
         }
@@ -84,14 +92,15 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
         EnvironmentInformation.logEnvironmentInfo(LOG, FencedSession.class.getSimpleName(), args);
         SignalHandler.register(LOG);
         JvmShutdownSafeguard.installAsShutdownHook(LOG);
-        EntrypointClusterConfiguration given =
-                ClusterEntrypointUtils.parseParametersOrExit(args, new EntrypointClusterConfigurationParserFactory(), FencedSession.class);
+        EntrypointClusterConfiguration given = ClusterEntrypointUtils.parseParametersOrExit(
+                args, new EntrypointClusterConfigurationParserFactory(), FencedSession.class);
         running = new FencedSession(loadConfiguration(given));
         runClusterEntrypoint(running);
     }
 
     @Override
-    protected HighAvailabilityServices createHaServices(Configuration config, Executor io, RpcSystemUtils rpc) throws Exception {
+    protected HighAvailabilityServices createHaServices(Configuration config, Executor io, RpcSystemUtils rpc)
+            throws Exception {
         services = super.createHaServices(config, io, rpc);
         StandbyWarmUp.start(config, services);
         Departures.start(config, services, (RpcService) rpcField().get(this));
@@ -114,18 +123,24 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     private Object addMissingResults(Method method, Object[] args, Callable<Object> flink) throws Exception {
         Object result = flink.call();
-        return method.getName().equals("getDirtyResults") ? ApplicationResults.withMissing((Set<?>) result, services.getJobResultStore()) : result;
+        return method.getName().equals("getDirtyResults")
+                ? ApplicationResults.withMissing((Set<?>) result, services.getJobResultStore())
+                : result;
     }
 
     /** Each job passes Flink's store of graphs before it starts, also one that high availability brings back. */
     private static Object noteJob(Method method, Object[] args, Callable<Object> flink) throws Exception {
         Object result = flink.call();
         String name = method.getName();
-        Object graph = name.matches("put(JobGraph|ExecutionPlan)") ? args[0] : name.matches("recover(JobGraph|ExecutionPlan)") ? result : null;
+        Object graph = name.matches("put(JobGraph|ExecutionPlan)")
+                ? args[0]
+                : name.matches("recover(JobGraph|ExecutionPlan)") ? result : null;
         if (graph != null) {
             JobID job = (JobID) graph.getClass().getMethod("getJobID").invoke(graph);
-            Configuration config = (Configuration) graph.getClass().getMethod("getJobConfiguration").invoke(graph);
-            SavepointRestoreSettings start = (SavepointRestoreSettings) graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
+            Configuration config = (Configuration)
+                    graph.getClass().getMethod("getJobConfiguration").invoke(graph);
+            SavepointRestoreSettings start = (SavepointRestoreSettings)
+                    graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
             Outline.register(job, config);
             JobCheckpoints.register(job, config);
             if (Outline.of(job) != null) {
@@ -166,7 +181,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     }
 
     private Object behindLease(Class<?> type, Object made) {
-        LeaseGate gate = type == CheckpointIDCounter.class || type == CompletedCheckpointStore.class ? LeaseGate.of(services) : null;
+        LeaseGate gate = type == CheckpointIDCounter.class || type == CompletedCheckpointStore.class
+                ? LeaseGate.of(services)
+                : null;
         return gate == null ? made : wrap(type, made, gate::call);
     }
 
@@ -182,7 +199,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     }
 
     private Object store(Fence fence, JobID job, Object store) {
-        Heartbeat heartbeat = new Heartbeat(fence, () -> askDispatcher("cancelJob", job), () -> askDispatcher("requestJob", job));
+        Heartbeat heartbeat =
+                new Heartbeat(fence, () -> askDispatcher("cancelJob", job), () -> askDispatcher("requestJob", job));
         return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
             switch (method.getName()) {
                 case "addCheckpointAndSubsumeOldestOne":
@@ -213,7 +231,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     /** Flink also asks from its scheduler's main thread, which must not wait for the storage. */
     private static boolean restoring() {
         String caller = CheckpointCoordinator.class.getName();
-        return StackWalker.getInstance().walk(all -> all.anyMatch(f -> f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
+        return StackWalker.getInstance()
+                .walk(all -> all.anyMatch(f ->
+                        f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
     }
 
     static <T> T askDispatcher(String method, JobID job) throws Exception {
@@ -222,9 +242,13 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     /** For tools, to which Flink gives no {@link Cluster}. */
     static DispatcherGateway dispatcher() throws Exception {
-        LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(running.services.getDispatcherLeaderRetriever(), TIMEOUT);
+        LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(
+                running.services.getDispatcherLeaderRetriever(), TIMEOUT);
         return ((RpcService) rpcField().get(running))
-                .connect(leader.getLeaderAddress(), DispatcherId.fromUuid(leader.getLeaderSessionID()), DispatcherGateway.class)
+                .connect(
+                        leader.getLeaderAddress(),
+                        DispatcherId.fromUuid(leader.getLeaderSessionID()),
+                        DispatcherGateway.class)
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 

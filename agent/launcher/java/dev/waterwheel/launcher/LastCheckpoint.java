@@ -31,9 +31,13 @@ public final class LastCheckpoint {
                         args[1].equals("hold"), () -> Cluster.ask(dispatcher, "triggerCheckpoint", job), PATIENCE)
                 : checkpoints.release();
         Answer.give(Map.of(
-                "path", Objects.toString(path, ""),
-                "failed", takes && "".equals(path),
-                "commits", fence.setup.commits,
-                "pooled", fence.setup.pooled));
+                "path",
+                Objects.toString(path, ""),
+                "failed",
+                takes && "".equals(path),
+                "commits",
+                fence.setup.commits,
+                "pooled",
+                fence.setup.pooled));
     }
 }

@@ -62,7 +62,7 @@ public final class Storage {
      * Creates or replaces a small file, which is never missing in between. On Azure and HDFS a reader can find it empty. A file
      * without content gets a line break.
      */
-    static void write(Path file, byte[] content) throws IOException {
+    public static void write(Path file, byte[] content) throws IOException {
         FileSystem files = file.getFileSystem();
         byte[] bytes = content.length == 0 ? NOT_EMPTY : content;
         try {
@@ -107,7 +107,7 @@ public final class Storage {
     }
 
     /** The first bytes of a file; null: there is no such file. */
-    static byte[] read(Path file, int mostBytes) throws IOException {
+    public static byte[] read(Path file, int mostBytes) throws IOException {
         // The error of open() does not tell: Presto has no FileNotFoundException, and "file" has one for each cause.
         if (status(file) == null) {
             return null;
@@ -120,7 +120,7 @@ public final class Storage {
     }
 
     /** Null: nothing is there. */
-    static FileStatus status(Path path) throws IOException {
+    public static FileStatus status(Path path) throws IOException {
         try {
             FileSystem files = path.getFileSystem();
             if ("file".equals(files.getUri().getScheme())
@@ -137,7 +137,7 @@ public final class Storage {
     }
 
     /** A directory that is not there is empty: object storage has no directories. */
-    static FileStatus[] list(Path directory) throws IOException {
+    public static FileStatus[] list(Path directory) throws IOException {
         FileNotFoundException lastError = null;
         for (int i = 0; i < LIST_TRIES; i++) {
             try {
@@ -158,7 +158,7 @@ public final class Storage {
     }
 
     /** Returns when no file is left at or below a path. The result of Flink's call does not tell a refusal from a missing file. */
-    static void delete(Path path) throws IOException {
+    public static void delete(Path path) throws IOException {
         FileSystem files = path.getFileSystem();
         try {
             files.delete(path, true);

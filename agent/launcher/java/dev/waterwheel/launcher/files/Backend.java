@@ -40,7 +40,8 @@ public final class Backend implements StateBackendFactory<StateBackend> {
         if (config.getString(OPTION, "").equals("off")) {
             return "SwitchedOff";
         }
-        if (graph.getStateBackend() != null || !ROCKSDB.equalsIgnoreCase(config.get(StateBackendOptions.STATE_BACKEND))) {
+        if (graph.getStateBackend() != null
+                || !ROCKSDB.equalsIgnoreCase(config.get(StateBackendOptions.STATE_BACKEND))) {
             return "OtherBackend";
         }
         if (!config.get(CheckpointingOptions.INCREMENTAL_CHECKPOINTS)) {
@@ -88,7 +89,8 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             config.set(StateBackendOptions.STATE_BACKEND, ROCKSDB);
             boolean compacts = Boolean.parseBoolean(config.getString(LateCompaction.OPTION, "false"));
             config.setString(LateCompaction.OPTION, "false");
-            return around(StateBackendLoader.loadStateBackendFromConfig(config, classes, null), filesOf(config), compacts);
+            return around(
+                    StateBackendLoader.loadStateBackendFromConfig(config, classes, null), filesOf(config), compacts);
         } catch (ReflectiveOperationException | DynamicCodeLoadingException e) {
             throw new IllegalConfigurationException("RocksDB cannot be loaded", e);
         }

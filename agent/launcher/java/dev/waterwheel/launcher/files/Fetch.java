@@ -48,7 +48,8 @@ public final class Fetch {
             String id = info.getTaskExecutorConnection().getResourceID().getResourceIdString();
             slots.put(id, info.getDefaultNumSlots());
             addresses.put(
-                    id, info.getTaskExecutorConnection().getTaskExecutorGateway().getAddress());
+                    id,
+                    info.getTaskExecutorConnection().getTaskExecutorGateway().getAddress());
         }
         Homes homes = new Homes(layout, slots, present);
         Placement.expect(homes);
@@ -92,11 +93,15 @@ public final class Fetch {
             int tasks = Math.min(operator.parallelism, groups);
             for (KeyedStateHandle handle : OwnFiles.keyedStateOf(List.of(state))) {
                 KeyGroupRange range = handle.getKeyGroupRange();
-                int first = KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(groups, tasks, range.getStartKeyGroup());
-                int last = KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(groups, tasks, range.getEndKeyGroup());
+                int first = KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(
+                        groups, tasks, range.getStartKeyGroup());
+                int last =
+                        KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(groups, tasks, range.getEndKeyGroup());
                 for (int task = first; task <= last; task++) {
-                    Map<Path, StateFile> ofHome = files.computeIfAbsent(homes.of(operator.id, task), id -> new HashMap<>());
-                    StateFile.allOf((IncrementalRemoteKeyedStateHandle) handle).forEach(file -> ofHome.put(file.path, file));
+                    Map<Path, StateFile> ofHome =
+                            files.computeIfAbsent(homes.of(operator.id, task), id -> new HashMap<>());
+                    StateFile.allOf((IncrementalRemoteKeyedStateHandle) handle)
+                            .forEach(file -> ofHome.put(file.path, file));
                 }
             }
         }

@@ -41,6 +41,7 @@ final class FileCache {
     private static final Duration KEPT_FOR_RESTORE = Duration.ofMinutes(15);
 
     private static final Duration KEPT_AFTER_RESTORE = Duration.ofSeconds(20);
+    private static final Duration KEPT_AFTER_RESCALE = Duration.ofMinutes(2);
 
     final LocalCheckpoints local = new LocalCheckpoints();
     final Path directory;
@@ -94,6 +95,12 @@ final class FileCache {
     synchronized void endRestore() {
         restores--;
         expireAfter(KEPT_AFTER_RESTORE);
+    }
+
+    /** Frees the disk of the tasks from before a rescale, when all new ones have had time to link their files. */
+    void noteRescale(long checkpoint) {
+        timer.schedule(
+                () -> local.dropTasksThatEndedAt(checkpoint), KEPT_AFTER_RESCALE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Begins to download a file, unless it is here or on its way. */

@@ -25,7 +25,9 @@ final class Homes {
         for (Layout.Operator operator : layout.operators) {
             groupsOfVertices.put(operator.id, operator.group);
             before.merge(
-                    operator.group, present.getOrDefault(operator.id, List.of()), (a, b) -> a.size() < b.size() ? b : a);
+                    operator.group,
+                    present.getOrDefault(operator.id, List.of()),
+                    (a, b) -> a.size() < b.size() ? b : a);
         }
         Map<String, Integer> free = new LinkedHashMap<>(slots);
         layout.slotsOfGroups().forEach((group, width) -> {

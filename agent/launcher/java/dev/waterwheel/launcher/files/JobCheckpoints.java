@@ -49,7 +49,8 @@ public final class JobCheckpoints {
         if (files != null) {
             ALL.putIfAbsent(
                     job,
-                    new JobCheckpoints(files, config.getString(Backend.OPTION, "").equals("borrow")));
+                    new JobCheckpoints(
+                            files, config.getString(Backend.OPTION, "").equals("borrow")));
         }
     }
 

@@ -37,7 +37,8 @@ final class LateCompaction {
                     .values().stream()
                             .map(state -> Fields.get(state, "columnFamilyHandle"))
                             .collect(Collectors.toList());
-            // With its guard and registry, the compaction ends before the backend closes, and does not begin afterwards.
+            // With its guard and registry, the compaction ends before the backend closes, and does not begin
+            // afterwards.
             RunnableWithException compaction = (RunnableWithException) create.invoke(
                     null,
                     Fields.get(backend, "db"),
@@ -46,7 +47,8 @@ final class LateCompaction {
                     range,
                     Fields.get(backend, "rocksDBResourceGuard"),
                     Fields.get(backend, "cancelStreamRegistry"));
-            Storage.newThread(() -> runLater(compaction), "waterwheel-compaction").start();
+            Storage.newThread(() -> runLater(compaction), "waterwheel-compaction")
+                    .start();
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.debug("The keys of other tasks stay until RocksDB compacts their files", e);
         }

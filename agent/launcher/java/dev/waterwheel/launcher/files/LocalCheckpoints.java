@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.flink.util.FileUtils;
 
 /** The checkpoints that a TaskManager keeps for local recovery. Flink itself uses them only if a task keeps its key groups. */
 final class LocalCheckpoints {
@@ -25,6 +26,16 @@ final class LocalCheckpoints {
                 .flatMap(LocalCheckpoints::below)
                 .forEach(tasks::add);
         return tasks;
+    }
+
+    /** Flink keeps the last checkpoint of a task that a rescale has moved for as long as the job keeps the slot. */
+    void dropTasksThatEndedAt(long checkpoint) {
+        for (File task : directoriesOfTasks()) {
+            File[] all = below(task).toArray(File[]::new);
+            if (all.length == 1 && all[0].getName().equals("chk_" + checkpoint)) {
+                FileUtils.deleteDirectoryQuietly(all[0]);
+            }
+        }
     }
 
     /** Null unless exactly one task has the file. */

@@ -67,7 +67,8 @@ public final class OwnFiles {
 
     static List<KeyedStateHandle> keyedStateOf(Collection<OperatorState> operators) {
         List<KeyedStateHandle> handles = new ArrayList<>();
-        operators.forEach(operator -> operator.getStates().forEach(task -> handles.addAll(task.getManagedKeyedState())));
+        operators.forEach(
+                operator -> operator.getStates().forEach(task -> handles.addAll(task.getManagedKeyedState())));
         return handles;
     }
 }

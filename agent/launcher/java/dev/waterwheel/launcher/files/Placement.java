@@ -96,9 +96,10 @@ public final class Placement {
     }
 
     private static String homeOf(Object tasksOfSlot, Homes homes) {
-        ExecutionVertexID task = (ExecutionVertexID) ((Collection<?>) Fields.get(tasksOfSlot, "containedExecutionVertices"))
-                .iterator()
-                .next();
+        ExecutionVertexID task =
+                (ExecutionVertexID) ((Collection<?>) Fields.get(tasksOfSlot, "containedExecutionVertices"))
+                        .iterator()
+                        .next();
         return homes.of(task.getJobVertexId().toHexString(), task.getSubtaskIndex());
     }
 }

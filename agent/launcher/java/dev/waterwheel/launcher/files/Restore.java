@@ -54,10 +54,13 @@ final class Restore {
         Restore restore = new Restore(given.getStateHandles(), cache);
         List<StateFile> files = new ArrayList<>();
         restore.states.forEach(state -> files.addAll(StateFile.allOf(state)));
-        boolean isRescaled =
-                restore.states.stream().anyMatch(state -> !state.getKeyGroupRange().equals(given.getKeyGroupRange()));
+        boolean isRescaled = restore.states.stream()
+                .anyMatch(state -> !state.getKeyGroupRange().equals(given.getKeyGroupRange()));
         if (files.isEmpty()) {
             return rocksDb.createKeyedStateBackend(given);
+        }
+        if (isRescaled) {
+            cache.noteRescale(restore.states.get(0).getCheckpointId());
         }
         boolean isFetched = cache.beginRestore(files);
         try {
@@ -141,7 +144,8 @@ final class Restore {
             return;
         }
         try {
-            List<HandleAndLocalPath> files = storedFilesIn(((File) base).toPath().resolve("db"));
+            List<HandleAndLocalPath> files =
+                    storedFilesIn(((File) base).toPath().resolve("db"));
             long checkpoint = states.get(0).getCheckpointId();
             synchronized (uploaded) {
                 ((Map<Long, Collection<HandleAndLocalPath>>) uploaded).put(checkpoint, files);
@@ -160,7 +164,8 @@ final class Restore {
                 try {
                     StreamStateHandle handle = stored.get(identityOf(file));
                     if (handle != null) {
-                        files.add(HandleAndLocalPath.of(handle, file.getFileName().toString()));
+                        files.add(
+                                HandleAndLocalPath.of(handle, file.getFileName().toString()));
                     }
                 } catch (NoSuchFileException e) {
                     LOG.debug("A compaction has removed {}", file);

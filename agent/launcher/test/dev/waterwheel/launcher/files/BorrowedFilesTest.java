@@ -66,8 +66,7 @@ class BorrowedFilesTest {
         @Override
         public Long map(Long number) throws Exception {
             long key = number % KEYS;
-            ValueState<byte[]> state =
-                    getRuntimeContext().getState(new ValueStateDescriptor<>("value", byte[].class));
+            ValueState<byte[]> state = getRuntimeContext().getState(new ValueStateDescriptor<>("value", byte[].class));
             byte[] value = new byte[2048];
             new Random(key).nextBytes(value);
             if (WRITING.get()) {
@@ -130,7 +129,9 @@ class BorrowedFilesTest {
         String last = null;
         for (int i = 0; i < checkpoints; i++) {
             String[] path = new String[1];
-            await(() -> (path[0] = flink.triggerCheckpoint(id).exceptionally(e -> null).get()) != null);
+            await(() -> (path[0] =
+                            flink.triggerCheckpoint(id).exceptionally(e -> null).get())
+                    != null);
             last = path[0];
         }
         flink.cancelJob(id).get();
@@ -141,14 +142,22 @@ class BorrowedFilesTest {
 
     private static JobGraph graphOf(String directory, int parallelism, String files) throws Exception {
         Configuration config = Configuration.fromMap(Map.of(
-                "state.backend.type", "rocksdb",
-                "execution.checkpointing.incremental", "true",
-                "execution.checkpointing.interval", "1 h",
-                "execution.checkpointing.dir", directory,
-                "execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION",
-                "state.backend.rocksdb.use-ingest-db-restore-mode", "true",
-                "restart-strategy.type", "none",
-                Backend.OPTION, files));
+                "state.backend.type",
+                "rocksdb",
+                "execution.checkpointing.incremental",
+                "true",
+                "execution.checkpointing.interval",
+                "1 h",
+                "execution.checkpointing.dir",
+                directory,
+                "execution.checkpointing.externalized-checkpoint-retention",
+                "RETAIN_ON_CANCELLATION",
+                "state.backend.rocksdb.use-ingest-db-restore-mode",
+                "true",
+                "restart-strategy.type",
+                "none",
+                Backend.OPTION,
+                files));
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(config);
         env.fromSource(new NumberSequenceSource(0, Long.MAX_VALUE - 1), WatermarkStrategy.noWatermarks(), "numbers")
                 .uid("numbers")

@@ -85,6 +85,13 @@ class FileCacheTest {
         Files.writeString(local, "local");
         cache.local.noteAllocations(new File[] {slot.toFile()});
         assertEquals(0, cache.want(List.of(named("a", 5))).missing);
-        assertTrue(Files.isSameFile(local, cache.download(named("a", 5)).await()));
+        Path linked = cache.download(named("a", 5)).await();
+        assertTrue(Files.isSameFile(local, linked));
+
+        cache.local.dropTasksThatEndedAt(6);
+        assertTrue(Files.exists(local));
+        cache.local.dropTasksThatEndedAt(7);
+        assertFalse(Files.exists(local));
+        assertEquals("local", Files.readString(linked));
     }
 }
