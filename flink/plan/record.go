@@ -42,8 +42,7 @@ type RunRecord struct {
 
 	End *End // nil: it is not over
 
-	Sources RunSources  `json:",omitzero"`
-	Fetch   FetchRecord `json:",omitzero"` // of the state that it starts from
+	Sources RunSources `json:",omitzero"`
 }
 
 // Origin is the snapshot that a run's job starts from. It is settled before the job is handed in, and stays.
@@ -60,6 +59,8 @@ type Origin struct {
 	Borrows      bool   `json:",omitempty"` // it may build on the files of that checkpoint
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
+
+	Fetch FetchRecord `json:",omitzero"` // of that snapshot, ahead of the start
 }
 
 // Acts are what was tried to bring a run up. They begin anew with each phase.

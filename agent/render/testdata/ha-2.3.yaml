@@ -33,6 +33,10 @@ data:
     jobmanager.adaptive-scheduler.submission.resource-stabilization-timeout: "5 s"
     jobmanager.adaptive-scheduler.executing.resource-stabilization-timeout: "1 s"
     jobmanager.adaptive-scheduler.executing.cooldown-after-rescaling: "2 s"
+    execution.checkpointing.incremental: true
+    state.backend.rocksdb.use-ingest-db-restore-mode: true
+    state.backend.rocksdb.rescaling.use-delete-files-in-range: true
+    state.backend.rocksdb.incremental-restore-async-compact-after-rescale: true
     cluster.registration.refused-registration-delay: "1 s"
     fs.s3a.aws.credentials.provider: "org.apache.hadoop.fs.s3a.TemporaryAWSCredentialsProvider,org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider,com.amazonaws.auth.EnvironmentVariableCredentialsProvider,com.amazonaws.auth.WebIdentityTokenCredentialsProvider,org.apache.hadoop.fs.s3a.auth.IAMInstanceCredentialsProvider"
     metrics.reporter.prom.factory.class: org.apache.flink.metrics.prometheus.PrometheusReporterFactory
