@@ -9,6 +9,7 @@ import dev.waterwheel.launcher.state.Metadata;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -116,6 +117,12 @@ class BorrowedFilesTest {
 
     /** Returns the last checkpoint of a run that has seen each key with its value. */
     private String run(String from, int parallelism, String files, boolean writes, int checkpoints) throws Exception {
+        return run(from, parallelism, files, writes, checkpoints, Set.of());
+    }
+
+    /** The checkpoints count from the first that has none of some files. */
+    private String run(String from, int parallelism, String files, boolean writes, int checkpoints, Set<Path> replaced)
+            throws Exception {
         SEEN.clear();
         WRITING.set(writes);
         JobGraph graph = graphOf(job.toUri() + "t1/r" + ++runs + "/checkpoints", parallelism, files);
@@ -127,7 +134,7 @@ class BorrowedFilesTest {
         flink.submitJob(graph).get();
         await(() -> SEEN.size() == KEYS);
         String last = null;
-        for (int i = 0; i < checkpoints; i++) {
+        for (int left = checkpoints; left > 0; left -= Collections.disjoint(filesOf(last), replaced) ? 1 : 0) {
             String[] path = new String[1];
             await(() -> (path[0] =
                             flink.triggerCheckpoint(id).exceptionally(e -> null).get())
@@ -158,6 +165,8 @@ class BorrowedFilesTest {
                 "none",
                 Backend.OPTION,
                 files));
+        // A run that only reads must keep the files that it starts with.
+        config.setString("state.backend.rocksdb.compaction.style", WRITING.get() ? "LEVEL" : "NONE");
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(config);
         env.fromSource(new NumberSequenceSource(0, Long.MAX_VALUE - 1), WatermarkStrategy.noWatermarks(), "numbers")
                 .uid("numbers")
@@ -210,8 +219,7 @@ class BorrowedFilesTest {
         String split = run(borrowed, 2, "borrow", false, 2);
         assertEquals(files, filesOf(split));
 
-        String compacted = run(split, 2, "borrow", true, 12);
-        assertFalse(filesOf(compacted).containsAll(files), "no compaction has replaced the borrowed files");
+        run(split, 2, "borrow", true, 3, files); // until RocksDB has compacted them away
         assertTrue(files.stream().allMatch(Files::exists));
         run(first, 1, "borrow", false, 1);
     }
