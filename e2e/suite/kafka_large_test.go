@@ -3,8 +3,11 @@
 package suite
 
 import (
+	"context"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
@@ -87,6 +90,22 @@ func TestKafkaLargeStateIsNotCopied(t *testing.T) {
 	j.through(t, byLength([]func(*testing.T){j.fill, j.editAtCheckpoint, j.check}, steps)...)
 }
 
+// awaitSituation returns as soon as the agent reports one of some situations, or the next run is Ready. Steps last under a second.
+func (j *largeJob) awaitSituation(t *testing.T, situations string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), framework.Timeout)
+	defer cancel()
+	for tick := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-tick {
+		view, _ := j.env.AgentView(ctx, j.job.Spec.Cluster) // without an answer it has no job
+		s := view.Job(j.job.Metadata.UID)
+		if slices.Contains(strings.Fields(situations), s.Situation) || s.Has("Ready") && s.Flink.JobID != j.job.Status.Flink.JobID {
+			return s.Situation
+		}
+	}
+	t.Fatalf("%s was in none of %s", j.job.Name, situations)
+	return ""
+}
+
 // A step may be over before the kill comes. Then the kill hits the next one, which must do no harm either.
 func TestKafkaLargeStateSurvivesKillsInTheSwitch(t *testing.T) {
 	j := newLargeJob(t)
@@ -98,15 +117,12 @@ func TestKafkaLargeStateSurvivesKillsInTheSwitch(t *testing.T) {
 		} {
 			steps = append(steps, func(t *testing.T) {
 				j.applyEdit(t)
-				j.job.WaitAgent(t, "in one of "+situations, func(s framework.Status) bool {
-					isOver := s.Has("Ready") && s.ObservedGeneration == j.job.Metadata.Generation
-					return isOver || s.Situation != "" && strings.Contains(situations, s.Situation)
-				})
-				t.Logf("killed in %s", j.job.Status.Situation)
+				t.Logf("killed in %s", j.awaitSituation(t, situations))
 				kill(t)
 				j.out.WaitFor(t, j.in)
 				j.job.WaitReady(t)
 				waitFenced(t, j.job)
+				j.settle(t)
 			})
 		}
 	}
