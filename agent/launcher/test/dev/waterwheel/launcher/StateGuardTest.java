@@ -248,6 +248,16 @@ class StateGuardTest {
     }
 
     @Test
+    void aCanonicalSavepointTakesStateFromTheHeapToRocksDb() throws Exception {
+        String onHeap = run(new Edit(), null, SavepointFormatType.CANONICAL);
+        Edit rocksDb = edit(e -> e.backend = "rocksdb");
+
+        assertEquals("Map (uid fill): keeps its state", lines(rocksDb, onHeap).get(2));
+        run(rocksDb, onHeap, SavepointFormatType.NATIVE);
+        assertEquals(0, MISSED.get("fill").get());
+    }
+
+    @Test
     void anExportCarriesTheGraphAndADamagedOneBlocksNoStart() throws Exception {
         String snapshot = run(new Edit(), null, SavepointFormatType.CANONICAL);
         Path exported = storage.resolve("exported");
