@@ -78,6 +78,36 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
 		s.runsClass(sim.Works)
 	},
+	"the target of a failover refuses the way back": func(s *scenario) {
+		s.deploy(sim.CrashesInMeaning)
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.wait(2 * settle)
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		for s.holder() != "south" {
+			s.wait(50 * time.Millisecond)
+		}
+		s.deploy(sim.ChangesType) // before the program that wrote the state has run there
+		s.wait(2 * settle)
+		s.says("The failover is blocked")
+		s.says("to the spec of generation 1")
+		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.Works)
+		s.repair("north")
+	},
+	"the target of a failover refuses an edit": func(s *scenario) {
+		s.cutOff("south")
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		s.deploy(sim.OtherMeaning)
+		s.repair("south")
+		s.wait(2 * settle)
+		s.succeeds("allow-change clicks --state keep --wait --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.OtherMeaning)
+		s.repair("north")
+	},
 }
 
 func TestRefusedChange(t *testing.T) {

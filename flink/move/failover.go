@@ -91,7 +91,7 @@ func (e Correct) decide(d *draft) {
 func (f *failover) retry(now time.Time) {
 	f.Asked++
 	f.TargetRestart++
-	f.Unusable, f.UnusableWhy, f.Canceled = "", "", false
+	f.Unusable, f.UnusableWhy, f.Refused, f.Canceled = "", "", flink.RefusedChange{}, false
 	f.enter(Preparing, now, "")
 }
 
@@ -167,7 +167,7 @@ func (f *failover) awaitStart(facts Facts) {
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
-		f.Unusable, f.UnusableWhy, f.Missing = f.startsFrom(), t.Explained().Detail, snapshotMissing(t)
+		f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
 		if f.Arrival++; IsFenced(t) {
 			f.Arrival += lostTerms
 		}

@@ -23,6 +23,7 @@ type search struct {
 	// Unusable is the last snapshot that the job could not start from. Missing: it could not be read.
 	Unusable, UnusableWhy string
 	Missing               bool
+	Refused               flink.RefusedChange // that makes it unusable; zero: there is another reason
 }
 
 // found is the result of a search.

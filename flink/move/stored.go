@@ -77,6 +77,8 @@ type Move struct {
 	StopsAt                      time.Time   `json:",omitzero"` // when the source was told to stop the job; of a Rescue, when it was last heard of
 	RunsAt                       time.Time   `json:",omitzero"` // when the job was seen to run at the target
 	Steps                        []Step      `json:",omitempty"`
+
+	Refused flink.RefusedChange `json:",omitzero"` // of a Rescue: the change that a person can allow, so that the job starts from Unusable
 }
 
 // Step is when a phase began.
@@ -134,6 +136,7 @@ func (m Move) asFailover() *failover {
 	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing,
+		Refused: m.Refused,
 	}}
 }
 
@@ -142,6 +145,7 @@ func (f *failover) stored() Move {
 	m.Kind, m.Fences, m.Storage = Rescue, f.Fences, f.Storage
 	m.Below, m.EarlierTerm, m.LostTerms, m.Watched = f.Below, f.EarlierTerm, f.LostTerms, f.Watched
 	m.SnapshotAt, m.Final, m.Unusable, m.UnusableWhy, m.Missing = f.SnapshotAt, f.Final, f.Unusable, f.UnusableWhy, f.Missing
+	m.Refused = f.Refused
 	return m
 }
 

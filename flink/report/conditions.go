@@ -32,9 +32,7 @@ func withConditions(f *Facts, detail string) flink.Status {
 	if f.Job.Deleting {
 		s.State = flink.Deleting
 	}
-	if !f.awaitsDecision() {
-		s.RefusedChange = flink.RefusedChange{}
-	}
+	s.RefusedChange = f.openRefusal(s.RefusedChange)
 	s.Conditions = append(s.Conditions, hubConditions(f)...)
 	if f.Restore != nil && f.Restore.Unclear != "" {
 		setUnclear(f.Restore, &s)
@@ -79,6 +77,18 @@ func setReady(f *Facts, c *flink.Condition) {
 func (f *Facts) awaitsDecision() bool {
 	current := f.Status.RecordedGeneration == f.Job.Generation && f.knowsNewestOrder()
 	return current && !f.Move.isUndecided() && f.isRestartable()
+}
+
+// openRefusal is the refused change that a person can allow now. The target of a failover stands by again after it has refused one,
+// so only the failover remembers it.
+func (f *Facts) openRefusal(reported flink.RefusedChange) flink.RefusedChange {
+	switch m := f.Move; {
+	case f.awaitsDecision():
+		return reported
+	case m.awaitsTarget() && m.Phase == preparing && !f.Job.Deleting:
+		return m.Refused
+	}
+	return flink.RefusedChange{}
 }
 
 // hubConditions are those that no agent can know.

@@ -85,6 +85,8 @@ type Move struct {
 	TargetIsLive    bool
 	TargetHasJob    bool
 	Obstacle        string // why the target cannot run the job; it can quote the job
+
+	Refused flink.RefusedChange // for which the target of a failover did not start the job
 }
 
 // The phases of a move that a report tells apart.

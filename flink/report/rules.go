@@ -119,15 +119,18 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 }
 
 func waysToUnblock(f *Facts) []flink.Remedy {
-	ways := []flink.RemedyKind{flink.RemedyEdit}
+	ways := flink.Remedies(flink.RemedyEdit)
 	if f.Job.Generation > 1 {
-		ways = append(ways, flink.RemedyRollBackTo)
+		ways = append(ways, flink.Remedy{Kind: flink.RemedyRollBackTo})
 	}
-	ways = append(ways, flink.RemedyRestart, flink.RemedyRestartFromPath, flink.RemedyRestartEmpty, flink.RemedyMove)
+	for _, way := range f.Status.RefusedChange.Ways() {
+		ways = append(ways, flink.Remedy{Kind: flink.RemedyAllowChange, Change: way})
+	}
+	ways = append(ways, flink.Remedies(flink.RemedyRestart, flink.RemedyRestartFromPath, flink.RemedyRestartEmpty, flink.RemedyMove)...)
 	if f.Move.Cancelable {
-		ways = append(ways, flink.RemedyCancelMove)
+		ways = append(ways, flink.Remedy{Kind: flink.RemedyCancelMove})
 	}
-	return flink.Remedies(append(ways, flink.RemedyDelete)...)
+	return append(ways, flink.Remedy{Kind: flink.RemedyDelete})
 }
 
 func failoverCause(m *Move) string {

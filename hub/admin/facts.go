@@ -142,7 +142,7 @@ func (s *service) factsOfMove(view *store.View, job store.Job, holder store.Clus
 		Replaced:  m.IsFailover() && m.By == "hub" && from.Name == to.Name && !m.LostTerms,
 		Undecided: job.Moving(), Cancelable: m.CanBeCanceled(),
 		TargetIsLive: Freshness(to, s.cfg.Session(m.To), now) == Live, TargetHasJob: holder.UID == m.To,
-		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)),
+		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)), Refused: m.Refused,
 	}
 }
 
