@@ -111,7 +111,7 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 	case m.TargetHasJob && f.Cluster.Freshness == Stale:
 		found.reason, found.remedies = Disconnected, flink.Remedies(flink.RemedyFailOver)
 	case !m.TargetIsLive:
-		found.reason, found.since, found.remedies = MoveBlocked, m.Since, flink.Remedies(flink.RemedyMove)
+		found.reason, found.since, found.remedies = MoveBlocked, m.Since, append(f.sealAgain(), flink.Remedy{Kind: flink.RemedyMove})
 	default:
 		found.reason, found.since, found.remedies = MoveBlocked, m.Since, append(f.sealAgain(), waysToUnblock(f)...)
 	}

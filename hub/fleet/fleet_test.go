@@ -69,6 +69,9 @@ func (m *movers) goes(ctx context.Context, how, tenant, name, to string) (store.
 		a, _ := t.Assignment(j.UID)
 		c, _ := t.ClusterByName(to)
 		done := move.Move{From: a.ClusterUID, To: c.UID, Phase: move.Moved, Began: t.Now()}
+		if how == "rescue" {
+			done.Kind = move.Rescue
+		}
 		if m.stubborn[name] {
 			done.Phase = move.Failed
 		} else {
@@ -290,6 +293,21 @@ func TestTheJobsOfAReplacedClusterComeBack(t *testing.T) {
 			txn.PutCluster(store.Cluster{UID: "c9", Name: "eu-1", State: store.ClusterJoined, JoinedAt: txn.Now()})
 		})
 		if done := w.runs(t, 3*time.Second); !slices.Equal(done, []string{"rescue clicks to eu-1"}) {
+			t.Errorf("%v", done)
+		}
+	})
+}
+
+func TestAFailedMoveDoesNotKeepAJobOfAReplacedClusterFromComingBack(t *testing.T) {
+	inTown(t, func(t *testing.T, w town) {
+		w.write(t, func(txn *store.Txn) {
+			c, _ := txn.Cluster("c1")
+			c.Replaced, c.JoinedAt = true, txn.Now().Add(-time.Second)
+			txn.PutCluster(c)
+		})
+		w.job(t, "clicks", func(j *store.Job) { j.Move = &move.Move{From: "c1", To: "c2", Phase: move.Failed, Began: time.Now()} })
+		w.says(t, "clicks", flink.Status{State: flink.Failed, Conditions: []flink.Condition{{Type: flink.ConditionStalled, Reason: flink.ReasonRecordLost}}})
+		if done := w.runs(t, 1500*time.Millisecond); !slices.Equal(done, []string{"rescue clicks to eu-1"}) {
 			t.Errorf("%v", done)
 		}
 	})

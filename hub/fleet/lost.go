@@ -101,6 +101,7 @@ func (f *Fleet) replacements(ctx context.Context) {
 		// A successor from before the removal came back after a restore, and has the jobs already that were to continue there.
 		if next, ok := view.ClusterByName(c.Name); ok && next.State == store.ClusterJoined && !next.CreatedAt.Before(c.RemovedAt) {
 			f.comeBack(ctx, &view, next, c.UID)
+			f.redirect(ctx, &view, next, c.UID)
 		}
 	}
 }
@@ -113,20 +114,32 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 	for _, uid := range r.JobsOf(had) {
 		j, _ := r.Job(uid)
 		row, _ := f.Store.Status(uid)
-		unknown := had != now.UID || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
-		again := j.Move != nil && j.Move.Began.After(now.JoinedAt)
-		isIdle := command.Takes(r, j, command.Upkeep)
-		hasLostItsTarget := had != now.UID && command.StageOf(r, j, row) == command.AwaitsTarget && j.Move.To == had
+		unknown := had != now.UID || row.Before != nil || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
+		// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
+		again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
 		needsRescue := unknown && !again && row.LastWords().State != flink.Finished
-		if mayBeRescued := isIdle || hasLostItsTarget; !needsRescue || !mayBeRescued {
-			continue
+		if needsRescue && command.Takes(r, j, command.Upkeep) && (had == now.UID || inherits(r, now, had, j.Tenant)) {
+			f.rescue(ctx, j, now)
 		}
-		if had != now.UID && !inherits(r, now, had, j.Tenant) {
-			continue
+	}
+}
+
+// redirect has the failovers that wait for a removed cluster go to the one that took its name.
+func (f *Fleet) redirect(ctx context.Context, view *store.View, now store.Cluster, had string) {
+	if now.Awaited() || !f.Live(now.UID).Up {
+		return
+	}
+	for _, j := range view.Moving() {
+		waits := command.StageOf(view, j, store.StatusRow{}) == command.AwaitsTarget && j.Move.To == had
+		if waits && inherits(view, now, had, j.Tenant) {
+			f.rescue(ctx, j, now)
 		}
-		if _, err := f.Jobs.Rescue(ctx, "hub", j.Tenant, j.Name, now.Name); err != nil {
-			f.failed("replaced cluster", j, err)
-		}
+	}
+}
+
+func (f *Fleet) rescue(ctx context.Context, j store.Job, to store.Cluster) {
+	if _, err := f.Jobs.Rescue(ctx, "hub", j.Tenant, j.Name, to.Name); err != nil {
+		f.failed("replaced cluster", j, err)
 	}
 }
 

@@ -79,6 +79,19 @@ func (s *Store) PutNacks(_ context.Context, clusterUID string, nacks map[string]
 	return nil
 }
 
+// hasLostRecord reports whether an agent knows nothing of a job's earlier runs. After an edit it gives another reason for that.
+func (s *Store) hasLostRecord(r, kept *StatusRow) bool {
+	if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
+		return true
+	}
+	if kept.Before == nil || r.Term != kept.Term || r.Status.Run > 0 {
+		return false
+	}
+	j, _ := s.View().Job(r.JobUID)
+	hasNamedState := j.RestartFrom != "" && r.Status.RecordedRestart > kept.Status.RecordedRestart
+	return !hasNamedState
+}
+
 // status is the row to keep of what was said, nil: none may be.
 func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 	order, ok := s.Order(r.ClusterUID, r.JobUID)
@@ -88,7 +101,7 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 	}
 	if kept == nil {
 		kept = &StatusRow{}
-	} else if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
+	} else if s.hasLostRecord(r, kept) {
 		r.Before = new(kept.LastWords())
 		if old := kept.Status.OldState(); old != nil && r.Status.OldState() == nil {
 			if e := r.Status.Explanation; e != nil {
