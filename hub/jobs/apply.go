@@ -170,7 +170,8 @@ func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []
 	if !hasHome || o.home.UID == "" {
 		return faults
 	}
-	if o.moves || !maps.Equal(o.have.Spec.SecretVersions, spec.SecretVersions) {
+	needsValues := o.moves || !maps.Equal(o.have.Spec.SecretVersions, spec.SecretVersions) || s.startsNewVersion(o, spec)
+	if needsValues && !command.IsRemoved(o.home) { // nothing is sealed for a removed cluster, and its successor is checked
 		faults = append(faults, unopenable(t, o.home, c.want.Tenant, spec)...)
 	}
 	if why := s.takesNoUploads(o.home, o.have.UID, spec); why != "" && (o.moves || len(o.have.Spec.Uploads()) == 0) {
@@ -181,6 +182,17 @@ func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []
 		faults = append(faults, flink.Fault{Field: "spec.stateChange.state", Value: flink.StateReplay, Remedy: remedy})
 	}
 	return faults
+}
+
+// startsNewVersion reports whether an edit has a cluster with a key start a new version. An edit that suspends the job starts
+// none, and nor does one that goes back to the running or the last good version.
+func (s *Service) startsNewVersion(o outcome, spec flink.Spec) bool {
+	if spec.State == flink.StateSuspended || o.home.SealingKey.ID == "" || !flink.NeedsNewRun(o.have.Spec, spec) {
+		return false
+	}
+	goesBackTo := func(v *flink.Version) bool { return v != nil && !flink.NeedsNewRun(v.Spec, spec) }
+	f := s.store.Reported(o.have, o.home.UID).Fallback
+	return !goesBackTo(f.Running) && !goesBackTo(f.Good)
 }
 
 // sameNotes reports whether two jobs have the same labels and annotations.
