@@ -102,24 +102,27 @@ func (p *ledger) followFallback() {
 	}
 }
 
-// resealStable gives the last good version the order's value of each secret that it has none of for this cluster's key. It may have
-// come here before a person set the secret again, and could never start otherwise.
+// resealStable gives the last good version the values that resealed finds.
 func (p *ledger) resealStable() {
-	if p.m.Stable == nil {
-		return
+	if s := p.m.Stable; s != nil && len(s.Spec.SecretVersions) > 0 {
+		p.m.Stable = new(*s)
+		p.m.Stable.Version = p.resealed(s.Version)
 	}
+}
+
+// resealed is an earlier version with the order's value of each secret that it has none of for this cluster's key. It may have come
+// here before a person set the secret again, and could never start otherwise.
+func (p *facts) resealed(v Version) Version {
 	for _, offered := range p.order.SealedValues() {
-		spec := p.m.Stable.Spec
-		opens := func(v flink.SealedValue) bool { return v.Name == offered.Name && v.KeyID == offered.KeyID }
-		if spec.SecretVersions[offered.Name] == 0 || slices.ContainsFunc(spec.Sealed, opens) {
+		opens := func(have flink.SealedValue) bool { return have.Name == offered.Name && have.KeyID == offered.KeyID }
+		if v.Spec.SecretVersions[offered.Name] == 0 || slices.ContainsFunc(v.Spec.Sealed, opens) {
 			continue
 		}
-		spec = spec.Clone()
-		spec.SecretVersions[offered.Name] = offered.Version
-		spec.Sealed = append(slices.DeleteFunc(spec.Sealed, func(v flink.SealedValue) bool { return v.Name == offered.Name }), offered)
-		p.m.Stable = new(*p.m.Stable)
-		p.m.Stable.Spec = spec
+		v.Spec = v.Spec.Clone()
+		v.Spec.SecretVersions[offered.Name] = offered.Version
+		v.Spec.Sealed = append(slices.DeleteFunc(v.Spec.Sealed, func(have flink.SealedValue) bool { return have.Name == offered.Name }), offered)
 	}
+	return v
 }
 
 // mayHaveSettled reports whether the order's spec may have settled before the agent lost its records. The hub writes no order for

@@ -37,9 +37,9 @@ type Version struct {
 func (p *facts) wanted() Version {
 	switch c := p.m.Current; {
 	case p.returns():
-		return p.before()
+		return p.resealed(p.before())
 	case p.goesOn(), p.keepsEvictedVersion():
-		return c.version()
+		return p.resealed(c.version())
 	}
 	return Version{p.asked(), p.order.Spec}
 }

@@ -17,6 +17,7 @@ const renewEvery = 10 * time.Second
 
 // secretReader is a view, or a write under way.
 type secretReader interface {
+	command.Clusters
 	Secret(tenant, name string) (store.Secret, bool)
 }
 
@@ -39,7 +40,28 @@ func renewedBy(r secretReader, j store.Job) (by string) {
 		_, by = renewed(r, j, *other)
 	}
 	_, own := renewed(r, j, j.Spec)
-	return cmp.Or(own, by)
+	return cmp.Or(own, by, reopenedBy(r, j))
+}
+
+// reopenedBy is who has set a secret again that only an earlier version of a job has, and that its cluster could not open; empty:
+// there is none. The job can go back to that version once it has a new order.
+func reopenedBy(r secretReader, j store.Job) string {
+	a, _ := r.Assignment(j.UID)
+	if command.StageOf(r, j, store.StatusRow{}) == command.AwaitsTarget {
+		a.ClusterUID = j.Move.To
+	}
+	c, _ := r.Cluster(a.ClusterUID)
+	for _, spec := range (flink.Order{Fallback: j.Fallback}).Specs() {
+		for _, name := range spec.SecretNames() {
+			secret, _ := r.Secret(j.Tenant, name)
+			had, _ := secret.Version(spec.SecretVersions[name])
+			isSetSince := j.Spec.SecretVersions[name] == 0 && secret.Revision > j.SecretsChosen
+			if isSetSince && !had.OpensIn(c) && secret.Newest().OpensIn(c) {
+				return secret.Newest().By
+			}
+		}
+	}
+	return ""
 }
 
 // RenewSecrets edits a job whose secrets have new values, in the name of whoever set them. An error says why it cannot be edited now.
@@ -76,7 +98,9 @@ func (s *Service) saveRenewal(t *store.Txn, d decided) error {
 	if faults := unopenable(t, runsIn, j.Tenant, *cmp.Or(correction.Spec, &want.Spec)); len(faults) > 0 && !command.IsRemoved(runsIn) {
 		return &Invalid{Faults: faults}
 	}
-	j = s.configured(t, j, want, d.Heard)
+	if j = s.configured(t, j, want, d.Heard); j.Generation == d.Job.Generation {
+		t.Note("new values of secrets for other versions than its spec")
+	}
 	j.SecretsChosen = t.Revision()
 	if d.Action == command.CorrectsFailover { // the lost cluster gets no order
 		return s.decide(t, &j, correction)
