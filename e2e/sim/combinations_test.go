@@ -182,6 +182,9 @@ func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
 		s.setState(flink.StateRunning)
 		s.wait(10 * time.Second)
 		s.says("--from PATH")
+		s.run("restart clicks")
+		s.wait(10 * time.Second)
+		s.says("--from PATH")
 	}).check(t)
 }
 

@@ -28,7 +28,10 @@ func (p *ledger) takeNewest(s flink.Snapshot) {
 func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 	v := failure.ClassifyCause(c.End.Cause, failure.AtRestore)
 	// Which program and which Flink wrote the snapshot of a move is not known here, so no change of the spec is sure to help.
-	cameWithIt := p.arrived() && c.Reads == "" && flink.SamePath(c.Intended, p.order.RestartFrom)
+	_, part, _ := flink.PartOf(c.Intended)
+	term := flink.Stored{Name: part}.Term()
+	isOfEarlierTerm := term > 0 && term < p.order.Term // after a restart the order no longer names it
+	cameWithIt := p.arrived() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, p.order.RestartFrom))
 	switch before, damaged := failure.Damage(c.End.Cause); {
 	case c.Intended == "":
 		return ways
