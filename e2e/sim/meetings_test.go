@@ -40,6 +40,60 @@ var meetings = map[string]func(*scenario){
 		s.removeAndJoin("north")
 		s.setPassword()
 	},
+	"another cluster, the target of its failover, is removed and joins again": func(s *scenario) {
+		s.cutOff("south")
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		s.removeAndJoin("south")
+		s.wait(5 * time.Second)
+		s.says(setPassword)
+		s.setPassword()
+		s.arrivesIn("south")
+	},
+	"its cluster is replaced again before the job continues": func(s *scenario) {
+		s.replaceUntilReported("north")
+		s.replace("north")
+		s.setPassword()
+	},
+	"it gets its secret before it continues in the new cluster": func(s *scenario) {
+		s.replaceUntilReported("north")
+		s.setPassword()
+	},
+	"it is edited in a cluster that cannot open the secret": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Env = nil })
+		s.wait(2 * settle)
+		s.edit(usePassword)
+		s.wait(3 * time.Second)
+		s.replace("north")
+		s.wait(2 * settle)
+		s.says(setPassword)
+		s.deploy(sim.Works)
+		s.runsClass(sim.Works)
+	},
+	"only the last good version has the secret": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.Env = nil; s.setProgram(spec, sim.CrashesLate) })
+		s.wait(4 * time.Second)
+		s.replace("north")
+		s.wait(4 * settle)
+		s.says(setPassword)
+		s.setPassword()
+		s.wait(20 * time.Minute)
+		if _, runs := s.running(); !runs {
+			s.t.Errorf("the job does not run: %s", s.job.GetStatus().GetMessage())
+		}
+	},
+	"it is edited while its failover waits for a removed cluster": func(s *scenario) {
+		s.replace("north")
+		s.removeAndJoin("north")
+		s.cutOff("north")
+		s.wait(time.Minute)
+		if out, code := s.deploy(sim.Works); code != 0 {
+			s.t.Errorf("the edit is refused: %s", out)
+		}
+		s.repair("north")
+		s.setPassword()
+	},
 	"it is deleted during a failover": func(s *scenario) {
 		s.moveTo("south")
 		s.wait(settle)
@@ -61,6 +115,18 @@ func TestMeetings(t *testing.T) {
 	for name, steps := range meetings {
 		t.Run(name, func(t *testing.T) { play(t, usePassword, steps).check(t) })
 	}
+}
+
+// replaceUntilReported returns once the new agent has said that it does not know the job, and before the hub acts on that.
+func (s *scenario) replaceUntilReported(cluster string) {
+	s.destroy(cluster)
+	s.wait(time.Minute)
+	s.must(s.world.Invite(s.t.Context(), s.member(cluster), true))
+	s.startAgent(cluster)
+	for i := 0; i < 1000 && s.job.GetStatus().GetState() != string(flink.Failed); i++ {
+		s.wait(5 * time.Millisecond)
+	}
+	s.says("lost its record")
 }
 
 func (s *scenario) story() (text string) {
