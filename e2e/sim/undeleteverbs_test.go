@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -37,12 +38,20 @@ func (s *scenario) undelete() {
 	}
 	if s.deleted, s.unproven, s.goodGeneration = code != 0, true, 1; s.deleted {
 		s.breaks(wayOut, "the job cannot be undeleted")
-	} else if strings.Contains(out, "not known whether the deleted job still runs") {
+	} else if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) {
 		s.findLastState()
 	}
 }
 
-// findLastState is what a user does who is warned that the deleted job may still run: end it, and name its newest snapshot.
+var doubtedSnapshot = regexp.MustCompile(`(?s)continues from (\S+).*or still exists`)
+
+// warnsOfMissingSnapshot reports whether undelete doubts that its snapshot exists, and a look into the storage confirms the doubt.
+func (s *scenario) warnsOfMissingSnapshot(out string) bool {
+	named := doubtedSnapshot.FindStringSubmatch(out)
+	return named != nil && len(s.storage.Files(named[1])) == 0
+}
+
+// findLastState is what a user does after such a warning: end the deleted job, and name its newest snapshot.
 func (s *scenario) findLastState() {
 	for _, name := range clusterNames {
 		s.repair(name)
