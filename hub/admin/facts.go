@@ -81,6 +81,9 @@ func closedSecret(view *store.View, job store.Job, next store.Cluster) string {
 		next, _ = view.Cluster(job.Move.To)
 		job.Spec = *cmp.Or(job.Move.Spec, &job.Spec)
 	}
+	if heir, _ := view.ClusterByName(next.Name); next.State == store.ClusterRemoved && heir.Serves(job.Tenant) {
+		next = heir
+	}
 	if next.SealingKey.ID == "" {
 		return ""
 	}
@@ -144,7 +147,7 @@ func (s *service) factsOfMove(view *store.View, job store.Job, holder store.Clus
 		Replaced:  m.IsFailover() && m.By == "hub" && from.Name == to.Name && !m.LostTerms,
 		Undecided: job.Moving(), Cancelable: m.CanBeCanceled(),
 		TargetIsLive: Freshness(to, s.cfg.Session(m.To), now) == Live, TargetHasJob: holder.UID == m.To,
-		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)),
+		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)), Refused: m.Refused,
 	}
 }
 
