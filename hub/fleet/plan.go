@@ -33,7 +33,7 @@ func (f *Fleet) planned(r reader, s place.Step, lost bool) place.Planned {
 		Tenant: j.Tenant, Name: j.Name, Priority: j.Spec.Priority, From: from.Name, To: to.Name, Why: s.Why, Outage: expected(j, st), SnapshotAt: st.Snapshot.CompletedAt,
 	}
 	if len(st.Inventory.Stored) > 0 {
-		p.StateBytes = st.Inventory.Stored[0].Bytes
+		p.StateBytes = max(st.Inventory.Stored[0].Bytes, st.Files.Bytes) // a run may have borrowed most of its files
 	}
 	if lost {
 		p.Sign, p.SignPending = f.signOfLife(j, from, st)
