@@ -146,18 +146,17 @@ func (p *pass) fetchToStandBy(r *flink.Request, n *RunRecord) *Plan {
 	return p.sayFetch(f, flink.Suspended, FetchAhead{Into: n.Run, Directory: checkpoint.Dir().String()}, flink.FetchNewest)
 }
 
-// hasFetched reports whether a run that stands by can start from a checkpoint without copying the state.
-func (n *RunRecord) hasFetched() bool { return !n.Fetch.LeastAt.IsZero() && n.Fetch.Obstacle == "" }
+// tellFetched adds to the answer of a run that stands by whether it can start from a checkpoint without copying the state.
+func (p *ledger) tellFetched(n *RunRecord) {
+	p.m.Trial.Fetched = !n.Fetch.LeastAt.IsZero() && n.Fetch.Obstacle == ""
+}
 
 // leaveAtCheckpoint stops a run whose state another cluster has fetched. nil: it is to stop as its upgrade mode says.
 func (p *pass) leaveAtCheckpoint(c *RunRecord) *Plan {
 	if p.order.Annotations[flink.FetchAnnotation] == "" || !p.passesStateOn(c) || p.obstacleToSwitch(c, c.Spec) != "" {
 		return nil
 	}
-	if c.LastCheckpoint.Restart != p.order.Restart {
-		c.LastCheckpoint = LastCheckpoint{Restart: p.order.Restart, FetchRecord: FetchRecord{AnsweredAt: p.now}}
-	}
-	f := &c.LastCheckpoint.FetchRecord
+	f := p.lastCheckpointOf(c)
 	switch p.watchFetch(f, time.Time{}); {
 	case f.Obstacle != "":
 		return nil
@@ -165,6 +164,14 @@ func (p *pass) leaveAtCheckpoint(c *RunRecord) *Plan {
 		return p.cancel(c, cancelsForMove, c.Run)
 	}
 	return p.sayFetch(f, flink.Suspending, FetchAhead{From: c.Run}, flink.FetchHold)
+}
+
+// lastCheckpointOf is the record for the order's move. The other cluster has caught up already.
+func (p *ledger) lastCheckpointOf(c *RunRecord) *FetchRecord {
+	if c.LastCheckpoint.Restart != p.order.Restart {
+		c.LastCheckpoint = LastCheckpoint{Restart: p.order.Restart, FetchRecord: FetchRecord{AnsweredAt: p.now}}
+	}
+	return &c.LastCheckpoint.FetchRecord
 }
 
 func (p *pass) sayFetch(f *FetchRecord, st flink.JobState, a FetchAhead, last string) *Plan {

@@ -73,7 +73,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 		return pl
 	}
 	p.standsBy(r, true, "")
-	p.m.Trial.Fetched = n.hasFetched()
+	p.tellFetched(n)
 	return p.rest(Standby, standsReady, n.Run)
 }
 

@@ -54,7 +54,7 @@ func (tr *trial) measure(e event) sample {
 		tr.committed.WaitFor(tr.t, tr.producer) // a checkpoint after the first may be the one that uploads
 	}
 	now := time.Now()
-	committed, written := tr.committed.Rows().LongestGap(since, now), tr.written.Rows().LongestGap(since, now)
+	committed, written := tr.committed.Rows().WidestGap(since, now), tr.written.Rows().WidestGap(since, now)
 	still := standstill(committed, written)
 	s := sample{
 		committed: committed.Length(), written: written.Length(),

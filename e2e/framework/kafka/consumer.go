@@ -62,7 +62,7 @@ func (c *Consumer) Rows() Rows {
 
 // LongestGap is the longest time without a new row from a moment until now.
 func (c *Consumer) LongestGap(since time.Time) time.Duration {
-	return c.Rows().LongestGap(since, time.Now()).Length()
+	return c.Rows().LongestGap(since, time.Now())
 }
 
 // WaitFor waits until the job has caught up: the row that each partition got last before this call has arrived.

@@ -55,8 +55,13 @@ func (g Gap) Length() time.Duration { return g.Until.Sub(g.From) }
 // Has reports whether a moment is within it.
 func (g Gap) Has(t time.Time) bool { return t.After(g.From) && t.Before(g.Until) }
 
-// LongestGap is the longest one between two moments. A gap that is open at the first counts whole.
-func (rows Rows) LongestGap(since, until time.Time) (longest Gap) {
+// LongestGap is the length of WidestGap.
+func (rows Rows) LongestGap(since, until time.Time) time.Duration {
+	return rows.WidestGap(since, until).Length()
+}
+
+// WidestGap is the longest gap between two moments. A gap that is open at the first counts whole.
+func (rows Rows) WidestGap(since, until time.Time) (longest Gap) {
 	last := since
 	endAt := func(t time.Time) {
 		if g := (Gap{last, t}); t.After(since) && g.Length() > longest.Length() {

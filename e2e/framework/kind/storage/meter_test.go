@@ -20,17 +20,16 @@ func TestAMeterLimitsAndCountsAllConnections(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	meter, err := (&Server{state: state{Address: server.Listener.Addr().String()}}).Meter(t.Context(), 10*mib)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer meter.Close() // with idle connections
 
 	for _, c := range []struct {
 		method         string
 		send, received []byte
 	}{{http.MethodPut, object, nil}, {http.MethodGet, nil, object}} {
-		time.Sleep(2 * moment)
+		meter, err := (&Server{state: state{Address: server.Listener.Addr().String()}}).Meter(t.Context(), 10*mib)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { meter.Close() }) // with idle connections
 		began := time.Now()
 		var all sync.WaitGroup
 		for range clients {
