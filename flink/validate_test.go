@@ -114,7 +114,7 @@ func TestValidateNamesFieldValueAndRemedy(t *testing.T) {
 		"no cpu":           {func(s *Spec) { s.JobManager.CPU = "0" }, "spec.jobManager.cpu"},
 		"no upgrade mode":  {func(s *Spec) { s.UpgradeMode = "laststate" }, `spec.upgradeMode: "laststate": must be savepoint, last-state or stateless`},
 		"mode":             {func(s *Spec) { s.UpgradeMode = "savepiont" }, `spec.upgradeMode: "savepiont": must be savepoint, last-state or stateless (did you mean "savepoint"?)`},
-		"switch":           {func(s *Spec) { s.Switch = "hot" }, `spec.switch: "hot": must be warm or cold`},
+		"switch":           {func(s *Spec) { s.Switch = "hot" }, `spec.switch: "hot": must be warm, savepoint or cold`},
 		"interval":         {func(s *Spec) { s.Checkpointing.Interval = "10" }, `spec.checkpointing.interval: "10": must be a duration`},
 		"interval low":     {func(s *Spec) { s.Checkpointing.Interval = "99ms" }, `spec.checkpointing.interval: "99ms": must be 100ms to 24h`},
 		"root scheme":      {func(s *Spec) { s.StateStorage.Root = "ftp://x/y" }, `spec.stateStorage.root: "ftp://x/y": must have one of the schemes`},
