@@ -9,9 +9,12 @@ import (
 // needsWorkingJob refuses to take state off the heap while the job can take no savepoint. Its next run would start from a checkpoint,
 // which only the heap can read. good is the last version that settled, which may have written that checkpoint.
 func needsWorkingJob(wrote, want flink.Spec, good *flink.Version, heard flink.Status) []flink.Fault {
-	leavesHeap := wrote.StateIsOnHeap() && (good == nil || good.Spec.StateIsOnHeap()) && want.Stateful() && !want.StateIsOnHeap()
 	isDown := slices.Contains([]flink.JobState{flink.Failing, flink.Failed, flink.Suspended}, heard.State)
-	if !leavesHeap || !isDown || heard.Snapshot.Kind != flink.KindCheckpoint {
+	if !isDown || heard.Snapshot.Kind != flink.KindCheckpoint {
+		return nil // before any SQL is parsed
+	}
+	wasOnHeap := wrote.StateIsOnHeap() && (good == nil || good.Spec.StateIsOnHeap())
+	if leavesHeap := wasOnHeap && want.Stateful() && !want.StateIsOnHeap(); !leavesHeap {
 		return nil
 	}
 	return []flink.Fault{{
