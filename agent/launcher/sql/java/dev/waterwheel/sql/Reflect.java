@@ -26,6 +26,18 @@ public final class Reflect {
         return null;
     }
 
+    /** Changes a field that the object's own class declares, also a final one. */
+    static void set(Object of, String name, Object value) {
+        try {
+            Field field = of.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            field.set(of, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "This version of Flink has another " + of.getClass().getName(), e);
+        }
+    }
+
     /** Calls a method of an object, or a static one of a class. A checked exception becomes the cause of an unchecked one. */
     @SuppressWarnings("unchecked")
     public static <T> T call(Object of, String name, Object... args) {

@@ -24,6 +24,7 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.operations.CreateTableASOperation;
 import org.apache.flink.table.operations.Operation;
+import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.ReplaceTableAsOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
@@ -48,9 +49,18 @@ final class Session implements TreeReader.Script {
     private final TableEnvironmentImpl tables;
     private final String written;
     private final boolean hasVariablesInQueries;
+
+    /** Null: the tables have their own connectors. */
+    private final Detour detour;
+
     private PlannedJob job;
 
     Session(Configuration config, List<Statement> script, CatalogChanges changes) {
+        this(config, script, changes, null);
+    }
+
+    Session(Configuration config, List<Statement> script, CatalogChanges changes, Detour detour) {
+        this.detour = detour;
         this.config = config;
         this.script = script;
         this.changes = changes;
@@ -76,12 +86,17 @@ final class Session implements TreeReader.Script {
     }
 
     private void run(Statement statement) {
+        if (detour != null) {
+            detour.before(statement, tables);
+        }
         if (statement.does("set")) {
             tables.getConfig().set(statement.key, statement.text());
         } else if (statement.does("insert")) {
             SinkModifyOperation insert = insertOf(statement);
-            inserts.put(statement, insert);
             order.insert(statement, insert);
+            inserts.put(statement, detour == null ? insert : detour.redirect(insert));
+        } else if (statement.does("show")) {
+            inserts.put(statement, detour.redirect(query(statement.text())));
         } else {
             changes.run(statement, tables, order);
             Matcher function = FUNCTION.matcher(statement.text());
@@ -89,6 +104,10 @@ final class Session implements TreeReader.Script {
                 functions.put(function.group(1).toLowerCase(Locale.ROOT), function.group(2));
             }
         }
+    }
+
+    QueryOperation query(String text) {
+        return (QueryOperation) tables.getParser().parse(text).get(0);
     }
 
     /** A table from a query is a CREATE TABLE and an INSERT, so it has their plan and their state. */
@@ -197,7 +216,7 @@ final class Session implements TreeReader.Script {
                 job = new PlannedJob(
                         tables,
                         new ArrayList<>(inserts.values()),
-                        batch ? null : new TreeReader(this),
+                        batch || detour != null ? null : new TreeReader(this),
                         tableSettings());
             } catch (RuntimeException | LinkageError e) {
                 // Of a sink, Flink sees only now that it cannot be written to.

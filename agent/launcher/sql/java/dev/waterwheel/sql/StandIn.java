@@ -33,11 +33,11 @@ import org.apache.flink.types.RowKind;
  * Takes the place of a table that a dry run has created or changed in memory only. The real connector would not find the
  * table, or would create it. As a sink it can be planned; as a source it only lets Flink check the query.
  */
-final class StandIn implements DynamicTableSink, DynamicTableSource, SupportsOverwrite, SupportsPartitioning, SupportsBucketing,
+class StandIn implements DynamicTableSink, DynamicTableSource, SupportsOverwrite, SupportsPartitioning, SupportsBucketing,
         SupportsReadingMetadata, SupportsWritingMetadata {
     private final ResolvedSchema schema;
 
-    private StandIn(DynamicTableFactory.Context table) {
+    StandIn(DynamicTableFactory.Context table) {
         schema = table.getCatalogTable().getResolvedSchema();
     }
 

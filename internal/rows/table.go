@@ -1,0 +1,33 @@
+package rows
+
+import (
+	"slices"
+	"strings"
+)
+
+// Table has the values of its rows as the SQL runner writes them: see Cells.java.
+type Table struct {
+	Name    string
+	Columns []Column
+	Rows    [][]*string // nil is NULL
+}
+
+// Column has a type of Flink SQL, such as DECIMAL(10, 2) NOT NULL.
+type Column struct{ Name, Type string }
+
+// kind is the first word of the type.
+func (c Column) kind() string {
+	if end := strings.IndexAny(c.Type, " (<"); end >= 0 {
+		return c.Type[:end]
+	}
+	return c.Type
+}
+
+func (c Column) isNumber() bool {
+	return slices.Contains([]string{"TINYINT", "SMALLINT", "INT", "BIGINT", "FLOAT", "DOUBLE", "DECIMAL"}, c.kind())
+}
+
+// isJSON reports whether the texts of the column's values are JSON already.
+func (c Column) isJSON() bool {
+	return c.isNumber() || slices.Contains([]string{"BOOLEAN", "ARRAY", "MAP", "MULTISET", "ROW"}, c.kind())
+}
