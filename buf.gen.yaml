@@ -55,3 +55,4 @@ plugins:
       - waterwheel.admin.v1.RolloutService
       - waterwheel.admin.v1.RehearsalService
       - waterwheel.admin.v1.UploadService
+      - waterwheel.admin.v1.TryService

@@ -12,10 +12,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
-// InspectConfig is what callers of the hub may read of jobs. By default they may read neither.
+// InspectConfig is what callers of the hub may read of jobs. By default they may read nothing.
 type InspectConfig struct {
 	Logs    bool `yaml:"logs"`
 	FlinkUI bool `yaml:"flinkUI"`
+	Rows    bool `yaml:"rows"`
 }
 
 // The ports of an inspector. A Runtime or Flink in Deps may lack them.
@@ -49,7 +50,8 @@ func (a *Agent) newInspector(deps Deps) *inspect.Inspector {
 	cfg := inspect.Config{
 		NoLogs: a.cfg.noLogs(), NoUI: a.cfg.forbids("Flink's UI", "inspect.flinkUI", a.cfg.Inspect.FlinkUI),
 		Current: a.view.run, Secrets: a.guard, NoNames: a.cfg.forbids("the names of operators", "", true),
-		Logs: func(context.Context, string) ([]joblog.Log, error) { return nil, errors.ErrUnsupported },
+		Tries: inspect.Tries{Forbidden: a.cfg.forbids("tries", "inspect.rows", a.cfg.Inspect.Rows), Flink: deps.Flink},
+		Logs:  func(context.Context, string) ([]joblog.Log, error) { return nil, errors.ErrUnsupported },
 		Page: func(context.Context, string, string) (int, string, []byte, error) {
 			return 0, "", nil, errors.ErrUnsupported
 		},
@@ -79,6 +81,7 @@ func inspected(look observer, in *inspect.Inspector) observer {
 		seen, err := look(ctx, o, m)
 		if err == nil && seen.Blind == "" {
 			in.Saw(o, seen.Runs)
+			in.Governs(o.UID, seen.Policy)
 		}
 		return seen, err
 	}

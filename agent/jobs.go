@@ -54,8 +54,8 @@ func (c Config) ownerPolicy() policy.Owner {
 	logsMayLeave := !c.Jobs.keepsTexts()
 	o := policy.Owner{
 		Lists: policy.Lists(c.Jobs.Lists), Root: c.StateStorage.Root, FailureTexts: cmp.Or(c.Jobs.FailureTexts, TextsMasked),
-		Logs: c.Inspect.Logs && logsMayLeave, FlinkUI: c.Inspect.FlinkUI && logsMayLeave, Window: c.Jobs.Window,
-		NoWeeklyCheck: c.Jobs.WeeklyCheck != nil && !*c.Jobs.WeeklyCheck,
+		Logs: c.Inspect.Logs && logsMayLeave, FlinkUI: c.Inspect.FlinkUI && logsMayLeave, Rows: c.Inspect.Rows && logsMayLeave,
+		Window: c.Jobs.Window, NoWeeklyCheck: c.Jobs.WeeklyCheck != nil && !*c.Jobs.WeeklyCheck,
 	}
 	if k := c.Runtime.Kubernetes; c.Runtime.Kind == kindKubernetes {
 		o.Kubernetes, o.Allow, o.OwnImages, o.TenantRoots = true, k.Jobs.Allow, slices.Sorted(maps.Values(k.Images)), map[string]string{}

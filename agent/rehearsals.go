@@ -10,6 +10,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/rehearsal"
+	"github.com/waterwheel-io/waterwheel/internal/trial"
 )
 
 // purger is a Flink whose JobManagers can delete the whole directory of a job.
@@ -102,6 +103,7 @@ func (r *rehearsals) purging(do actor) actor {
 	return func(ctx context.Context, action plan.Action, seen flink.Observed) plan.Outcome {
 		if end, isEnd := action.(plan.EndRun); isEnd {
 			r.purge(ctx, runIn(seen, end.Run))
+			r.purgeTries(ctx, runIn(seen, end.Run))
 		}
 		return do(ctx, action, seen)
 	}
@@ -114,8 +116,19 @@ func (r *rehearsals) purge(ctx context.Context, run flink.RunObserved) {
 	if !isDue || !run.REST.Reachable || r.purger == nil {
 		return
 	}
-	dirs := config.DirsOf(run.Launch.Spec, run.Launch.Tenant, run.Run, run.Entropy)
-	err := r.purger.Purge(ctx, run.Endpoint, strings.TrimSuffix(dirs.Savepoints, "/savepoints"))
-	j.cleanup = []flink.Condition{rehearsal.CleanupCondition(err)}
+	j.cleanup = []flink.Condition{rehearsal.CleanupCondition(r.purgeDirectory(ctx, run))}
 	r.put(run.Run.UID, j)
+}
+
+// purgeTries deletes what Flink has written about the jobs of tries. They have no state, so a failure leaves only small files.
+func (r *rehearsals) purgeTries(ctx context.Context, run flink.RunObserved) {
+	wasStartedForTries := run.Launch != nil && trial.IsMarked(run.Launch.Annotations)
+	if wasStartedForTries && run.REST.Reachable && r.purger != nil {
+		_ = r.purgeDirectory(ctx, run)
+	}
+}
+
+func (r *rehearsals) purgeDirectory(ctx context.Context, run flink.RunObserved) error {
+	dirs := config.DirsOf(run.Launch.Spec, run.Launch.Tenant, run.Run, run.Entropy)
+	return r.purger.Purge(ctx, run.Endpoint, strings.TrimSuffix(dirs.Savepoints, "/savepoints"))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/secret"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 	"github.com/waterwheel-io/waterwheel/internal/printable"
+	"github.com/waterwheel-io/waterwheel/internal/trial"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
 )
 
@@ -41,6 +42,7 @@ type Config struct {
 	NoNames string
 	// Alias replaces the id of each vertex in a graph. nil: the ids may leave.
 	Alias func(id string) string
+	Tries Tries
 }
 
 // Secrets masks the values of jobs' secrets: see redact.Guard.
@@ -62,12 +64,15 @@ type Inspector struct {
 
 // job is what its loop saw last.
 type job struct {
-	uid, name string
-	spec      flink.Spec
-	runs      []flink.RunObserved
-	shared    string      // uid of the shared Flink that it was in last; empty: none
-	learned   []flink.Run // Flinks that have told its secrets, oldest first
-	due       bool        // one that answers has not
+	uid, name  string
+	tenant     string
+	isForTries bool
+	policy     flink.Policy // of the owner; nil: it is not known
+	spec       flink.Spec
+	runs       []flink.RunObserved
+	shared     string      // uid of the shared Flink that it was in last; empty: none
+	learned    []flink.Run // Flinks that have told its secrets, oldest first
+	due        bool        // one that answers has not
 }
 
 // New makes an Inspector.
@@ -93,6 +98,7 @@ func (in *Inspector) Saw(o flink.Order, runs []flink.RunObserved) {
 		in.jobs[o.UID] = j
 	}
 	j.name, j.spec, j.runs = o.Name, o.Spec, slices.Clone(runs)
+	j.tenant, j.isForTries = o.Tenant, trial.IsMarked(o.Annotations)
 	for _, r := range runs {
 		if r.Shared != nil {
 			j.shared = r.Shared.Flink.UID
@@ -104,6 +110,15 @@ func (in *Inspector) Saw(o flink.Order, runs []flink.RunObserved) {
 		case in.fresh <- struct{}{}:
 		default:
 		}
+	}
+}
+
+// Governs takes the owner's policy for a job that Saw has taken. The statements of a try are held to it.
+func (in *Inspector) Governs(uid string, p flink.Policy) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if j := in.jobs[uid]; j != nil {
+		j.policy = p
 	}
 }
 
@@ -170,7 +185,9 @@ func (in *Inspector) answer(ctx context.Context, call *agentv1.Call, send sender
 		return refuse("%s", in.cfg.NoLogs)
 	case call.HasFlinkPath() && in.cfg.NoUI != "":
 		return refuse("%s", in.cfg.NoUI)
-	case !call.HasLogs() && !call.HasFlinkPath() && !call.HasGraph():
+	case call.HasTry() && in.cfg.Tries.Forbidden != "":
+		return refuse("%s", in.cfg.Tries.Forbidden)
+	case !call.HasWhat():
 		return refuse("the agent is too old for this request: its owner has to upgrade it")
 	}
 	found := in.find(func(j *job) bool { return j.uid == call.GetJobUid() })
@@ -182,6 +199,9 @@ func (in *Inspector) answer(ctx context.Context, call *agentv1.Call, send sender
 	}
 	if call.HasLogs() {
 		return in.logs(ctx, found[0], call.GetLogs(), send)
+	}
+	if call.HasTry() {
+		return in.try(ctx, found[0], call.GetTry(), send)
 	}
 	return in.page(ctx, found[0], call.GetFlinkPath(), send)
 }

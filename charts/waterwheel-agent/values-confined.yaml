@@ -5,3 +5,4 @@ jobs:
 inspect:
   logs: false
   flinkUI: false
+  rows: false

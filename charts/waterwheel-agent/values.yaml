@@ -136,6 +136,8 @@ inspect:
   logs: false
   # `waterwheel ui`: Flink's web UI, read-only.
   flinkUI: false
+  # `waterwheel try`: rows of all tables that the tenant's jobs can read.
+  rows: false
 
 # Pod templates for jobs, merged by container name (jobmanager, taskmanager): nodeSelector, tolerations, volumes, sidecars.
 podTemplate:

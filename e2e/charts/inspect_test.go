@@ -15,7 +15,7 @@ func TestOnlyInspectLogsLetsTheAgentReadLogs(t *testing.T) {
 	t.Parallel()
 	c := chart{"agent", "minimal"}
 	for set, want := range map[string]agent.InspectConfig{
-		"log.level=info": {}, "inspect.logs=true": {Logs: true}, "inspect.flinkUI=true": {FlinkUI: true},
+		"log.level=info": {}, "inspect.logs=true": {Logs: true}, "inspect.flinkUI=true": {FlinkUI: true}, "inspect.rows=true": {Rows: true},
 	} {
 		objects := c.render(t, "--set", set)
 		if got := agentConfig(t, c, objects).Inspect; got != want {

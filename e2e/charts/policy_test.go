@@ -30,7 +30,7 @@ func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
 func TestTheConfinedValuesCloseWhatEarlierValuesOpen(t *testing.T) {
 	t.Parallel()
 	c, open := chart{"agent", "minimal"}, filepath.Join(t.TempDir(), "open.yaml")
-	if err := os.WriteFile(open, []byte("{inspect: {logs: true, flinkUI: true}, jobs: {failureTexts: masked}}"), 0o600); err != nil {
+	if err := os.WriteFile(open, []byte("{inspect: {logs: true, flinkUI: true, rows: true}, jobs: {failureTexts: masked}}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	got := agentConfig(t, c, c.render(t, "-f", open, "-f", filepath.Join(c.dir(), "values-confined.yaml")))

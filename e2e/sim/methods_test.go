@@ -41,6 +41,7 @@ var excused = map[string]string{
 	"RotateRoot": ofRoots, "RetireRoots": ofRoots,
 	"CreateWebhook": ofHooks, "DeleteWebhook": ofHooks, "TestWebhook": ofHooks,
 	"StreamLogs": onlyReads, "OpenFlinkUI": onlyReads, "ReadFlink": onlyReads,
+	"TryJob": "it changes no job: try_test.go has its scenarios",
 }
 
 // TestTheMixDrawsEveryWritingMethod does the verbs one after the other, and records the calls that the hub accepts.

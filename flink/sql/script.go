@@ -11,6 +11,7 @@ import (
 // Script is what a text of statements says.
 type Script struct {
 	Steps    []Step
+	Queries  []Step    // a job skips them, and a try shows their rows
 	Faults   []Fault   // in the order of the text
 	Notes    []Fault   // statements that are skipped, and why
 	Literals []Literal // all texts in quotes, and comments
@@ -48,6 +49,7 @@ const (
 	Reset  = "reset"  // undoes a Set, or without a key all of them; it is not for the runner
 	Run    = "run"    // a statement that makes, changes or removes something by name
 	Insert = "insert" // all of them together are the job; one can create its table
+	Show   = "show"   // a query; it is only among Script.Queries
 )
 
 // Step is one statement.

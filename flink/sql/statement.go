@@ -93,19 +93,22 @@ func (p *parsing) skip(s []token) {
 	}
 	if slices.Contains(queries, what) {
 		what, p.query = "the query", cmp.Or(p.query, &s[0])
+		p.Queries = p.withStep(p.Queries, Show, s)
 	}
 	p.Notes = append(p.Notes, Fault{Position: p.places.at(s[0].start), Remedy: what + " is skipped: a job has no screen to show its result"})
 }
 
-func (p *parsing) step(do string, s []token) {
+func (p *parsing) step(do string, s []token) { p.Steps = p.withStep(p.Steps, do, s) }
+
+func (p *parsing) withStep(steps []Step, do string, s []token) []Step {
 	if s[len(s)-1].open {
-		return
+		return steps
 	}
 	step := Step{Position: p.places.at(s[0].start), Do: do, Parts: p.statementParts(s), source: p.text[s[0].start:s[len(s)-1].end]}
 	if p.set != nil {
 		step.InSet = p.sets
 	}
-	p.Steps = append(p.Steps, step)
+	return append(steps, step)
 }
 
 // inSet takes away what only puts several statements together. All INSERTs are together.
@@ -142,7 +145,7 @@ func (p *parsing) end() {
 	switch {
 	case len(p.Faults) > 0 || slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Do == Insert }):
 	case p.query != nil:
-		p.fault(*p.query, "SELECT shows its rows to nobody here: write INSERT INTO a table SELECT …, or for the log CREATE TABLE shown WITH ('connector' = 'print') AS SELECT …")
+		p.fault(*p.query, "SELECT shows its rows to nobody here: write INSERT INTO a table SELECT …, or see its rows with `waterwheel try`")
 	default:
 		p.fault(token{}, "has no INSERT, so there is nothing to run: write INSERT INTO a table SELECT …")
 	}

@@ -86,6 +86,7 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.InspectService/StreamLogs":  in(tenantField, access.Operator),
 	"/waterwheel.admin.v1.InspectService/OpenFlinkUI": waiting(in(tenantField, access.Operator)),
 	"/waterwheel.admin.v1.InspectService/ReadFlink":   waiting(in(tenantField, access.Operator)),
+	"/waterwheel.admin.v1.TryService/TryJob":          in(manifest, access.Operator),
 
 	"/waterwheel.admin.v1.TenantService/CreateTenant":   hub(access.Admin),
 	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),

@@ -17,6 +17,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 	"github.com/waterwheel-io/waterwheel/internal/printable"
+	"github.com/waterwheel-io/waterwheel/internal/trial"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
@@ -38,16 +39,17 @@ const (
 // AgentCaller sends a call to a cluster's agent: see session.Server.Call.
 type AgentCaller func(ctx context.Context, clusterUID string, call *agentv1.Call) (next func() (*agentv1.AnswerRequest, error), err error)
 
-// inspector implements InspectService and GraphService.
+// inspector implements InspectService, GraphService and TryService.
 type inspector struct {
 	*service
 	logs, pages, graphs *slots
+	tries               *slots // for each Flink, in place of each cluster
 	links               *links
 }
 
 func newInspector(s *service) *inspector {
 	return &inspector{
-		service: s, links: newLinks(),
+		service: s, links: newLinks(), tries: newSlots(trial.AtOnce, triesPerCaller),
 		logs: newSlots(logsPerCluster, logsPerCaller), pages: newSlots(pagesPerCluster, pagesPerCaller), graphs: newSlots(graphsPerCluster, graphsPerCaller),
 	}
 }
@@ -108,11 +110,15 @@ func (s *inspector) ask(ctx context.Context, end context.CancelCauseFunc, t targ
 		end(failure(connect.CodeUnavailable, "the agent of cluster %s did not answer within %s: try again", name, agentAnswers))
 	})
 	defer late.Stop()
-	if head, err = next(); errors.Is(err, io.EOF) || err == nil && !head.HasLog() && !head.HasPage() && !head.HasGraph() {
+	if head, err = next(); errors.Is(err, io.EOF) || err == nil && !isHead(head) {
 		err = failure(connect.CodeUnavailable, "the agent of cluster %s gave no answer: try again", name)
 	}
 
 	return head, next, err
+}
+
+func isHead(part *agentv1.AnswerRequest) bool {
+	return part.HasLog() || part.HasPage() || part.HasGraph() || part.HasProgress()
 }
 
 func failure(code connect.Code, format string, args ...any) error {
@@ -198,7 +204,8 @@ func (s *inspector) StreamLogs(ctx context.Context, req *adminv1.StreamLogsReque
 	if err := s.record(ctx, t, "job.logs", fmt.Sprintf("%.40s of run %.20s", source.GetProcess(), source.GetRun())); err != nil {
 		return err
 	}
-	send := patiently(ctx, stream.Send)
+	patient := patiently(ctx, stream.Send)
+	send := func(m adminv1.StreamLogsResponse_builder) error { return patient(m.Build()) }
 	if err := send(adminv1.StreamLogsResponse_builder{Source: source}); err != nil {
 		return err
 	}
@@ -239,17 +246,17 @@ func passLines(next func() (*agentv1.AnswerRequest, error), send func(adminv1.St
 }
 
 // patiently sends from any goroutine. Each message gets a deadline of its own, in place of the server's for a whole request.
-func patiently(ctx context.Context, send func(*adminv1.StreamLogsResponse) error) func(adminv1.StreamLogsResponse_builder) error {
+func patiently[M any](ctx context.Context, send func(M) error) func(M) error {
 	turn := make(chan struct{}, 1) // no mutex: a slow client can hold it for a minute
 
-	return func(m adminv1.StreamLogsResponse_builder) error {
+	return func(m M) error {
 		turn <- struct{}{}
 		defer func() { <-turn }()
 		if err := extend(ctx, logStall); err != nil {
 			return err
 		}
 
-		return send(m.Build())
+		return send(m)
 	}
 }
 
@@ -259,7 +266,7 @@ func (s *inspector) around(api http.Handler) http.Handler {
 		switch {
 		case strings.HasPrefix(r.URL.Path, FlinkLinks):
 			s.serveLink(w, r)
-		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure:
+		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure, r.URL.Path == adminv1connect.TryServiceTryJobProcedure:
 			api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), deadlinesKey{}, http.NewResponseController(w))))
 		default:
 			api.ServeHTTP(w, r)

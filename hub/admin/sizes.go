@@ -79,6 +79,9 @@ func explainSize(err error) error {
 }
 
 func checkStreamRequest(req any) error {
+	if _, hasSpec := req.(*adminv1.TryJobRequest); hasSpec { // few tries can be open
+		return checkItems(req)
+	}
 	if m, ok := req.(proto.Message); ok && proto.Size(m) > maxStreamBytes {
 		return Refusal{Kind: Invalid, Text: fmt.Sprintf("the request has %d bytes, and that of a stream may have %d", proto.Size(m), maxStreamBytes)}
 	}

@@ -45,6 +45,8 @@ type checkRecord struct {
 	orderUID    string // empty: it is beside the job's run, or has ended
 	quotaMemory int64
 	proves      string // the message if it passes
+	// A separate check can hold a Flink for tries. These count all of them, and those that have not ended.
+	tries, open int
 }
 
 // checkBook remembers checks, so that a preview knows what was checked. It is not saved: after a restart of the hub a spec is
@@ -90,11 +92,14 @@ func (b *checkBook) separate() map[checkKey]checkRecord {
 	return open
 }
 
-// usedBy is how many separate checks a tenant has, and how many bytes of its quota they take.
+// usedBy is how many separate checks a tenant has, and how many bytes of its quota they and its Flinks for tries take.
 func (b *checkBook) usedBy(tenant string) (count int, memory int64) {
 	for key, r := range b.separate() {
-		if key.tenant == tenant {
-			count, memory = count+1, memory+r.quotaMemory
+		if key.tenant != tenant || r.isRetired() {
+			continue
+		}
+		if memory += r.quotaMemory; !r.isForTries() {
+			count++
 		}
 	}
 	return count, memory

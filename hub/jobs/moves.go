@@ -30,7 +30,7 @@ func (s *Service) Moves(ctx context.Context, failed func(error)) {
 	}
 	s.mu.Unlock()
 	s.recallChecks()
-	var checksWait time.Time
+	var checksWait, triesWait time.Time
 	tick := time.NewTicker(movesEvery)
 	defer tick.Stop()
 	for {
@@ -38,6 +38,10 @@ func (s *Service) Moves(ctx context.Context, failed func(error)) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
+		}
+		if time.Now().After(triesWait) {
+			s.yieldToJobs()
+			triesWait = time.Now().Add(yieldEvery)
 		}
 		if time.Now().After(checksWait) {
 			if err := s.endChecks(ctx); err != nil && ctx.Err() == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
+	"github.com/waterwheel-io/waterwheel/internal/trial"
 )
 
 // A job that does not run, or does not exist, is checked by a separate check: an order with a uid of its own and without a job, so
@@ -98,35 +99,54 @@ func (s *Service) orderSeparateCheck(t *store.Txn, key checkKey, e preview.Edit,
 	if err := s.admitCheck(t, key.tenant, r.quotaMemory); err != nil {
 		return "", err
 	}
+	t.Note(fmt.Sprintf("check %s in %s, as %s", r.id, e.Cluster.Name, uid))
+	s.checks.put(key, r) // before the commit, so that no order is without a record; endChecks drops a record without an order
+	return r.id, s.orderStandBy(t, key, r, spec)
+}
+
+// orderStandBy writes the order of a separate check.
+func (s *Service) orderStandBy(t *store.Txn, key checkKey, r checkRecord, spec flink.Spec) error {
 	spec.State = flink.StateSuspended
+	annotations := map[string]string{flink.CheckAnnotation: key.name}
+	if r.isForTries() {
+		annotations[trial.Annotation] = "true"
+	}
 	body, err := s.encode(withSealed(t, key.clusterUID, flink.OrderFor(flink.Job{
 		// Not the job's name, which its Service in Kubernetes has.
-		UID: uid, Tenant: key.tenant, Name: "check-" + r.id, Generation: 1, Spec: spec, Annotations: map[string]string{flink.CheckAnnotation: key.name},
+		UID: r.orderUID, Tenant: key.tenant, Name: "check-" + r.id, Generation: 1, Spec: spec, Annotations: annotations,
 		Requests: []flink.Request{{ID: r.id, Verb: flink.StandBy, Target: spec.StartFrom.Snapshot, NotAfter: r.notAfter}},
 	}, flink.Assignment{Term: 1})))
 	if err != nil {
-		return "", fmt.Errorf("encode the order: %w", err)
+		return fmt.Errorf("encode the order: %w", err)
 	}
-	t.PutOrder(store.FeedRow{ClusterUID: key.clusterUID, UID: uid, Generation: 1, Term: 1, Body: body, Schema: OrderSchema, Tenant: key.tenant})
-	t.Note(fmt.Sprintf("check %s in %s, as %s", r.id, e.Cluster.Name, uid))
-	s.checks.put(key, r) // before the commit, so that no order is without a record; endChecks drops a record without an order
-	return r.id, nil
+	t.PutOrder(store.FeedRow{ClusterUID: key.clusterUID, UID: r.orderUID, Generation: 1, Term: 1, Body: body, Schema: OrderSchema, Tenant: key.tenant})
+	return nil
 }
 
 // admitCheck refuses a separate check for which a tenant has no room.
 func (s *Service) admitCheck(t *store.Txn, name string, needs int64) error {
-	count, checking := s.checks.usedBy(name)
-	if count >= maxSeparateChecks {
+	if count, _ := s.checks.usedBy(name); count >= maxSeparateChecks {
 		return OverQuota(fmt.Sprintf("tenant %s has %d checks under way, which is the most: try again when one has ended", name, count))
 	}
+	return s.admitMemory(t, name, "check", needs)
+}
+
+// admitMemory refuses a check or a try that exceeds a tenant's quota. Idle Flinks for tries make room for it.
+func (s *Service) admitMemory(t *store.Txn, name, what string, needs int64) error {
 	tenant, _ := t.Tenant(name)
-	if limit := tenant.Quota.Memory; limit > 0 {
-		if used := s.memoryOf(t, tenant, "") + checking; used+needs > limit {
-			return overQuota("the check needs %s of memory, and the jobs and checks of tenant %s take %s of %s. Try again later, suspend a job",
-				place.Size(needs), name, place.Size(used), place.Size(limit))
-		}
+	limit := tenant.Quota.Memory
+	used := func() int64 {
+		_, checking := s.checks.usedBy(name)
+		return s.memoryOf(t, tenant, "") + checking
 	}
-	return nil
+	if limit <= 0 || used()+needs <= limit {
+		return nil
+	}
+	if s.checks.retire(func(key checkKey) bool { return key.tenant == name }); used()+needs <= limit {
+		return nil
+	}
+	return overQuota("the %s needs %s of memory, and the jobs and checks of tenant %s take %s of %s. Try again later, suspend a job",
+		what, place.Size(needs), name, place.Size(used()), place.Size(limit))
 }
 
 // recallChecks has the separate checks of an earlier life of the hub ended: nobody can read their results.
@@ -187,7 +207,7 @@ func (r checkRecord) answer(said store.StatusRow) flink.Check {
 	switch c := said.Status.Check; {
 	case said.Nack != nil:
 		return flink.Check{ID: r.id, Done: true, Message: "The agent refuses the spec: " + said.Nack.Text}
-	case c.ID != r.id || !c.Done:
+	case c.ID != r.id || !c.Done, c.Passed && r.isForTries():
 		return flink.Check{}
 	case c.Passed:
 		c.Message = r.proves

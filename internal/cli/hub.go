@@ -58,6 +58,7 @@ type hub struct {
 	recovery adminv1connect.RecoveryServiceClient
 	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
 	inspect  adminv1connect.InspectServiceClient  // the same
+	tries    adminv1connect.TryServiceClient      // the same
 	name     string                               // of the context
 	server   string
 	keysFile string // has the known sealing keys; empty: none are remembered
@@ -96,7 +97,7 @@ func connectTo(c Context, proof credentials) *hub {
 	patient := connect.NewClient(connecthttp.NewTransport(
 		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)))
 	h.backups, h.inspect = adminv1connect.NewRecoveryServiceClient(patient), adminv1connect.NewInspectServiceClient(patient)
-	h.watches = adminv1connect.NewFleetServiceClient(patient)
+	h.watches, h.tries = adminv1connect.NewFleetServiceClient(patient), adminv1connect.NewTryServiceClient(patient)
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.warning, h.uploader = transport, newUploader(c, proof)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }

@@ -34,6 +34,7 @@ func (p *sheet) policy(o *flinkv1.OwnerPolicy) {
 	allowed := map[bool]string{true: "allowed", false: "not allowed"}
 	p.field("Logs", "%s", allowed[o.GetLogs()])
 	p.field("Flink's UI", "%s", allowed[o.GetFlinkUi()])
+	p.field("Rows of tries", "%s", allowed[o.GetRows()])
 }
 
 func allowedText(list *flinkv1.AllowList, ifEmpty string) string {

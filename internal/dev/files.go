@@ -111,7 +111,7 @@ func (l layout) writeAgent(c cluster, inv invitation, g ground, w world) error {
 	for _, v := range w.variables() { // a change of this file restarts the agent
 		fmt.Fprintf(&b, "# started with %s\n", v)
 	}
-	b.WriteString("inspect:\n  logs: true\n  flinkUI: true\n")
+	b.WriteString("inspect:\n  logs: true\n  flinkUI: true\n  rows: true\n")
 	b.WriteString("log:\n  level: info\n  format: text\n")
 	return replaceFile(l.agentConfig(c.Name), []byte(b.String()), fs.FileMode(0o600))
 }

@@ -24,6 +24,7 @@ type Owner struct {
 
 	FailureTexts  string // masked, class or none
 	Logs, FlinkUI bool   // callers of the hub may read them
+	Rows          bool   `json:",omitzero"` // they may try SQL, and see its rows
 
 	Window        string // see ParseWindow
 	NoWeeklyCheck bool   // the hub starts no rehearsal by itself

@@ -17,7 +17,7 @@ func PolicyToProto(o policy.Owner) *flinkv1.OwnerPolicy {
 		ServiceAccounts: accounts, MaxDisk: o.MaxDisk,
 		Kubernetes: o.Kubernetes, OwnImages: slices.Clone(o.OwnImages), Allow: allowListToProto(o.Allow),
 		Images: allowListToProto(o.Images), Jars: allowListToProto(o.Jars), StateRoots: allowListToProto(o.StateRoots),
-		FailureTexts: o.FailureTexts, Logs: o.Logs, FlinkUi: o.FlinkUI, Window: o.Window, NoWeeklyCheck: o.NoWeeklyCheck,
+		FailureTexts: o.FailureTexts, Logs: o.Logs, FlinkUi: o.FlinkUI, Rows: o.Rows, Window: o.Window, NoWeeklyCheck: o.NoWeeklyCheck,
 	}.Build()
 }
 
@@ -36,7 +36,7 @@ func PolicyFromProto(p *flinkv1.OwnerPolicy) policy.Owner {
 		Lists: policy.Lists{
 			Images: allowListFromProto(p.GetImages()), Jars: allowListFromProto(p.GetJars()), StateRoots: allowListFromProto(p.GetStateRoots()),
 		},
-		FailureTexts: p.GetFailureTexts(), Logs: p.GetLogs(), FlinkUI: p.GetFlinkUi(), Window: p.GetWindow(), NoWeeklyCheck: p.GetNoWeeklyCheck(),
+		FailureTexts: p.GetFailureTexts(), Logs: p.GetLogs(), FlinkUI: p.GetFlinkUi(), Rows: p.GetRows(), Window: p.GetWindow(), NoWeeklyCheck: p.GetNoWeeklyCheck(),
 	}
 }
 

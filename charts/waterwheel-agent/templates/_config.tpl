@@ -42,7 +42,7 @@ maven:
 {{- with omit (.Values.jobs | default dict) "allow" (ternary "window" "" (empty (.Values.jobs).window)) (ternary "" "weeklyCheck" (eq (toString (.Values.jobs).weeklyCheck) "false")) }}
 jobs: {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- if or (.Values.inspect).logs (.Values.inspect).flinkUI }}
+{{- if or (.Values.inspect).logs (.Values.inspect).flinkUI (.Values.inspect).rows }}
 inspect: {{- toYaml .Values.inspect | nindent 2 }}
 {{- end }}
 runtime:

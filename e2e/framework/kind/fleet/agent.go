@@ -103,7 +103,7 @@ func (f *Fleet) AgentValues() map[string]any {
 	values := map[string]any{
 		"flink":        flink,
 		"stateStorage": map[string]any{"root": f.Root() + "/state", "credentialsSecret": credentials},
-		"inspect":      map[string]any{"logs": true, "flinkUI": true},
+		"inspect":      map[string]any{"logs": true, "flinkUI": true, "rows": true},
 	}
 	if f.o.Strict.ShortGrace {
 		flink["evictionGraceSeconds"] = shortGrace

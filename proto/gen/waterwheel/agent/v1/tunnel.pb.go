@@ -10,6 +10,7 @@ import (
 	v1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	durationpb "google.golang.org/protobuf/types/known/durationpb"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -144,6 +145,15 @@ func (x *Call) GetGraph() *GraphQuery {
 	return nil
 }
 
+func (x *Call) GetTry() *TryQuery {
+	if x != nil {
+		if x, ok := x.xxx_hidden_What.(*call_Try); ok {
+			return x.Try
+		}
+	}
+	return nil
+}
+
 func (x *Call) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -170,6 +180,14 @@ func (x *Call) SetGraph(v *GraphQuery) {
 		return
 	}
 	x.xxx_hidden_What = &call_Graph{v}
+}
+
+func (x *Call) SetTry(v *TryQuery) {
+	if v == nil {
+		x.xxx_hidden_What = nil
+		return
+	}
+	x.xxx_hidden_What = &call_Try{v}
 }
 
 func (x *Call) HasWhat() bool {
@@ -203,6 +221,14 @@ func (x *Call) HasGraph() bool {
 	return ok
 }
 
+func (x *Call) HasTry() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_What.(*call_Try)
+	return ok
+}
+
 func (x *Call) ClearWhat() {
 	x.xxx_hidden_What = nil
 }
@@ -225,10 +251,17 @@ func (x *Call) ClearGraph() {
 	}
 }
 
+func (x *Call) ClearTry() {
+	if _, ok := x.xxx_hidden_What.(*call_Try); ok {
+		x.xxx_hidden_What = nil
+	}
+}
+
 const Call_What_not_set_case case_Call_What = 0
 const Call_Logs_case case_Call_What = 3
 const Call_FlinkPath_case case_Call_What = 4
 const Call_Graph_case case_Call_What = 5
+const Call_Try_case case_Call_What = 6
 
 func (x *Call) WhichWhat() case_Call_What {
 	if x == nil {
@@ -241,6 +274,8 @@ func (x *Call) WhichWhat() case_Call_What {
 		return Call_FlinkPath_case
 	case *call_Graph:
 		return Call_Graph_case
+	case *call_Try:
+		return Call_Try_case
 	default:
 		return Call_What_not_set_case
 	}
@@ -257,6 +292,7 @@ type Call_builder struct {
 	// A GET request to the job's Flink: its path and query.
 	FlinkPath *string
 	Graph     *GraphQuery
+	Try       *TryQuery
 	// -- end of xxx_hidden_What
 }
 
@@ -274,6 +310,9 @@ func (b0 Call_builder) Build() *Call {
 	}
 	if b.Graph != nil {
 		x.xxx_hidden_What = &call_Graph{b.Graph}
+	}
+	if b.Try != nil {
+		x.xxx_hidden_What = &call_Try{b.Try}
 	}
 	return m0
 }
@@ -305,11 +344,144 @@ type call_Graph struct {
 	Graph *GraphQuery `protobuf:"bytes,5,opt,name=graph,oneof"`
 }
 
+type call_Try struct {
+	Try *TryQuery `protobuf:"bytes,6,opt,name=try,oneof"`
+}
+
 func (*call_Logs) isCall_What() {}
 
 func (*call_FlinkPath) isCall_What() {}
 
 func (*call_Graph) isCall_What() {}
+
+func (*call_Try) isCall_What() {}
+
+// TryQuery asks for the rows of statements. The job is an order that holds a Flink for tries. Each part of the answer is a progress.
+type TryQuery struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Sql     string                 `protobuf:"bytes,1,opt,name=sql"`
+	xxx_hidden_Query   string                 `protobuf:"bytes,2,opt,name=query"`
+	xxx_hidden_Sources bool                   `protobuf:"varint,3,opt,name=sources"`
+	xxx_hidden_Rows    int32                  `protobuf:"varint,4,opt,name=rows"`
+	xxx_hidden_Time    *durationpb.Duration   `protobuf:"bytes,5,opt,name=time"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *TryQuery) Reset() {
+	*x = TryQuery{}
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TryQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TryQuery) ProtoMessage() {}
+
+func (x *TryQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TryQuery) GetSql() string {
+	if x != nil {
+		return x.xxx_hidden_Sql
+	}
+	return ""
+}
+
+func (x *TryQuery) GetQuery() string {
+	if x != nil {
+		return x.xxx_hidden_Query
+	}
+	return ""
+}
+
+func (x *TryQuery) GetSources() bool {
+	if x != nil {
+		return x.xxx_hidden_Sources
+	}
+	return false
+}
+
+func (x *TryQuery) GetRows() int32 {
+	if x != nil {
+		return x.xxx_hidden_Rows
+	}
+	return 0
+}
+
+func (x *TryQuery) GetTime() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_Time
+	}
+	return nil
+}
+
+func (x *TryQuery) SetSql(v string) {
+	x.xxx_hidden_Sql = v
+}
+
+func (x *TryQuery) SetQuery(v string) {
+	x.xxx_hidden_Query = v
+}
+
+func (x *TryQuery) SetSources(v bool) {
+	x.xxx_hidden_Sources = v
+}
+
+func (x *TryQuery) SetRows(v int32) {
+	x.xxx_hidden_Rows = v
+}
+
+func (x *TryQuery) SetTime(v *durationpb.Duration) {
+	x.xxx_hidden_Time = v
+}
+
+func (x *TryQuery) HasTime() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Time != nil
+}
+
+func (x *TryQuery) ClearTime() {
+	x.xxx_hidden_Time = nil
+}
+
+type TryQuery_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// They replace those of the order's spec.
+	Sql string
+	// The other fields have the meaning of waterwheel.admin.v1.TryJobRequest, without its defaults.
+	Query   string
+	Sources bool
+	Rows    int32
+	Time    *durationpb.Duration
+}
+
+func (b0 TryQuery_builder) Build() *TryQuery {
+	m0 := &TryQuery{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Sql = b.Sql
+	x.xxx_hidden_Query = b.Query
+	x.xxx_hidden_Sources = b.Sources
+	x.xxx_hidden_Rows = b.Rows
+	x.xxx_hidden_Time = b.Time
+	return m0
+}
 
 // GraphQuery asks for the job's graph. The answer has no data after its head.
 type GraphQuery struct {
@@ -320,7 +492,7 @@ type GraphQuery struct {
 
 func (x *GraphQuery) Reset() {
 	*x = GraphQuery{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -332,7 +504,7 @@ func (x *GraphQuery) String() string {
 func (*GraphQuery) ProtoMessage() {}
 
 func (x *GraphQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[1]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -370,7 +542,7 @@ type LogQuery struct {
 
 func (x *LogQuery) Reset() {
 	*x = LogQuery{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -382,7 +554,7 @@ func (x *LogQuery) String() string {
 func (*LogQuery) ProtoMessage() {}
 
 func (x *LogQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[2]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -495,7 +667,7 @@ type AnswerRequest struct {
 
 func (x *AnswerRequest) Reset() {
 	*x = AnswerRequest{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -507,7 +679,7 @@ func (x *AnswerRequest) String() string {
 func (*AnswerRequest) ProtoMessage() {}
 
 func (x *AnswerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[3]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -581,6 +753,15 @@ func (x *AnswerRequest) GetGraph() *v1.Graph {
 	return nil
 }
 
+func (x *AnswerRequest) GetProgress() *v1.TryProgress {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Part.(*answerRequest_Progress); ok {
+			return x.Progress
+		}
+	}
+	return nil
+}
+
 func (x *AnswerRequest) SetCallId(v string) {
 	x.xxx_hidden_Part = &answerRequest_CallId{v}
 }
@@ -626,6 +807,14 @@ func (x *AnswerRequest) SetGraph(v *v1.Graph) {
 		return
 	}
 	x.xxx_hidden_Part = &answerRequest_Graph{v}
+}
+
+func (x *AnswerRequest) SetProgress(v *v1.TryProgress) {
+	if v == nil {
+		x.xxx_hidden_Part = nil
+		return
+	}
+	x.xxx_hidden_Part = &answerRequest_Progress{v}
 }
 
 func (x *AnswerRequest) HasPart() bool {
@@ -691,6 +880,14 @@ func (x *AnswerRequest) HasGraph() bool {
 	return ok
 }
 
+func (x *AnswerRequest) HasProgress() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Part.(*answerRequest_Progress)
+	return ok
+}
+
 func (x *AnswerRequest) ClearPart() {
 	x.xxx_hidden_Part = nil
 }
@@ -737,6 +934,12 @@ func (x *AnswerRequest) ClearGraph() {
 	}
 }
 
+func (x *AnswerRequest) ClearProgress() {
+	if _, ok := x.xxx_hidden_Part.(*answerRequest_Progress); ok {
+		x.xxx_hidden_Part = nil
+	}
+}
+
 const AnswerRequest_Part_not_set_case case_AnswerRequest_Part = 0
 const AnswerRequest_CallId_case case_AnswerRequest_Part = 1
 const AnswerRequest_Failure_case case_AnswerRequest_Part = 2
@@ -745,6 +948,7 @@ const AnswerRequest_Page_case case_AnswerRequest_Part = 4
 const AnswerRequest_Data_case case_AnswerRequest_Part = 5
 const AnswerRequest_End_case case_AnswerRequest_Part = 6
 const AnswerRequest_Graph_case case_AnswerRequest_Part = 7
+const AnswerRequest_Progress_case case_AnswerRequest_Part = 8
 
 func (x *AnswerRequest) WhichPart() case_AnswerRequest_Part {
 	if x == nil {
@@ -765,6 +969,8 @@ func (x *AnswerRequest) WhichPart() case_AnswerRequest_Part {
 		return AnswerRequest_End_case
 	case *answerRequest_Graph:
 		return AnswerRequest_Graph_case
+	case *answerRequest_Progress:
+		return AnswerRequest_Progress_case
 	default:
 		return AnswerRequest_Part_not_set_case
 	}
@@ -781,8 +987,9 @@ type AnswerRequest_builder struct {
 	// Whole lines of a log, or the next bytes of a page.
 	Data []byte
 	// Why a followed log ends.
-	End   *string
-	Graph *v1.Graph
+	End      *string
+	Graph    *v1.Graph
+	Progress *v1.TryProgress
 	// -- end of xxx_hidden_Part
 }
 
@@ -811,13 +1018,16 @@ func (b0 AnswerRequest_builder) Build() *AnswerRequest {
 	if b.Graph != nil {
 		x.xxx_hidden_Part = &answerRequest_Graph{b.Graph}
 	}
+	if b.Progress != nil {
+		x.xxx_hidden_Part = &answerRequest_Progress{b.Progress}
+	}
 	return m0
 }
 
 type case_AnswerRequest_Part protoreflect.FieldNumber
 
 func (x case_AnswerRequest_Part) String() string {
-	md := file_waterwheel_agent_v1_tunnel_proto_msgTypes[3].Descriptor()
+	md := file_waterwheel_agent_v1_tunnel_proto_msgTypes[4].Descriptor()
 	if x == 0 {
 		return "not set"
 	}
@@ -858,6 +1068,10 @@ type answerRequest_Graph struct {
 	Graph *v1.Graph `protobuf:"bytes,7,opt,name=graph,oneof"`
 }
 
+type answerRequest_Progress struct {
+	Progress *v1.TryProgress `protobuf:"bytes,8,opt,name=progress,oneof"`
+}
+
 func (*answerRequest_CallId) isAnswerRequest_Part() {}
 
 func (*answerRequest_Failure) isAnswerRequest_Part() {}
@@ -872,6 +1086,8 @@ func (*answerRequest_End) isAnswerRequest_Part() {}
 
 func (*answerRequest_Graph) isAnswerRequest_Part() {}
 
+func (*answerRequest_Progress) isAnswerRequest_Part() {}
+
 type AnswerResponse struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -880,7 +1096,7 @@ type AnswerResponse struct {
 
 func (x *AnswerResponse) Reset() {
 	*x = AnswerResponse{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -892,7 +1108,7 @@ func (x *AnswerResponse) String() string {
 func (*AnswerResponse) ProtoMessage() {}
 
 func (x *AnswerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[4]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -925,7 +1141,7 @@ type Failure struct {
 
 func (x *Failure) Reset() {
 	*x = Failure{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -937,7 +1153,7 @@ func (x *Failure) String() string {
 func (*Failure) ProtoMessage() {}
 
 func (x *Failure) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[5]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1214,7 @@ type LogHead struct {
 
 func (x *LogHead) Reset() {
 	*x = LogHead{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1010,7 +1226,7 @@ func (x *LogHead) String() string {
 func (*LogHead) ProtoMessage() {}
 
 func (x *LogHead) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[6]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1095,7 +1311,7 @@ type PageHead struct {
 
 func (x *PageHead) Reset() {
 	*x = PageHead{}
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1107,7 +1323,7 @@ func (x *PageHead) String() string {
 func (*PageHead) ProtoMessage() {}
 
 func (x *PageHead) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[7]
+	mi := &file_waterwheel_agent_v1_tunnel_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1160,15 +1376,22 @@ var File_waterwheel_agent_v1_tunnel_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\n" +
-	" waterwheel/agent/v1/tunnel.proto\x12\x13waterwheel.agent.v1\x1a\x1fwaterwheel/flink/v1/graph.proto\"\xc6\x01\n" +
+	" waterwheel/agent/v1/tunnel.proto\x12\x13waterwheel.agent.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a\x1ewaterwheel/flink/v1/rows.proto\"\xf9\x01\n" +
 	"\x04Call\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\ajob_uid\x18\x02 \x01(\tR\x06jobUid\x123\n" +
 	"\x04logs\x18\x03 \x01(\v2\x1d.waterwheel.agent.v1.LogQueryH\x00R\x04logs\x12\x1f\n" +
 	"\n" +
 	"flink_path\x18\x04 \x01(\tH\x00R\tflinkPath\x127\n" +
-	"\x05graph\x18\x05 \x01(\v2\x1f.waterwheel.agent.v1.GraphQueryH\x00R\x05graphB\x06\n" +
-	"\x04what\"\f\n" +
+	"\x05graph\x18\x05 \x01(\v2\x1f.waterwheel.agent.v1.GraphQueryH\x00R\x05graph\x121\n" +
+	"\x03try\x18\x06 \x01(\v2\x1d.waterwheel.agent.v1.TryQueryH\x00R\x03tryB\x06\n" +
+	"\x04what\"\x8f\x01\n" +
+	"\bTryQuery\x12\x10\n" +
+	"\x03sql\x18\x01 \x01(\tR\x03sql\x12\x14\n" +
+	"\x05query\x18\x02 \x01(\tR\x05query\x12\x18\n" +
+	"\asources\x18\x03 \x01(\bR\asources\x12\x12\n" +
+	"\x04rows\x18\x04 \x01(\x05R\x04rows\x12-\n" +
+	"\x04time\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04time\"\f\n" +
 	"\n" +
 	"GraphQuery\"\xb1\x01\n" +
 	"\bLogQuery\x12!\n" +
@@ -1179,7 +1402,7 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"tail_lines\x18\x04 \x01(\x05R\ttailLines\x12\x10\n" +
 	"\x03run\x18\x05 \x01(\tR\x03run\x12\x1d\n" +
 	"\n" +
-	"process_id\x18\x06 \x01(\tR\tprocessId\"\xb1\x02\n" +
+	"process_id\x18\x06 \x01(\tR\tprocessId\"\xf1\x02\n" +
 	"\rAnswerRequest\x12\x19\n" +
 	"\acall_id\x18\x01 \x01(\tH\x00R\x06callId\x128\n" +
 	"\afailure\x18\x02 \x01(\v2\x1c.waterwheel.agent.v1.FailureH\x00R\afailure\x120\n" +
@@ -1187,7 +1410,8 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\x04page\x18\x04 \x01(\v2\x1d.waterwheel.agent.v1.PageHeadH\x00R\x04page\x12\x14\n" +
 	"\x04data\x18\x05 \x01(\fH\x00R\x04data\x12\x12\n" +
 	"\x03end\x18\x06 \x01(\tH\x00R\x03end\x122\n" +
-	"\x05graph\x18\a \x01(\v2\x1a.waterwheel.flink.v1.GraphH\x00R\x05graphB\x06\n" +
+	"\x05graph\x18\a \x01(\v2\x1a.waterwheel.flink.v1.GraphH\x00R\x05graph\x12>\n" +
+	"\bprogress\x18\b \x01(\v2 .waterwheel.flink.v1.TryProgressH\x00R\bprogressB\x06\n" +
 	"\x04part\"\x10\n" +
 	"\x0eAnswerResponse\"S\n" +
 	"\aFailure\x124\n" +
@@ -1210,34 +1434,40 @@ const file_waterwheel_agent_v1_tunnel_proto_rawDesc = "" +
 	"\x17com.waterwheel.agent.v1B\vTunnelProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1;agentv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Agent.V1\xca\x02\x13Waterwheel\\Agent\\V1\xe2\x02\x1fWaterwheel\\Agent\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Agent::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
 var file_waterwheel_agent_v1_tunnel_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_waterwheel_agent_v1_tunnel_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_waterwheel_agent_v1_tunnel_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_waterwheel_agent_v1_tunnel_proto_goTypes = []any{
-	(FailureKind)(0),       // 0: waterwheel.agent.v1.FailureKind
-	(*Call)(nil),           // 1: waterwheel.agent.v1.Call
-	(*GraphQuery)(nil),     // 2: waterwheel.agent.v1.GraphQuery
-	(*LogQuery)(nil),       // 3: waterwheel.agent.v1.LogQuery
-	(*AnswerRequest)(nil),  // 4: waterwheel.agent.v1.AnswerRequest
-	(*AnswerResponse)(nil), // 5: waterwheel.agent.v1.AnswerResponse
-	(*Failure)(nil),        // 6: waterwheel.agent.v1.Failure
-	(*LogHead)(nil),        // 7: waterwheel.agent.v1.LogHead
-	(*PageHead)(nil),       // 8: waterwheel.agent.v1.PageHead
-	(*v1.Graph)(nil),       // 9: waterwheel.flink.v1.Graph
+	(FailureKind)(0),            // 0: waterwheel.agent.v1.FailureKind
+	(*Call)(nil),                // 1: waterwheel.agent.v1.Call
+	(*TryQuery)(nil),            // 2: waterwheel.agent.v1.TryQuery
+	(*GraphQuery)(nil),          // 3: waterwheel.agent.v1.GraphQuery
+	(*LogQuery)(nil),            // 4: waterwheel.agent.v1.LogQuery
+	(*AnswerRequest)(nil),       // 5: waterwheel.agent.v1.AnswerRequest
+	(*AnswerResponse)(nil),      // 6: waterwheel.agent.v1.AnswerResponse
+	(*Failure)(nil),             // 7: waterwheel.agent.v1.Failure
+	(*LogHead)(nil),             // 8: waterwheel.agent.v1.LogHead
+	(*PageHead)(nil),            // 9: waterwheel.agent.v1.PageHead
+	(*durationpb.Duration)(nil), // 10: google.protobuf.Duration
+	(*v1.Graph)(nil),            // 11: waterwheel.flink.v1.Graph
+	(*v1.TryProgress)(nil),      // 12: waterwheel.flink.v1.TryProgress
 }
 var file_waterwheel_agent_v1_tunnel_proto_depIdxs = []int32{
-	3, // 0: waterwheel.agent.v1.Call.logs:type_name -> waterwheel.agent.v1.LogQuery
-	2, // 1: waterwheel.agent.v1.Call.graph:type_name -> waterwheel.agent.v1.GraphQuery
-	6, // 2: waterwheel.agent.v1.AnswerRequest.failure:type_name -> waterwheel.agent.v1.Failure
-	7, // 3: waterwheel.agent.v1.AnswerRequest.log:type_name -> waterwheel.agent.v1.LogHead
-	8, // 4: waterwheel.agent.v1.AnswerRequest.page:type_name -> waterwheel.agent.v1.PageHead
-	9, // 5: waterwheel.agent.v1.AnswerRequest.graph:type_name -> waterwheel.flink.v1.Graph
-	0, // 6: waterwheel.agent.v1.Failure.kind:type_name -> waterwheel.agent.v1.FailureKind
-	4, // 7: waterwheel.agent.v1.TunnelService.Answer:input_type -> waterwheel.agent.v1.AnswerRequest
-	5, // 8: waterwheel.agent.v1.TunnelService.Answer:output_type -> waterwheel.agent.v1.AnswerResponse
-	8, // [8:9] is the sub-list for method output_type
-	7, // [7:8] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	4,  // 0: waterwheel.agent.v1.Call.logs:type_name -> waterwheel.agent.v1.LogQuery
+	3,  // 1: waterwheel.agent.v1.Call.graph:type_name -> waterwheel.agent.v1.GraphQuery
+	2,  // 2: waterwheel.agent.v1.Call.try:type_name -> waterwheel.agent.v1.TryQuery
+	10, // 3: waterwheel.agent.v1.TryQuery.time:type_name -> google.protobuf.Duration
+	7,  // 4: waterwheel.agent.v1.AnswerRequest.failure:type_name -> waterwheel.agent.v1.Failure
+	8,  // 5: waterwheel.agent.v1.AnswerRequest.log:type_name -> waterwheel.agent.v1.LogHead
+	9,  // 6: waterwheel.agent.v1.AnswerRequest.page:type_name -> waterwheel.agent.v1.PageHead
+	11, // 7: waterwheel.agent.v1.AnswerRequest.graph:type_name -> waterwheel.flink.v1.Graph
+	12, // 8: waterwheel.agent.v1.AnswerRequest.progress:type_name -> waterwheel.flink.v1.TryProgress
+	0,  // 9: waterwheel.agent.v1.Failure.kind:type_name -> waterwheel.agent.v1.FailureKind
+	5,  // 10: waterwheel.agent.v1.TunnelService.Answer:input_type -> waterwheel.agent.v1.AnswerRequest
+	6,  // 11: waterwheel.agent.v1.TunnelService.Answer:output_type -> waterwheel.agent.v1.AnswerResponse
+	11, // [11:12] is the sub-list for method output_type
+	10, // [10:11] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_tunnel_proto_init() }
@@ -1249,8 +1479,9 @@ func file_waterwheel_agent_v1_tunnel_proto_init() {
 		(*call_Logs)(nil),
 		(*call_FlinkPath)(nil),
 		(*call_Graph)(nil),
+		(*call_Try)(nil),
 	}
-	file_waterwheel_agent_v1_tunnel_proto_msgTypes[3].OneofWrappers = []any{
+	file_waterwheel_agent_v1_tunnel_proto_msgTypes[4].OneofWrappers = []any{
 		(*answerRequest_CallId)(nil),
 		(*answerRequest_Failure)(nil),
 		(*answerRequest_Log)(nil),
@@ -1258,6 +1489,7 @@ func file_waterwheel_agent_v1_tunnel_proto_init() {
 		(*answerRequest_Data)(nil),
 		(*answerRequest_End)(nil),
 		(*answerRequest_Graph)(nil),
+		(*answerRequest_Progress)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1265,7 +1497,7 @@ func file_waterwheel_agent_v1_tunnel_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_agent_v1_tunnel_proto_rawDesc), len(file_waterwheel_agent_v1_tunnel_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   8,
+			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -26,7 +26,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// TunnelService carries logs, graphs and pages of Flink from an agent to the hub: docs/protocol.md.
+// TunnelService carries logs, graphs, rows and pages of Flink from an agent to the hub: docs/protocol.md.
 type TunnelServiceClient interface {
 	// Answer answers one Call, on a connection of its own. The hub sends nothing, and ends the stream when its reader is gone.
 	Answer(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AnswerRequest, AnswerResponse], error)
@@ -57,7 +57,7 @@ type TunnelService_AnswerClient = grpc.BidiStreamingClient[AnswerRequest, Answer
 // All implementations must embed UnimplementedTunnelServiceServer
 // for forward compatibility.
 //
-// TunnelService carries logs, graphs and pages of Flink from an agent to the hub: docs/protocol.md.
+// TunnelService carries logs, graphs, rows and pages of Flink from an agent to the hub: docs/protocol.md.
 type TunnelServiceServer interface {
 	// Answer answers one Call, on a connection of its own. The hub sends nothing, and ends the stream when its reader is gone.
 	Answer(grpc.BidiStreamingServer[AnswerRequest, AnswerResponse]) error

@@ -36,6 +36,7 @@ type OwnerPolicy struct {
 	xxx_hidden_MaxDisk         string                 `protobuf:"bytes,11,opt,name=max_disk,json=maxDisk"`
 	xxx_hidden_Window          string                 `protobuf:"bytes,12,opt,name=window"`
 	xxx_hidden_NoWeeklyCheck   bool                   `protobuf:"varint,20,opt,name=no_weekly_check,json=noWeeklyCheck"`
+	xxx_hidden_Rows            bool                   `protobuf:"varint,21,opt,name=rows"`
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -156,6 +157,13 @@ func (x *OwnerPolicy) GetNoWeeklyCheck() bool {
 	return false
 }
 
+func (x *OwnerPolicy) GetRows() bool {
+	if x != nil {
+		return x.xxx_hidden_Rows
+	}
+	return false
+}
+
 func (x *OwnerPolicy) SetKubernetes(v bool) {
 	x.xxx_hidden_Kubernetes = v
 }
@@ -206,6 +214,10 @@ func (x *OwnerPolicy) SetWindow(v string) {
 
 func (x *OwnerPolicy) SetNoWeeklyCheck(v bool) {
 	x.xxx_hidden_NoWeeklyCheck = v
+}
+
+func (x *OwnerPolicy) SetRows(v bool) {
+	x.xxx_hidden_Rows = v
 }
 
 func (x *OwnerPolicy) HasImages() bool {
@@ -281,6 +293,8 @@ type OwnerPolicy_builder struct {
 	Window string
 	// jobs.weeklyCheck is false: the hub starts no rehearsal by itself.
 	NoWeeklyCheck bool
+	// Callers of the hub may try SQL, and see its rows.
+	Rows bool
 }
 
 func (b0 OwnerPolicy_builder) Build() *OwnerPolicy {
@@ -300,6 +314,7 @@ func (b0 OwnerPolicy_builder) Build() *OwnerPolicy {
 	x.xxx_hidden_MaxDisk = b.MaxDisk
 	x.xxx_hidden_Window = b.Window
 	x.xxx_hidden_NoWeeklyCheck = b.NoWeeklyCheck
+	x.xxx_hidden_Rows = b.Rows
 	return m0
 }
 
@@ -380,7 +395,7 @@ var File_waterwheel_flink_v1_policy_proto protoreflect.FileDescriptor
 
 const file_waterwheel_flink_v1_policy_proto_rawDesc = "" +
 	"\n" +
-	" waterwheel/flink/v1/policy.proto\x12\x13waterwheel.flink.v1\"\xa4\x05\n" +
+	" waterwheel/flink/v1/policy.proto\x12\x13waterwheel.flink.v1\"\xb8\x05\n" +
 	"\vOwnerPolicy\x12\x1e\n" +
 	"\n" +
 	"kubernetes\x18\x01 \x01(\bR\n" +
@@ -399,7 +414,8 @@ const file_waterwheel_flink_v1_policy_proto_rawDesc = "" +
 	" \x03(\v25.waterwheel.flink.v1.OwnerPolicy.ServiceAccountsEntryR\x0fserviceAccounts\x12\x19\n" +
 	"\bmax_disk\x18\v \x01(\tR\amaxDisk\x12\x16\n" +
 	"\x06window\x18\f \x01(\tR\x06window\x12&\n" +
-	"\x0fno_weekly_check\x18\x14 \x01(\bR\rnoWeeklyCheck\x1ab\n" +
+	"\x0fno_weekly_check\x18\x14 \x01(\bR\rnoWeeklyCheck\x12\x12\n" +
+	"\x04rows\x18\x15 \x01(\bR\x04rows\x1ab\n" +
 	"\x14ServiceAccountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x124\n" +
 	"\x05value\x18\x02 \x01(\v2\x1e.waterwheel.flink.v1.AllowListR\x05value:\x028\x01\"=\n" +

@@ -67,6 +67,10 @@ abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTable
         return new SinkModifyOperation(output("", table), query);
     }
 
+    static boolean isOutput(ContextResolvedTable table) {
+        return table.isTemporary() && table.getIdentifier().getCatalogName().equals(MODULE);
+    }
+
     /** A temporary table has no catalog, whose connector Flink would ask first. Its name is the number of its output. */
     private ContextResolvedTable output(String name, ResolvedCatalogTable table) {
         Output output = new Output();

@@ -144,6 +144,11 @@ final class Statement {
         return does.equals(what);
     }
 
+    /** Whether it is an INSERT, or a query of a try. */
+    boolean readsRows() {
+        return does("insert") || does("show");
+    }
+
     String text() {
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {

@@ -1,0 +1,98 @@
+package flinkrest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html"
+	"net/http"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/trial"
+)
+
+// tryRunner is the program of a try, in the jar of the SQL runner.
+const tryRunner = "dev.waterwheel.sql.Try"
+
+// StartTry submits the job of a try under an id. If the statements fail, the error is a *flink.Refusal.
+func (c *Client) StartTry(ctx context.Context, endpoint, id string, r trial.Request) error {
+	request, err := json.Marshal(map[string]any{"id": id, "rows": r.Rows, "bytes": trial.MaxHeldBytes, "sources": r.Sources})
+	if err != nil {
+		return err
+	}
+	body := bodyOf("Try", flink.Program{EntryClass: tryRunner, Args: []string{r.Script().Argument(), string(request)}, Parallelism: 1})
+	body.JobID = id
+	err = c.call(ctx, c.program, http.MethodPost, endpoint, body.path("run"), body, nil)
+	if e, ok := errors.AsType[*answerError](err); ok && e.Thrown() != nil {
+		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: *e.Thrown()}
+	}
+	return cutOff("start the try", err)
+}
+
+// TriedTables are the rows of a try so far. Its job fails by itself if nobody asks for them.
+func (c *Client) TriedTables(ctx context.Context, endpoint, id string) ([]trial.Table, error) {
+	var answer struct{ Tables []string }
+	if err := c.Tool(ctx, endpoint, "TriedRows", []string{id}, &answer); err != nil {
+		return nil, err
+	}
+	tables := make([]trial.Table, len(answer.Tables))
+	for i, text := range answer.Tables {
+		if json.Unmarshal([]byte(text), &tables[i]) != nil {
+			return nil, fmt.Errorf("read the rows of the try: %w", errNotJSON)
+		}
+	}
+	return tables, nil
+}
+
+type triedJobAnswer struct {
+	State    string
+	Vertices []struct {
+		ID, Name, Status string
+		Metrics          struct {
+			Read    int64 `json:"read-records"`
+			Written int64 `json:"write-records"`
+		}
+	}
+	Plan struct {
+		Nodes []triedNode
+	}
+}
+
+type triedNode struct {
+	ID, Description string
+	Inputs          []struct{ ID string }
+}
+
+// TriedJob asks for the job of a try. Only operators that hold their rows back get their watermark.
+func (c *Client) TriedJob(ctx context.Context, endpoint, id string) (trial.Job, error) {
+	var answer triedJobAnswer
+	if err := c.get(ctx, endpoint, jobPath(id, ""), &answer); err != nil {
+		return trial.Job{}, err
+	}
+	job := trial.Job{Finished: answer.State == "FINISHED"}
+	for _, v := range answer.Vertices[:min(len(answer.Vertices), maxVertices)] {
+		job.Runs = job.Runs || v.Status == "RUNNING"
+		o := trial.Operator{ID: v.ID, Name: v.Name, Read: v.Metrics.Read, Written: v.Metrics.Written}
+		if i := slices.IndexFunc(answer.Plan.Nodes, func(n triedNode) bool { return n.ID == v.ID }); i >= 0 {
+			o.Description = html.UnescapeString(answer.Plan.Nodes[i].Description)
+			for _, input := range answer.Plan.Nodes[i].Inputs {
+				o.Inputs = append(o.Inputs, input.ID)
+			}
+		}
+		var marks []struct{ Value signed }
+		if holdsRows := o.Read > 0 && o.Written == 0; holdsRows && c.get(ctx, endpoint, jobPath(id, "/vertices/"+v.ID+"/watermarks"), &marks) == nil && len(marks) > 0 {
+			o.Watermark = marks[0].Value.watermark()
+		}
+		job.Operators = append(job.Operators, o)
+	}
+	if slices.Contains([]string{"FAILED", "CANCELED", "SUSPENDED"}, answer.State) {
+		var exceptions exceptionsAnswer
+		job.Failure = "its job is " + answer.State
+		if c.get(ctx, endpoint, jobPath(id, "/exceptions"), &exceptions) == nil && exceptions.newest(verticesAnswer{}) != nil {
+			job.Failure = exceptions.newest(verticesAnswer{}).String()
+		}
+	}
+	return job, nil
+}
