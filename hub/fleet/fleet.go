@@ -45,7 +45,7 @@ type Config struct {
 	// Watches is how silent jobs are watched and taken over; nil: they are not.
 	Watches Watches
 	Live    func(clusterUID string) Live
-	// TryEvery is how often other clusters are checked for a job that the hub may place; 0: never.
+	// TryEvery is how often other clusters are checked for a job that the hub may place or fail over; 0: never.
 	TryEvery time.Duration
 	Logger   *slog.Logger
 }

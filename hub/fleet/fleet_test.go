@@ -325,6 +325,16 @@ func TestOtherClustersAreCheckedOneAfterTheOther(t *testing.T) {
 	})
 }
 
+func TestAJobWithAutomaticFailoverIsCheckedWhereNoJobHasAPlacement(t *testing.T) {
+	inTown(t, func(t *testing.T, w town) {
+		w.job(t, "clicks", func(j *store.Job) { pinned(j); j.Spec.Failover.Mode = flink.FailoverAuto })
+		w.says(t, "clicks", flink.Status{State: flink.Running})
+		if done := w.runs(t, 90*time.Second); !slices.Equal(done, []string{"try clicks in eu-2"}) {
+			t.Errorf("%v", done)
+		}
+	})
+}
+
 func TestManyJobsThatComeAtOnceAreDivided(t *testing.T) {
 	inTown(t, func(t *testing.T, w town) {
 		in := map[string]int{}

@@ -14,9 +14,6 @@ import (
 // under way, for it takes room.
 func (f *Fleet) tryNext(ctx context.Context) {
 	view := f.Store.View()
-	if len(view.Placed()) == 0 {
-		return // the others stay where their spec says
-	}
 	w, all := f.census(&view)
 	var next store.Job
 	var to string
