@@ -134,6 +134,10 @@ func (t *keyTrust) check(cmd *cobra.Command, h *hub) (public [][]byte, _ error) 
 	if err != nil {
 		return nil, err
 	}
+	// With --strict-keys a wrong id does no harm: the key that it was meant for is refused below.
+	if id, found := unmatched(t.accepted, keys); found && !t.strict {
+		return nil, exitf(ExitConflict, "nothing was sealed or sent: "+noSuchKey, id, h.tenant)
+	}
 	var doubts []string
 	for _, key := range keys {
 		public = append(public, key.public)
@@ -212,10 +216,20 @@ with waterwheel-agent doctor. The remembered ids are in ` + knownKeysFile + `, b
 
 // acceptKeys remembers the keys with some ids, or none if the hub does not give one of them.
 func (h *hub) acceptKeys(keys []clusterKey, ids []string) error {
-	for _, id := range ids {
-		if !slices.ContainsFunc(keys, func(key clusterKey) bool { return key.id == id }) {
-			return exitf(ExitConflict, "no key was accepted: the hub gives no key %q for tenant %s. Compare the id with `waterwheel secret keys --tenant %[2]s`", id, h.tenant)
-		}
+	if id, found := unmatched(ids, keys); found {
+		return exitf(ExitConflict, "no key was accepted: "+noSuchKey, id, h.tenant)
 	}
 	return h.saveKeys(slices.DeleteFunc(slices.Clone(keys), func(key clusterKey) bool { return !slices.Contains(ids, key.id) }))
+}
+
+const noSuchKey = "--accept-key %q: the hub gives no such key for tenant %s. Compare the id with `waterwheel secret keys --tenant %[2]s`"
+
+// unmatched is the first id that none of the keys has.
+func unmatched(ids []string, keys []clusterKey) (id string, found bool) {
+	for _, id := range ids {
+		if !slices.ContainsFunc(keys, func(key clusterKey) bool { return key.id == id }) {
+			return id, true
+		}
+	}
+	return "", false
 }

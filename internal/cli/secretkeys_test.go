@@ -103,6 +103,14 @@ func TestANewOrChangedKeyIsNamedOrRefused(t *testing.T) {
 	k.answers("set pw --strict-keys", ExitOK, "")
 }
 
+func TestAnAcceptedKeyThatTheHubDoesNotGiveIsAnError(t *testing.T) {
+	k := newKeyHub(t)
+	k.answers("set pw --accept-key "+k.firstID+" --accept-key 1234", ExitConflict, `--accept-key "1234"`)
+	k.answers("keys", ExitOK, "new")
+	k.answers("set pw --accept-key "+k.firstID, ExitOK, "")
+	k.answers("set pw --strict-keys --accept-key 1234", ExitOK, "")
+}
+
 func TestASecretIsSetWhereNoKeyCanBeRemembered(t *testing.T) {
 	k := newKeyHub(t)
 	// Root can write a directory without permission, but nobody can create one in the place of a broken link.
