@@ -40,6 +40,33 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state keep --id " + id)
 		s.runsClass(sim.OtherMeaning)
 	},
+	"it is allowed while a later edit of the stopped job starts": func(s *scenario) {
+		id := s.stopsForChange()
+		s.deploy(sim.OtherMeaning)
+		s.wait(100 * time.Millisecond)
+		s.succeeds("allow-change clicks --state keep --id " + id)
+		s.runsClass(sim.OtherMeaning)
+	},
+	"it is allowed while a restart of the stopped job tries it again": func(s *scenario) {
+		id := s.stopsForChange()
+		s.succeeds("restart clicks")
+		s.succeeds("allow-change clicks --state keep --id " + id)
+		s.runsClass(sim.OtherMeaning)
+	},
+	"it is allowed while a restart of the running job tries it again": func(s *scenario) {
+		s.deploy(sim.OtherMeaning)
+		id := s.offers("rollback", "empty", "keep")
+		s.stopAgent("north")
+		s.succeeds("restart clicks")
+		s.succeeds("allow-change clicks --state keep --id " + id)
+		s.startAgent("north")
+		s.runsClass(sim.OtherMeaning)
+	},
+	"there is none": func(s *scenario) {
+		if out, _ := s.run("allow-change clicks --state keep --id 000000000000"); !strings.Contains(out, "has no refused change now") {
+			s.t.Errorf("allow-change says: %s", out)
+		}
+	},
 	"another id allows nothing while an edit is checked": func(s *scenario) {
 		s.deploy(sim.OtherMeaning)
 		s.succeeds("allow-change clicks --state keep --id 000000000000")
@@ -145,6 +172,15 @@ func TestRefusedChange(t *testing.T) {
 			play(t, nil, func(s *scenario) { steps(s); s.deleteJob() }).check(t)
 		})
 	}
+}
+
+// stopsForChange leaves the job stopped for a refused change, with no version to go back to, and returns the id of the change.
+func (s *scenario) stopsForChange() string {
+	s.deleteAndUndelete("cancel")
+	s.edit(func(spec *flink.Spec) { spec.State = flink.StateRunning; s.setProgram(spec, sim.OtherMeaning) })
+	s.wait(15 * time.Second)
+	s.says("Stopped")
+	return s.job.GetStatus().GetRefusedChange().GetId()
 }
 
 // offers checks the ways that the status gives as remedies and in its sentence, and returns the id of the change.

@@ -129,14 +129,18 @@ func (s *service) rolledBack(ctx context.Context, req rollbackRequest) (*flinkv1
 	if err != nil {
 		return nil, 0, Refusal{Kind: missing, Text: err.Error()}
 	}
-	s.dropClosedValues(want, have.GetStatus().GetCluster())
+	s.dropClosedValues(want, have.GetStatus())
 
 	return want, generation, nil
 }
 
-// dropClosedValues has a job get the newest value of a secret in place of one that its cluster cannot open, or that is no longer kept.
-func (s *service) dropClosedValues(want *flinkv1.Job, cluster string) {
-	view := s.cfg.Store.View()
+// dropClosedValues has a job get the newest value of a secret in place of one that is no longer kept, or that the cluster
+// of its next run cannot open.
+func (s *service) dropClosedValues(want *flinkv1.Job, st *flinkv1.JobStatus) {
+	view, cluster := s.cfg.Store.View(), st.GetCluster()
+	if isFailingOver(st) {
+		cluster = st.GetMove().GetTo()
+	}
 	c, _ := view.ClusterByName(cluster)
 	maps.DeleteFunc(want.GetSpec().GetSecretVersions(), func(name string, number int32) bool {
 		secret, exists := view.Secret(want.GetMetadata().GetTenant(), name)

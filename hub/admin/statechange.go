@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -95,14 +95,28 @@ func generationToReplay(j *flinkv1.Job) (generation int32, whyNot string) {
 	return newest, ""
 }
 
-// awaitsVerdict reports whether a cluster has yet to judge the job's newest spec. An edit takes a refusal out of the status, and
-// the same one can come back. A value with its id is harmless meanwhile, since it has no effect on any other change.
+// awaitsVerdict reports whether a cluster has yet to judge the job's newest order. An edit or a restart takes a refusal out of the
+// status, and the same one can come back. A value with its id is harmless meanwhile, since it has no effect on any other change.
 func awaitsVerdict(j *flinkv1.Job) bool {
-	s, newest := j.GetStatus(), j.GetMetadata().GetGeneration()
-	isFailingOver := s.GetMove().GetFailover() && s.GetMove().GetPhase() == string(move.Preparing)
-	isRefused := s.GetSituation() == string(plan.PreflightRefused) && s.GetRecordedGeneration() == newest
-	isEditPending := newest > 1 && s.GetObservedGeneration() < newest && !isRefused
-	return isFailingOver || isEditPending
+	s, newest, restart := j.GetStatus(), j.GetMetadata().GetGeneration(), j.GetMetadata().GetRestart()
+	switch {
+	case isFailingOver(s):
+		return true
+	case newest == 1 && restart == 0: // no earlier order can have been refused
+		return false
+	case s.GetRecordedGeneration() < newest || s.GetRecordedRestart() < restart:
+		return true
+	case s.GetSituation() == string(plan.PreflightRefused):
+		return false
+	}
+	isAtWork := wire.StatusFromProto("", s).Condition(flink.ConditionReconciling).Status == flink.True
+
+	return isAtWork || s.GetObservedGeneration() < newest
+}
+
+// isFailingOver reports whether a job waits for the target of its failover. That cluster gets the job's next spec.
+func isFailingOver(s *flinkv1.JobStatus) bool {
+	return s.GetMove().GetFailover() && report.UnderWay(s.GetMove().GetPhase())
 }
 
 // whyNotAllowed is why a value is no answer to the refusal in a job's status; empty: it is one or may become one, or the spec has it.
