@@ -18,6 +18,18 @@ var meetings = map[string]func(*scenario){
 		s.failOver("south")
 		s.arrivesIn("south")
 	},
+	"it is rolled back while its failover waits for a cluster that joined later": func(s *scenario) {
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		s.replace("south")
+		s.setPassword()
+		s.cutOff("south")
+		s.failOver("south")
+		s.deploy(sim.Throws)
+		s.succeeds("rollback clicks")
+		s.repair("south")
+		s.arrivesIn("south")
+	},
 	"its cluster is replaced": func(s *scenario) {
 		s.replace("north")
 		s.says(setPassword)
@@ -102,6 +114,18 @@ var meetings = map[string]func(*scenario){
 		if !strings.Contains(s.story(), "not known whether the deleted job still runs in cluster south") {
 			s.t.Error("undelete has no doubt")
 		}
+	},
+	"it is restarted before the hub hears of its first run": func(s *scenario) {
+		s.run("delete job clicks")
+		s.awaitDeletion()
+		s.cutOff("north")
+		s.succeeds("undelete clicks")
+		for _, line := range []string{"restart clicks --dry-run", "restart clicks", "restart clicks --no-savepoint"} {
+			if out, code := s.run("%s", line); code != 0 || !strings.Contains(out, "The hub adds no restart") {
+				s.t.Errorf("%s: exit %d: %s", line, code, out)
+			}
+		}
+		s.repair("north")
 	},
 	"it moves between an undelete and its first run": func(s *scenario) {
 		s.deleteAndUndelete("cancel")

@@ -65,7 +65,8 @@ func (d *draft) directory(j *journey) string {
 	return ""
 }
 
-// ArrivedWith is the snapshot that a move or an undelete gave the job, as long as its cluster has reported none; empty: there is no such one.
+// ArrivedWith is the snapshot that a move, an undelete or a person gave the job, as long as its cluster has reported no state of
+// the job; empty: there is no such one.
 func (w World) ArrivedWith() string { return draftOf(w).arrivedWith() }
 
 func (d *draft) arrivedWith() string {
@@ -75,10 +76,7 @@ func (d *draft) arrivedWith() string {
 	switch {
 	case hasOwnState || !needsState:
 		return ""
-	case j.Move == nil && j.Holder.Term == 1 && j.Wish.From == "": // openWish follows a person's choice
-		return j.RestartFrom
 	case j.Move == nil:
-		return ""
 	case j.RestartFrom == "" && (j.Restart <= j.Move.SourceRestart || j.Move.Phase == Returning): // an order to stop names none
 		return j.Move.Snapshot
 	}

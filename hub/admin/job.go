@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -217,6 +218,7 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 	if err != nil {
 		return nil, s.wireError(err)
 	}
+	whyNot := s.whyNoRestart(ctx, tenant, req.GetName(), from)
 	job, err := s.cfg.Traces.Change(ctx, "restart", tenant, req.GetName(), func() (store.Job, error) {
 		if req.GetNoSavepoint() {
 			return s.cfg.RestartUnsaved(ctx, whoIs(ctx), tenant, req.GetName())
@@ -228,9 +230,22 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	notes := append(s.obstacles(job), preview.SourcesAtOlderSnapshot(s.lastReported(job), from)...)
+	notes := slices.Concat(whyNot, s.obstacles(job), preview.SourcesAtOlderSnapshot(s.lastReported(job), from))
 
 	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: notes}.Build(), nil
+}
+
+// whyNoRestart says why a plain restart would do nothing. That a job is suspended, clients read from the job.
+func (s *service) whyNoRestart(ctx context.Context, tenant, name, from string) []string {
+	j, _ := s.cfg.Store.View().JobByName(tenant, name)
+	if s.cfg.Jobs == nil || from != "" || j.Spec.State == flink.StateSuspended {
+		return nil
+	}
+	if o, err := s.cfg.Jobs.PreviewRestart(ctx, tenant, name, "", false); err == nil && o.Action == preview.Nothing {
+		return o.Warnings
+	}
+
+	return nil
 }
 
 // startOf is where a restart has its run start from; flink.FromNothing: without any state. Only clients that also work with

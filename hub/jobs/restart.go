@@ -49,14 +49,9 @@ func (s *Service) saveRestart(t *store.Txn, d *decided) error {
 // restartInPlace asks the cluster that has a job for a new run.
 func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
 	j, from, unsaved := &d.Job, d.From, d.Unsaved
-	first := s.world(t, *j, t.Now()).ArrivedWith()
-	if hasNeverRun := d.Heard.Run == 0; first == "" && hasNeverRun && !flink.IsNothing(j.RestartFrom) {
-		first = j.RestartFrom // the only state that it has, as after an undelete
-	}
-	if from == "" && first != "" {
-		if s.tuned(t, *j).State != flink.Failed { // the start is under way, and may be further than the hub knows
-			return nil
-		}
+	if first, isPending := s.firstStart(t, d); isPending {
+		return nil
+	} else if first != "" {
 		from, unsaved = first, false
 	}
 	*j = s.store.Reported(*j, d.Holder.UID)
@@ -69,6 +64,15 @@ func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
 	}
 	t.Note(fmt.Sprintf("restart %d%s", j.Restart, restartText(from, unsaved)))
 	return s.saveEvent(t, d)
+}
+
+// firstStart is the snapshot that a plain restart has to name again, since the job has no other state; empty: there is none.
+// isPending: that start may be further than the hub knows, and a second one would take the job back. So the restart does nothing.
+func (s *Service) firstStart(t *store.Txn, d *decided) (from string, isPending bool) {
+	if d.Action == command.Accepted && d.From == "" {
+		from = s.world(t, d.Job, t.Now()).ArrivedWith()
+	}
+	return from, from != "" && s.tuned(t, d.Job).State != flink.Failed
 }
 
 func checkFrom(from string) error {

@@ -482,6 +482,7 @@ func TestASnapshotNamedAtARestartCountsForThatRestartAlone(t *testing.T) {
 	j := w.apply(t, wanted("clicks"), jobs.Created)
 	row, _ := w.order(t, j.UID)
 	hasRun := store.StatusRow{JobUID: j.UID, Term: row.Term, Status: flink.Status{Term: row.Term, Run: 1, State: flink.Running}}
+	hasRun.Status.Restored.Proven = true
 	if err := w.store.PutStatuses(t.Context(), row.ClusterUID, []store.StatusRow{hasRun}, false); err != nil {
 		t.Fatal(err)
 	}

@@ -49,6 +49,14 @@ func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
 	return o
 }
 
+// OfPendingStart is what a plain restart does to a job that has yet to report its start from a snapshot.
+func OfPendingStart(c Cluster, from string) Outcome {
+	o := Outcome{Action: Nothing, Check: Check{State: NotNeeded}}
+	o.warn("The job already has a request to start from %s, and cluster %s has not reported that start. "+
+		"The hub adds no restart, since that could repeat the job's work. Try again when the job runs or has failed.", from, c.Name)
+	return o
+}
+
 func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {
 	switch {
 	case r.From != "":
