@@ -134,6 +134,25 @@ var combinations = []struct {
 		sleep(settle)
 		s.leavesNothing()
 	}},
+	{"a cluster is replaced that has missed a restart from a snapshot and a move", func(s *scenario) {
+		s.run("snapshot create clicks")
+		s.cutOff("north")
+		s.withSavepoint(func(f sim.File) { s.run("restart clicks --from %s", f.Path) })
+		s.run("move clicks --to west")
+		s.wait(time.Minute)
+		s.replace("north")
+	}},
+	{"a version waits long for its jar, and then cannot take the state", func(s *scenario) {
+		s.edit(func(spec *flink.Spec) {
+			spec.Switch = flink.SwitchCold
+			useUpload(spec)
+			s.setProgram(spec, sim.OtherMeaning)
+		})
+		s.wait(time.Second)
+		s.cutOff("north")
+		s.wait(4 * settle)
+		s.repair("north")
+	}},
 	{"a cluster is lost in which the job never ran", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

@@ -166,9 +166,10 @@ func (m *plannedMove) carryOut(d *draft) {
 // keepWish gives a person's choice back to the source, which the order to stop has replaced. If the source may have carried it out
 // unseen, a second time would repeat output: then the move says that it is dropped.
 func (m *plannedMove) keepWish(d *draft) {
-	switch st := d.said(m.From, m.Term).Status; {
+	said := d.said(m.From, m.Term)
+	switch st := said.Status; {
 	case m.Wish.From == "" || st.Run > m.Wish.AfterRun:
-	case st.RecordedRestart >= m.SourceRestart:
+	case st.RecordedRestart >= m.SourceRestart && !said.RecordLost:
 		d.job.Restart, d.job.RestartFrom = d.job.Restart+1, m.Wish.From
 		d.job.Wish = Wish{From: m.Wish.From, Restart: d.job.Restart, AfterRun: st.Run}
 	default:

@@ -82,8 +82,13 @@ func (p *facts) onTrial(c *RunRecord) bool {
 	if f := p.m.Refused; f != nil && f.Run == c.Run {
 		until = f.At // it may take long to end after that
 	}
-	young := until.Sub(c.versionSince()) < returnWithin*c.Spec.SettleTime()
+	young := !c.hasRun() || until.Sub(c.versionSince()) < returnWithin*c.Spec.SettleTime() // a start can wait for any time
 	return s != nil && (young || s.Failing == c.Run) && flink.NeedsNewRun(s.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+}
+
+// hasRun reports whether a run is known to have done any work.
+func (c *RunRecord) hasRun() bool {
+	return c.Phase == PhaseProven || !c.RunningAt.IsZero() || !c.Checkpoint.IsZero()
 }
 
 // returns reports whether the last good version is to run, since the wanted one failed. Not so where a person has to say from

@@ -67,7 +67,7 @@ func (p *facts) goesUnsaved(c *RunRecord) bool {
 // loses reports whether canceling a run's job would delete the checkpoints that the next run is to start from: its program
 // can have Flink do so. One that never ran has none.
 func (p *facts) loses(c *RunRecord) bool {
-	ran := c.Phase == PhaseProven || !c.RunningAt.IsZero() || !c.Checkpoint.IsZero()
+	ran := c.hasRun()
 	return ran && c.Retention == flink.RetentionDropped && c.Spec.StateStorage.Root != "" && !p.order.Deleted && !p.fresh()
 }
 
