@@ -106,6 +106,13 @@ var meetings = map[string]func(*scenario){
 		s.repair("north")
 		s.setPassword()
 	},
+	"its file names a cordoned cluster while it waits for the successor of its own": func(s *scenario) {
+		s.loseTo("south")
+		s.removeAndJoin("south")
+		s.reapply()
+		s.runsClass(sim.Works)
+		s.arrivesIn("south")
+	},
 	"it is deleted during a failover": func(s *scenario) {
 		s.moveTo("south")
 		s.wait(settle)

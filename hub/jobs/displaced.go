@@ -25,6 +25,9 @@ func (s *Service) displaced(r clusterReader, have store.Job, want flink.Spec) st
 		return ""
 	}
 	holder, _ := r.Cluster(a.ClusterUID)
+	if next, ok := r.ClusterByName(holder.Name); ok && holder.State == store.ClusterRemoved && mayName(r.Clusters(), next, have.Tenant) {
+		holder = next // it takes the jobs of the removed one
+	}
 	if holder.Name == want.Cluster || holder.State != store.ClusterJoined || holder.Banned {
 		return ""
 	}
