@@ -231,7 +231,7 @@ test-unshortened:
 
 .PHONY: test-flink
 test-flink: ## edit, rollback, partition, failover, SQL, and Kafka with a move on real Flink; VERSION=1.20
-	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Failover|SQL|Kafka)$$'
+	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Failover|SQL|SQLCases|Kafka)$$'
 
 .PHONY: test-console
 test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the console in headless Chromium; SHOTS=DIR saves a picture of each screen

@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/internal/build"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
 )
@@ -17,7 +18,7 @@ var version string
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second one ends it at once, whatever it is doing
-	code := cli.Main(ctx, build.Version(version), os.Args[1:], devCommand())
+	code := cli.Main(ctx, build.Version(version), os.Args[1:], devCommand(), cli.TestCommand(sql.Jar))
 	stop()
 	os.Exit(code)
 }

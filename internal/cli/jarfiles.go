@@ -40,10 +40,7 @@ func readJars(docs []document) (files []*jarFile, _ error) {
 		if jar.GetFile() == "" || jar.GetUri() != "" || jar.GetSha256() != "" { // of both, the hub says what is wrong
 			return
 		}
-		path := filepath.FromSlash(jar.GetFile())
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(filepath.Dir(d.File), path)
-		}
+		path := besideManifest(d, jar.GetFile())
 		i := slices.IndexFunc(files, func(f *jarFile) bool { return f.path == path })
 		if i < 0 {
 			file, err := readJar(path)
@@ -69,6 +66,15 @@ func readJars(docs []document) (files []*jarFile, _ error) {
 		return files, wrong
 	}
 	return files, nil
+}
+
+// besideManifest has a relative path start at the directory of a manifest.
+func besideManifest(d document, file string) string {
+	path := filepath.FromSlash(file)
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(filepath.Dir(d.File), path)
 }
 
 // readJar takes only jars, so a manifest that somebody else wrote cannot send other files away.

@@ -11,7 +11,7 @@ func LinuxOnly(name, short string) *cobra.Command {
 	return &cobra.Command{
 		Use: name, Short: short + " (needs Linux)", DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return fmt.Errorf("`%s` needs Linux: run it in a Linux virtual machine or in WSL 2. All other commands work on this system", cmd.CommandPath())
+			return fmt.Errorf("`%s` needs Linux: run it in a Linux virtual machine or in WSL 2", cmd.CommandPath())
 		},
 	}
 }

@@ -23,6 +23,11 @@ func (c Column) kind() string {
 	return c.Type
 }
 
+// IsText reports whether each text is a value of the column.
+func (c Column) IsText() bool {
+	return slices.Contains([]string{"STRING", "VARCHAR", "CHAR"}, c.kind())
+}
+
 func (c Column) isNumber() bool {
 	return slices.Contains([]string{"TINYINT", "SMALLINT", "INT", "BIGINT", "FLOAT", "DOUBLE", "DECIMAL"}, c.kind())
 }

@@ -1,0 +1,184 @@
+package sqlcases
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/internal/manifest"
+	"github.com/waterwheel-io/waterwheel/internal/printable"
+	"github.com/waterwheel-io/waterwheel/internal/rows"
+)
+
+// Bounds of a case.
+const (
+	mostFaults  = 10
+	largestFile = 16 << 20
+)
+
+// outcome is what Case.java answers. Its tables are in the order of the outputs.
+type outcome struct {
+	Faults            []fault // wrong values
+	Failure           *fault  // of the job
+	Error             string  // no case of the job can be tested
+	Expected, Results [][][]*string
+}
+
+// fault has indexes, which are -1 if they are not known.
+type fault struct {
+	File, Row, Column int
+	Text              string
+}
+
+type testCase struct {
+	Test
+
+	job tables
+	dir string
+}
+
+// run returns manifest.Faults for wrong files.
+func (c testCase) run(ctx context.Context, p *process) (passed bool, _ error) {
+	files, err := c.read()
+	if err != nil {
+		return false, err
+	}
+	request := make([][]row, len(files))
+	for i, f := range files {
+		request[i] = f.rows
+	}
+	var got outcome
+	if err := p.ask(ctx, request, &got); err != nil {
+		return false, err
+	}
+	var faults manifest.Faults
+	for _, found := range got.Faults[:min(len(got.Faults), mostFaults)] {
+		faults = append(faults, files[found.File].fault(found))
+	}
+	switch {
+	case len(faults) > 0:
+		return false, faults
+	case got.Error != "":
+		return false, Refusal(c.Place(got.Error))
+	case got.Failure != nil:
+		lines := []string{c.Place(got.Failure.Text)}
+		if got.Failure.File >= 0 {
+			lines = append(lines, files[got.Failure.File].fault(fault{Row: got.Failure.Row, Column: -1, Text: "the job had just read this row"}).Error())
+		}
+		c.say("FAIL", c.dir, lines...)
+		return false, nil
+	case c.Update:
+		return true, c.update(files[len(c.job.Inputs):], got)
+	}
+	return c.judge(files[len(c.job.Inputs):], got)
+}
+
+func (c testCase) read() ([]file, error) {
+	entries, err := os.ReadDir(c.dir)
+	if err != nil {
+		return nil, err
+	}
+	var present []string
+	for _, entry := range entries {
+		present = append(present, entry.Name())
+	}
+	names, faults := c.job.choose(c.dir, present, c.Update)
+	if len(faults) > 0 {
+		return nil, faults
+	}
+	var files []file
+	for i, t := range c.job.all() {
+		f := file{source: source{path: filepath.Join(c.dir, names[i])}, table: t}
+		if t.isRead() || !c.Update { // an update replaces also a file that cannot be read
+			f, err = load(t, f.path)
+		}
+		if found, ok := errors.AsType[*manifest.Fault](err); ok {
+			faults, err = append(faults, found), nil
+		}
+		files = append(files, f)
+	}
+	hasRows := slices.ContainsFunc(files, func(f file) bool { return len(f.rows) > 0 })
+	switch {
+	case len(faults) > 0:
+		return nil, faults
+	case !hasRows && !(c.Update && len(c.job.Inputs) == 0):
+		return nil, manifest.Faults{{File: c.dir, Text: "no file has a row, so the case would test nothing: add rows to an input"}}
+	}
+	return files, nil
+}
+
+func load(t table, path string) (file, error) {
+	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > largestFile) {
+		return file{}, &manifest.Fault{File: path, Text: fmt.Sprintf("must be a file of at most %d MiB", largestFile>>20)}
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return file{}, &manifest.Fault{File: path, Text: errors.Unwrap(err).Error()}
+	}
+	return readFile(t, path, data)
+}
+
+func (c testCase) judge(expected []file, got outcome) (passed bool, _ error) {
+	passed, compared := true, 0
+	for i, f := range expected {
+		compared += len(got.Results[i])
+		d := compare(got.Expected[i], got.Results[i])
+		if d.isEmpty() {
+			continue
+		}
+		if passed {
+			c.say("FAIL", c.dir)
+		}
+		passed = false
+		c.detail(fmt.Sprintf("%s: %d missing, %d unexpected (the job wrote %s)", filepath.Base(f.path), len(d.missing), len(d.unexpected), counted(len(got.Results[i]), "row")))
+		if err := d.write(c.Out, f.table.Columns); err != nil {
+			return false, err
+		}
+	}
+	if passed {
+		c.say("ok", fmt.Sprintf("%s (%s)", c.dir, counted(compared, "row")))
+	}
+	return passed, nil
+}
+
+// update follows no link out of the case's directory.
+func (c testCase) update(expected []file, got outcome) error {
+	root, err := os.OpenRoot(c.dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	for i, f := range expected {
+		t := rows.Table{Columns: f.table.Columns, Rows: sorted(got.Results[i])}
+		write := t.WriteCSV
+		if filepath.Ext(f.path) == ".jsonl" {
+			write = t.WriteJSONLines
+		}
+		var text bytes.Buffer
+		if err := write(&text); err != nil {
+			return err
+		}
+		name, verb := filepath.Base(f.path), "same"
+		if before, err := root.ReadFile(name); err != nil || !bytes.Equal(before, text.Bytes()) {
+			if err := root.WriteFile(name, text.Bytes(), 0o644); err != nil {
+				return fmt.Errorf("write %s: %w", f.path, errors.Unwrap(err))
+			}
+			verb = "wrote"
+		}
+		c.say(verb, fmt.Sprintf("%s (%s)", f.path, counted(len(t.Rows), "row")))
+	}
+	return nil
+}
+
+func (t Test) say(verdict, subject string, details ...string) {
+	fmt.Fprintf(t.Out, "%-5s %s\n", verdict, printable.Line(subject))
+	for _, line := range details {
+		t.detail(line)
+	}
+}
+
+func (t Test) detail(line string) { fmt.Fprintln(t.Out, "     ", printable.Line(line)) }

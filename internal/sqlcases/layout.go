@@ -1,0 +1,92 @@
+package sqlcases
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/manifest"
+)
+
+// tables are those of a job. The files of a case are numbered in this order.
+type tables struct{ Inputs, Outputs []table }
+
+func (ts tables) all() []table { return slices.Concat(ts.Inputs, ts.Outputs) }
+
+// fileNames are the two names that the file of a table can have.
+func (t table) fileNames() (csv, jsonl string) {
+	stem := t.Name
+	if !t.isRead() {
+		stem += ".expected"
+	}
+	return stem + ".csv", stem + ".jsonl"
+}
+
+// isNote reports whether a file is for people or for other programs.
+func isNote(name string) bool {
+	return strings.HasPrefix(name, ".") || strings.EqualFold(filepath.Ext(name), ".md")
+}
+
+// choose returns the name of each table's file. For an update, the expected files need not exist.
+func (ts tables) choose(dir string, present []string, update bool) (chosen []string, faults manifest.Faults) {
+	wrong := func(name, format string, args ...any) {
+		faults = append(faults, &manifest.Fault{File: filepath.Join(dir, name), Text: fmt.Sprintf(format, args...)})
+	}
+	var known []string
+	for _, t := range ts.all() {
+		csv, jsonl := t.fileNames()
+		known = append(known, csv, jsonl)
+	}
+	for _, name := range present {
+		if !slices.Contains(known, name) && !isNote(name) {
+			wrong(name, "belongs to no table of the job%s: %s", flink.Meant(name, known), ts.summary())
+		}
+	}
+	for _, t := range ts.all() {
+		csv, jsonl := t.fileNames()
+		name := csv
+		switch hasCSV, hasJSONL := slices.Contains(present, csv), slices.Contains(present, jsonl); {
+		case filepath.Base(csv) != csv:
+			wrong("", "the table %q cannot have a file: give it a name without a slash", t.Name)
+		case hasCSV && hasJSONL:
+			wrong(csv, "%s has rows for the same table: remove one of the two", jsonl)
+		case hasJSONL:
+			name = jsonl
+		case hasCSV:
+		case t.isRead():
+			wrong(csv, "does not exist, but the job reads %s: create it with the first line %s", t.Name, strings.Join(t.names(), ","))
+		case !update:
+			wrong(csv, "does not exist, but the job writes %s: create it with the first line %s, or by --update", t.Name, strings.Join(t.names(), ","))
+		}
+		chosen = append(chosen, name)
+	}
+	return chosen, faults
+}
+
+func (ts tables) summary() string {
+	var names []string
+	for _, t := range ts.all() {
+		csv, _ := t.fileNames()
+		names = append(names, csv)
+	}
+	return "a case has " + strings.Join(names, ", ") + ", or each as .jsonl"
+}
+
+// firstSteps says which files the first case needs.
+func (ts tables) firstSteps(dir string) string {
+	var out strings.Builder
+	for _, t := range ts.all() {
+		csv, _ := t.fileNames()
+		var typed []string
+		for _, c := range t.Columns {
+			typed = append(typed, c.Name+" "+c.Type)
+		}
+		if len(t.Ops) > 1 {
+			typed = append(typed, "and for changes "+t.opColumn()+" (+I, -U, +U, -D)")
+		}
+		fmt.Fprintf(&out, "\n  %s\n    first line: %s\n    columns:    %s\n", filepath.Join(dir, csv), strings.Join(t.names(), ","), strings.Join(typed, ", "))
+	}
+	return out.String()
+}

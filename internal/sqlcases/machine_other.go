@@ -1,0 +1,14 @@
+//go:build !unix
+
+package sqlcases
+
+import (
+	"context"
+	"errors"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+func prepare(context.Context, string, []flink.Library, func(string)) (machine, error) {
+	return machine{}, errors.New("a test needs Linux or macOS: run it in WSL 2")
+}

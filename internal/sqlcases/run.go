@@ -1,0 +1,154 @@
+package sqlcases
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/sql"
+	"github.com/waterwheel-io/waterwheel/internal/manifest"
+)
+
+// Test has the cases of one job.
+type Test struct {
+	Spec   flink.Spec // with valid SQL. A library's File is an absolute path
+	Dir    string     // has a directory for each case
+	Cases  []string   // directories to take instead
+	Update bool       // writes the results into the expected files
+
+	Runner   []byte                   // the jar of agent/launcher/sql
+	Out      io.Writer                // gets the results
+	Progress func(line string)        // is told what takes time, and how the test differs from the job
+	Place    func(text string) string // turns places in spec.sql into those of a file
+}
+
+// Counts are of cases. A wrong one could not be compared.
+type Counts struct{ Passed, Failed, Wrong int }
+
+// Refusal says why a job cannot be tested. It can have several lines.
+type Refusal string
+
+func (r Refusal) Error() string { return string(r) }
+
+// Run prints the result of each case.
+func (t Test) Run(ctx context.Context, counts *Counts) error {
+	dirs, err := t.directories()
+	if err != nil {
+		return err
+	}
+	p, job, err := t.plan(ctx)
+	if err != nil {
+		return err
+	}
+	defer p.stop()
+	if len(dirs) == 0 {
+		return Refusal(fmt.Sprintf("The job has no test yet. A case is a directory in %s. Create these files, with a line for each row:\n%s\n"+
+			"With --update, this command writes the expected files from the job's results.", t.Dir, job.firstSteps(filepath.Join(t.Dir, "first"))))
+	}
+	for _, dir := range dirs {
+		passed, err := testCase{Test: t, job: job, dir: dir}.run(ctx, p)
+		switch faults, isWrong := errors.AsType[manifest.Faults](err); {
+		case isWrong:
+			counts.Wrong++
+			t.say("ERROR", dir, strings.Split(faults.Error(), "\n")...)
+		case err != nil:
+			return err
+		case passed:
+			counts.Passed++
+		default:
+			counts.Failed++
+		}
+	}
+	return nil
+}
+
+func (t Test) directories() (dirs []string, _ error) {
+	for _, dir := range t.Cases {
+		if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+			return nil, Refusal(fmt.Sprintf("%s: is no directory: name the directory of a case, such as %s", dir, filepath.Join(t.Dir, "first")))
+		}
+		dirs = append(dirs, filepath.Clean(dir))
+	}
+	if len(dirs) > 0 {
+		return dirs, nil
+	}
+	entries, err := os.ReadDir(t.Dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, entry := range entries {
+		path := filepath.Join(t.Dir, entry.Name())
+		switch info, err := os.Stat(path); {
+		case isNote(entry.Name()):
+		case err != nil:
+			return nil, err
+		case !info.IsDir():
+			return nil, Refusal(fmt.Sprintf("%s: belongs to no case: move it into a directory, such as %s", path, filepath.Join(t.Dir, "first")))
+		default:
+			dirs = append(dirs, path)
+		}
+	}
+	return dirs, nil
+}
+
+// plan starts Flink, which answers the script with its tables.
+func (t Test) plan(ctx context.Context) (*process, tables, error) {
+	var answer struct {
+		tables
+
+		Error string
+	}
+	s, err := scriptOf(t.Spec)
+	if err != nil {
+		return nil, answer.tables, err
+	}
+	libraries, err := t.libraries(s)
+	if err != nil {
+		return nil, answer.tables, err
+	}
+	m, err := prepare(ctx, t.Spec.FlinkVersion, libraries, t.Progress)
+	if err != nil {
+		return nil, answer.tables, err
+	}
+	for _, note := range s.notes() {
+		t.Progress("note: " + note)
+	}
+	t.Progress("starting Flink " + m.version)
+	p, err := m.start(ctx, t.Runner)
+	if err != nil {
+		return nil, answer.tables, err
+	}
+	if err := p.ask(ctx, s, &answer); err != nil || answer.Error == "" {
+		return p, answer.tables, err
+	}
+	p.stop()
+	text := t.Place(answer.Error)
+	for _, uri := range m.lacking {
+		text += fmt.Sprintf("\nA test cannot load the library %s. If the job needs it, save it beside the manifest and name it with file: in spec.jar.libraries.", uri)
+	}
+	return nil, answer.tables, Refusal(text)
+}
+
+// libraries are those that the script needs. One that a statement loads itself must be a file of this machine.
+func (t Test) libraries(s script) (all []flink.Library, _ error) {
+	if s.needsLibraries() {
+		all = append(all, t.Spec.Jar.Libraries...)
+	}
+	for _, step := range s.Steps {
+		for _, address := range sql.Jars(step.Resolved(s.Variables)) {
+			path := strings.TrimPrefix(address, "file://")
+			if _, err := os.Stat(path); err != nil || !filepath.IsAbs(path) {
+				return nil, Refusal(t.Place(fmt.Sprintf("spec.sql: %s: a test cannot load %s, which is no file of this machine. "+
+					"Name the jar with file: in spec.jar.libraries instead", step.Position, address)))
+			}
+			all = append(all, flink.Library{File: path})
+		}
+	}
+	return all, nil
+}
