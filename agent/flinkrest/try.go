@@ -1,6 +1,7 @@
 package flinkrest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/internal/trial"
 )
 
@@ -26,9 +28,19 @@ func (c *Client) StartTry(ctx context.Context, endpoint, id string, r trial.Requ
 	body.JobID = id
 	err = c.call(ctx, c.program, http.MethodPost, endpoint, body.path("run"), body, nil)
 	if e, ok := errors.AsType[*answerError](err); ok && e.Thrown() != nil {
-		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: *e.Thrown()}
+		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: advised(*e.Thrown(), failure.AtStart)}}
 	}
 	return cutOff("start the try", err)
+}
+
+// advised is a failure with what helps against it, if that is known.
+func advised(c flink.Cause, where failure.Where) string {
+	text := failure.Context(c) + cmp.Or(c.Message, c.Class)
+	v := failure.ClassifyCause(&c, where)
+	if addsNothing := v.Sentence == "" || v.ID == "main-failed" || v.ID == "sql"; !addsNothing {
+		return text + " (" + v.For(flink.Spec{SQL: "some"}).Sentence + ")"
+	}
+	return text
 }
 
 // TriedTables are the rows of a try so far. Its job fails by itself if nobody asks for them.
@@ -91,7 +103,7 @@ func (c *Client) TriedJob(ctx context.Context, endpoint, id string) (trial.Job, 
 		var exceptions exceptionsAnswer
 		job.Failure = "its job is " + answer.State
 		if c.get(ctx, endpoint, jobPath(id, "/exceptions"), &exceptions) == nil && exceptions.newest(verticesAnswer{}) != nil {
-			job.Failure = exceptions.newest(verticesAnswer{}).String()
+			job.Failure = advised(*exceptions.newest(verticesAnswer{}), failure.AtRunning)
 		}
 	}
 	return job, nil

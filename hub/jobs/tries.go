@@ -46,7 +46,7 @@ func (s *Service) OrderTry(ctx context.Context, who string, want flink.Job, r tr
 		c.faults = s.faultsOf(want)
 	}
 	done = func() { s.checks.update(f.key, func(r *checkRecord) { r.open-- }) }
-	_, err = s.store.Write(ctx, store.Audit{Who: who, Verb: "job.try", Object: object(want.Tenant, want.Name)}, func(t *store.Txn) error {
+	_, err = s.store.Write(ctx, store.Audit{Who: who, Verb: "job.rows", Object: object(want.Tenant, want.Name)}, func(t *store.Txn) error {
 		if f.Cluster, err = s.admitTry(t, &c, r); err != nil {
 			return err
 		}

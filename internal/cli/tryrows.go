@@ -189,7 +189,7 @@ func rowCount(t *flinkv1.TriedTable) string {
 		text = "1 row"
 	}
 	if t.GetMore() {
-		text += " of more"
+		text = "the first " + text
 	}
 	if t.GetChanges() && len(t.GetRows()) > 0 {
 		text += ", which later input can change"

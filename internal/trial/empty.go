@@ -10,7 +10,7 @@ import (
 
 // How the planner describes its operators.
 var (
-	scanned  = regexp.MustCompile(`TableSourceScan\(table=\[\[[^,\]]+, [^,\]]+, ([^,\]]+)`)
+	scanned  = regexp.MustCompile("^Table `(.*?)` ") // see Try.java
 	pushed   = regexp.MustCompile(`, filter=\[([^\]].*?)\](?:, \w+=|\])`)
 	filter   = regexp.MustCompile(`Calc\(.*, where=\[(.*)\]\)`)
 	kindOf   = regexp.MustCompile(`^\w+`)
@@ -32,7 +32,7 @@ func (j Job) WhyEmpty(output int) string {
 	var sources, stops []string
 	isQuiet := false
 	for _, o := range j.upstream(j.Operators[i]) {
-		if m := scanned.FindStringSubmatch(o.Description); m != nil && len(o.Inputs) == 0 {
+		if m := scanned.FindStringSubmatch(o.Description); m != nil {
 			sources, isQuiet = append(sources, o.read(m[1])), isQuiet || o.Written == 0
 		} else if o.Read > 0 && o.Written == 0 {
 			stops = append(stops, j.stop(o))
@@ -62,8 +62,8 @@ func (j Job) upstream(last Operator) (found []Operator) {
 }
 
 func (o Operator) read(table string) string {
-	if m := pushed.FindStringSubmatch(o.Description); m != nil {
-		return fmt.Sprintf("The source %s has given %s for the filter %s.", table, count(o.Written), m[1])
+	if m := pushed.FindStringSubmatch(o.Description); m != nil && o.Written == 0 {
+		return fmt.Sprintf("The source %s has given no row for the filter %s.", table, m[1])
 	}
 	return fmt.Sprintf("The source %s has given %s.", table, count(o.Written))
 }

@@ -14,6 +14,7 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
+import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
@@ -21,6 +22,7 @@ import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.module.Module;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
+import org.apache.flink.types.RowKind;
 
 /**
  * Takes the place of a script's connectors, so that its rows can be looked at. No connector of a sink is ever asked: each INSERT and
@@ -82,9 +84,24 @@ abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTable
                 ObjectIdentifier.of(MODULE, Integer.toString(output.number), name.isEmpty() ? "query" : name), table);
     }
 
+    private Output outputOf(ObjectIdentifier table) {
+        return outputs.get(Integer.parseInt(table.getDatabaseName()));
+    }
+
+    /** Notes which outputs get changes. A sink cannot tell: Flink also asks it about changes that never come. */
+    void planned(PlannedJob job) {
+        for (Object node : job.nodes) {
+            ContextResolvedTable table = Tables.of(node);
+            if (table != null && isOutput(table)) {
+                ChangelogMode input = Reflect.field(node, "inputChangelogMode");
+                outputOf(table.getIdentifier()).changes = !input.containsOnly(RowKind.INSERT);
+            }
+        }
+    }
+
     @Override
     public DynamicTableSink createDynamicTableSink(Context table) {
-        Output output = outputs.get(Integer.parseInt(table.getObjectIdentifier().getDatabaseName()));
+        Output output = outputOf(table.getObjectIdentifier());
         return new DetourSink(table, output, () -> receiver(output));
     }
 

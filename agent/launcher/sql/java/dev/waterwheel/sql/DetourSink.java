@@ -18,7 +18,6 @@ import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableFactory;
-import org.apache.flink.types.RowKind;
 
 /** The sink of an {@link Output}. It describes the output, and refuses the changes that the table's own connector would refuse. */
 final class DetourSink extends StandIn implements DataStreamSinkProvider {
@@ -59,7 +58,6 @@ final class DetourSink extends StandIn implements DataStreamSinkProvider {
 
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
-        output.changes = !requested.containsOnly(RowKind.INSERT);
         return onlyAppends() ? ChangelogMode.insertOnly() : super.getChangelogMode(requested);
     }
 

@@ -223,6 +223,9 @@ final class Session implements TreeReader.Script {
                 inserts.forEach((statement, insert) -> statement.guard(() -> tables.explainInternal(List.of(insert))));
                 throw e;
             }
+            if (detour != null) {
+                detour.planned(job);
+            }
         }
         return job;
     }

@@ -14,6 +14,7 @@ import org.apache.flink.configuration.RestartStrategyOptions;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.utils.EncodingUtils;
@@ -57,6 +58,7 @@ public final class Try {
         graph.setJobName("Waterwheel try");
         graph.getCheckpointConfig().disableCheckpointing();
         graph.getStreamNodes().forEach(node -> graph.setParallelism(node.getId(), 1));
+        nameSources(session.job());
         RowSender.open(request.id, detour.outputs);
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
         env.executeAsync(graph);
@@ -68,6 +70,17 @@ public final class Try {
         return config.set(CoreOptions.DEFAULT_PARALLELISM, 1)
                 .set(RestartStrategyOptions.RESTART_STRATEGY, "none")
                 .set(PipelineOptions.OPERATOR_CHAINING, false);
+    }
+
+    /** For trial.Job.WhyEmpty. Each connector describes its source in another way. */
+    private static void nameSources(PlannedJob job) {
+        for (StreamNode node : job.graph.getStreamNodes()) {
+            ContextResolvedTable table = Tables.of(job.ownerOf(node));
+            if (table != null && node.getInEdges().isEmpty()) {
+                String name = table.getIdentifier().getObjectName();
+                node.setOperatorDescription("Table `" + name + "` " + node.getOperatorDescription());
+            }
+        }
     }
 
     /** The script with a query for each table, in place of its INSERTs and queries. */
