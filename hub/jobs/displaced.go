@@ -33,7 +33,7 @@ func (s *Service) displaced(r clusterReader, have store.Job, want flink.Spec) st
 	}
 	r = seenBy(r, have.Tenant)
 	named, ok := r.ClusterByName(want.Cluster)
-	if ok && have.Moving() && have.Move.To == named.UID {
+	if ok && command.MovesTo(have, named.UID) {
 		return ""
 	}
 	why := s.unavailable(r, want.Cluster)

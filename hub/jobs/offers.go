@@ -78,7 +78,7 @@ func (s *Service) takeOffer(t *store.Txn, row store.FeedRow, order flink.Order, 
 	facts.NameTaken, facts.NameMissing = taken, named.Unclear == recovery.Missing
 	j, _ := t.Job(row.UID)
 	own, told := t.Order(row.ClusterUID, row.UID)
-	facts.Preparing = told && j.Moving() && j.Move.Phase == move.Preparing && j.Move.To == row.ClusterUID && own.Term == row.Term
+	facts.Preparing = told && command.MovesTo(j, row.ClusterUID) && j.Move.Phase == move.Preparing && own.Term == row.Term
 	step := recovery.JudgeOffer(facts)
 	switch step {
 	case recovery.Resend:
@@ -216,7 +216,7 @@ func withoutCluster(t *store.Txn, j store.Job, a flink.Assignment, clusterUID st
 	case a.ClusterUID == clusterUID:
 		j.Unclear = recovery.Missing
 		abandonMoves(t, &j, a)
-	case j.Moving() && j.Move.To == clusterUID:
+	case command.MovesTo(j, clusterUID):
 		if j.Move.Phase == move.Releasing && j.Spec.State != flink.StateSuspended {
 			j.Unclear = recovery.StoppedForMove
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/internal/rehearsal"
@@ -62,7 +63,7 @@ func allowsWeekly(a Agent, now time.Time) bool {
 func isIdle(view *store.View, c store.Cluster, now time.Time) bool {
 	arrives := func(j store.Job) bool {
 		isChecked := j.Trial != nil && !j.Trial.Over() && j.Trial.To == c.UID
-		return isChecked || j.Moving() && j.Move.To == c.UID
+		return isChecked || command.MovesTo(j, c.UID)
 	}
 	isRehearsing := slices.ContainsFunc(view.Rehearsals(c.UID), rehearsal.Rehearsal.IsUnderWay)
 	return now.Sub(c.JoinedAt) >= settleFor && !isRehearsing && !slices.ContainsFunc(view.Moving(), arrives)

@@ -59,6 +59,9 @@ func wasTakenOver(j store.Job, holder flink.Assignment, report store.StatusRow) 
 	return move.World{Job: move.Job{Job: j.Job, Holder: holder, Move: j.Move}, Clusters: map[string]move.Cluster{holder.ClusterUID: said}}.WasTakenOver()
 }
 
+// MovesTo reports whether a cluster is the target of a job's move or failover that is under way.
+func MovesTo(j store.Job, clusterUID string) bool { return j.Moving() && j.Move.To == clusterUID }
+
 // IsRemoved reports whether a cluster will never answer again.
 func IsRemoved(c store.Cluster) bool { return c.State == store.ClusterRemoved || c.Banned }
 
