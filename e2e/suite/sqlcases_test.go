@@ -4,13 +4,17 @@ package suite
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
+	"github.com/waterwheel-io/waterwheel/internal/javajar"
 )
 
 // sqlCases is a copy of testdata/sqlcases, for the Flink under test.
@@ -79,4 +83,102 @@ func TestSQLCases(t *testing.T) {
 		"job/order: note: the job sets a TTL",
 		"ok tests/order/changes", "ok tests/order/late",
 		"4 of 7 failed")
+}
+
+// job writes a manifest whose SQL begins in line 8. It creates a table of clicks, and in each further line a table for one query.
+func (c sqlCases) job(t *testing.T, name, before string, queries ...string) {
+	t.Helper()
+	text := fmt.Sprintf(`apiVersion: waterwheel.dev/v1
+kind: Job
+metadata: {name: %s}
+spec:
+  flinkVersion: %q
+  jar: {libraries: [{file: functions.jar}, {uri: "local:///opt/flink/usrlib/connector.jar"}]}
+  sql: |
+    %sCREATE TABLE clicks (id INT, k STRING, n INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'kafka');
+`, name, flinkVersion, before)
+	for i, query := range queries {
+		text += fmt.Sprintf("    CREATE TABLE t%d WITH ('connector' = 'print') AS %s;\n", i, query)
+	}
+	c.write(t, name+".yaml", text)
+	c.write(t, "tests/"+name+"/a/clicks.csv", "id,k,n,ts\n1,x,5,2025-01-01 10:00:01\n2,y,0,2025-01-01 10:00:02\n3,x,7,2025-01-01 10:00:09\n")
+}
+
+func (c sqlCases) buildFunctions(t *testing.T) {
+	t.Helper()
+	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Compiler, nil)
+	framework.Must(t, err)
+	sources := fstest.MapFS{
+		"Loud.java": {Data: []byte(`public class Loud extends org.apache.flink.table.functions.ScalarFunction {
+			public String eval(String text) { System.out.println(text); return text + "!"; } }`)},
+		"Later.java": {Data: []byte(`public class Later extends org.apache.flink.table.functions.AsyncScalarFunction {
+			public void eval(java.util.concurrent.CompletableFuture<String> result, String text) { result.completeAsync(() -> text + "?"); } }`)},
+	}
+	options := javajar.Options{Javac: jdk.Javac, ClassPath: filepath.Join(flinkLib, "*")}
+	framework.Must(t, javajar.Build(t.Context(), options, sources, filepath.Join(c.dir, "functions.jar")))
+}
+
+func TestSQLCasesRunEachKindOfOperator(t *testing.T) {
+	c := newSQLCases(t)
+	c.buildFunctions(t)
+	for name, job := range map[string]struct {
+		before  string
+		results [][2]string // a query, and the lines of its table
+	}{
+		"stream": {"CREATE FUNCTION loud AS 'Loud'; CREATE FUNCTION later AS 'Later'; " +
+			"CREATE TABLE names (id BIGINT, k STRING, name STRING) WITH ('connector' = 'jdbc');", [][2]string{
+			{"SELECT * FROM (VALUES (1, 'a'), (2, 'b')) v (x, y)", "x,y 1,a 2,b"},
+			{"SELECT id FROM clicks WHERE FALSE", "id"},
+			{"SELECT loud(k) AS a, later(k) AS b FROM clicks", "a,b x!,x? x!,x? y!,y?"},
+			{"SELECT SUM(n) OVER (PARTITION BY k ORDER BY ts) AS s FROM clicks", "s 0 5 12"},
+			{"SELECT * FROM clicks MATCH_RECOGNIZE (ORDER BY ts MEASURES B.id AS id PATTERN (A B) DEFINE B AS B.n > A.n)", "id 3"},
+			{"SELECT id FROM clicks ORDER BY n DESC LIMIT 2", "id 1 3"},
+			{"SELECT NULLIF(n, 0) AS n FROM clicks", "n  5 7"},
+			{"SELECT name FROM (SELECT *, PROCTIME() AS p FROM clicks) c JOIN names FOR SYSTEM_TIME AS OF c.p n ON n.k = c.k AND n.id = 2", "name two two"},
+			{
+				"SELECT MAP[k, n] AS m, CAST(k AS BYTES) AS b, '=1' AS f, '' AS e, CAST(ts AS TIMESTAMP_LTZ(3)) AS l FROM clicks WHERE id = 1",
+				`m,b,f,e,l "{""x"":5}",eA==,'=1,"",2025-01-01 10:00:01Z`,
+			},
+		}},
+		"batch": {"SET 'execution.runtime-mode' = 'batch';", [][2]string{
+			{"SELECT a.id, b.id AS other FROM clicks a JOIN clicks b ON a.k = b.k AND a.id < b.id", "id,other 1,3"},
+			{"SELECT k, SUM(n) AS s FROM clicks GROUP BY k", "k,s x,12 y,0"},
+			{"SELECT id FROM clicks WHERE n > (SELECT AVG(n) FROM clicks) ORDER BY n LIMIT 1", "id 1"},
+		}},
+	} {
+		var queries []string
+		for _, result := range job.results {
+			queries = append(queries, result[0])
+		}
+		c.job(t, name, job.before, queries...)
+		c.write(t, "tests/stream/a/names.csv", "id,k,name\n1,x,one\n2,x,two\n")
+		c.test(t, 0, "--update -f "+name+".yaml")
+		for i, result := range job.results {
+			text, err := os.ReadFile(fmt.Sprintf("%s/tests/%s/a/t%d.expected.csv", c.dir, name, i))
+			if got := strings.ReplaceAll(string(text), "\n", " "); got != result[1]+" " {
+				t.Errorf("%s gives %q (%v), want %q", result[0], got, err, result[1])
+			}
+		}
+		c.copyCase(t, "tests/"+name+"/a", "tests/"+name+"/b")
+		c.test(t, 0, "-f "+name+".yaml", "ok tests/"+name+"/a", "ok tests/"+name+"/b")
+	}
+}
+
+func TestSQLCasesNameWhatIsWrong(t *testing.T) {
+	c := newSQLCases(t)
+	c.buildFunctions(t)
+	c.job(t, "new", "", "SELECT id FROM clicks")
+	framework.Must(t, os.RemoveAll(filepath.Join(c.dir, "tests/new")))
+	c.job(t, "divide", "", "SELECT id FROM clicks", "SELECT id / n AS q FROM clicks")
+	c.write(t, "tests/divide/b/clicks.jsonl", `{"ts": "2025-01-01 10:00:00", "n": "many"}`)
+	c.write(t, "tests/divide/c/clicks.jsonl", `{"ts": "2025-01-01 10:00:00", "n": 1}`)
+	c.job(t, "clock", "", "SELECT COUNT(*) AS n FROM (SELECT PROCTIME() AS p FROM clicks) GROUP BY TUMBLE(p, INTERVAL '1' SECOND)")
+	c.job(t, "library", "CREATE FUNCTION other AS 'Other';", "SELECT other(k) AS k FROM clicks")
+	c.test(t, 2, "--update -f new.yaml -f divide.yaml -f clock.yaml -f library.yaml",
+		"tests/new/first/clicks.csv first line: id,k,n,ts columns: id INT, k STRING, n INT, ts TIMESTAMP(3) tests/new/first/t0.expected.csv",
+		"FAIL tests/divide/a divide.yaml:10: INSERT INTO t1 fails: / by zero tests/divide/a/clicks.csv:3:1: the job had just read this row",
+		`tests/divide/b/clicks.jsonl:1:36: n: "many": must be a whole number`,
+		"wrote tests/divide/c/t1.expected.csv (1 row)",
+		"clock.yaml:9: INSERT INTO t0 waits for processing time",
+		"A test cannot load the library local:///opt/flink/usrlib/connector.jar")
 }

@@ -86,17 +86,13 @@ func testJobs(cmd *cobra.Command, docs []document, t sqlcases.Test) error {
 			return err
 		}
 	}
-	all := counts.Passed + counts.Failed + counts.Wrong
-	switch {
-	case counts.Failed > 0:
-		say(cmd, "%d of %d failed. If the job's results are right, run this again with --update.", counts.Failed, all)
-	case counts.Passed > 0 && t.Update:
-		say(cmd, "Read the expected files before you commit them.")
+	if summary := counts.Summary(t.Update); summary != "" {
+		say(cmd, "%s", summary)
 	}
 	switch {
-	case refused+counts.Wrong > 0:
+	case refused+counts.Wrong() > 0:
 		return &exitError{code: ExitUsage}
-	case counts.Failed > 0:
+	case counts.Failed() > 0:
 		return &exitError{code: ExitError}
 	}
 	return nil

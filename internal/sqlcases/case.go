@@ -14,15 +14,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/rows"
 )
 
-// Bounds of a case.
-const (
-	mostFaults  = 10
-	largestFile = 16 << 20
-)
+const largestFile = 16 << 20
 
 // outcome is what Case.java answers. Its tables are in the order of the outputs.
 type outcome struct {
-	Faults            []fault // wrong values
+	Faults            []fault // the first wrong value of each column
 	Failure           *fault  // of the job
 	Error             string  // no case of the job can be tested
 	Expected, Results [][][]*string
@@ -42,10 +38,10 @@ type testCase struct {
 }
 
 // run returns manifest.Faults for wrong files.
-func (c testCase) run(ctx context.Context, p *process) (passed bool, _ error) {
+func (c testCase) run(ctx context.Context, p *process) (verdict, error) {
 	files, err := c.read()
 	if err != nil {
-		return false, err
+		return wrong, err
 	}
 	request := make([][]row, len(files))
 	for i, f := range files {
@@ -53,26 +49,26 @@ func (c testCase) run(ctx context.Context, p *process) (passed bool, _ error) {
 	}
 	var got outcome
 	if err := p.ask(ctx, request, &got); err != nil {
-		return false, err
+		return wrong, err
 	}
 	var faults manifest.Faults
-	for _, found := range got.Faults[:min(len(got.Faults), mostFaults)] {
+	for _, found := range got.Faults {
 		faults = append(faults, files[found.File].fault(found))
 	}
 	switch {
 	case len(faults) > 0:
-		return false, faults
+		return wrong, faults
 	case got.Error != "":
-		return false, Refusal(c.Place(got.Error))
+		return wrong, Refusal(c.Place(got.Error))
 	case got.Failure != nil:
 		lines := []string{c.Place(got.Failure.Text)}
 		if got.Failure.File >= 0 {
 			lines = append(lines, files[got.Failure.File].fault(fault{Row: got.Failure.Row, Column: -1, Text: "the job had just read this row"}).Error())
 		}
 		c.say("FAIL", c.dir, lines...)
-		return false, nil
+		return crashed, nil
 	case c.Update:
-		return true, c.update(files[len(c.job.Inputs):], got)
+		return passed, c.update(files[len(c.job.Inputs):], got)
 	}
 	return c.judge(files[len(c.job.Inputs):], got)
 }
@@ -122,27 +118,27 @@ func load(t table, path string) (file, error) {
 	return readFile(t, path, data)
 }
 
-func (c testCase) judge(expected []file, got outcome) (passed bool, _ error) {
-	passed, compared := true, 0
+func (c testCase) judge(expected []file, got outcome) (verdict, error) {
+	v, compared := passed, 0
 	for i, f := range expected {
 		compared += len(got.Results[i])
 		d := compare(got.Expected[i], got.Results[i])
 		if d.isEmpty() {
 			continue
 		}
-		if passed {
+		if v == passed {
 			c.say("FAIL", c.dir)
 		}
-		passed = false
+		v = different
 		c.detail(fmt.Sprintf("%s: %d missing, %d unexpected (the job wrote %s)", filepath.Base(f.path), len(d.missing), len(d.unexpected), counted(len(got.Results[i]), "row")))
 		if err := d.write(c.Out, f.table.Columns); err != nil {
-			return false, err
+			return wrong, err
 		}
 	}
-	if passed {
+	if v == passed {
 		c.say("ok", fmt.Sprintf("%s (%s)", c.dir, counted(compared, "row")))
 	}
-	return passed, nil
+	return v, nil
 }
 
 // update follows no link out of the case's directory.

@@ -6,8 +6,10 @@ import (
 	"strings"
 )
 
-// separatorLine is how Excel is told the separator.
-var separatorLine = regexp.MustCompile(`^sep=(.)\n`)
+var (
+	separatorLine = regexp.MustCompile(`^sep=([,;|\t])\n`) // as Excel reads it
+	inQuotes      = regexp.MustCompile(`"[^"]*"`)
+)
 
 // csvFile has the names of its first line, and the rows after it. encoding/csv would not tell "" from NULL, and skips the row of a
 // single NULL.
@@ -22,14 +24,14 @@ type csvFile struct {
 }
 
 func readCSV(s source) (*csvFile, error) {
-	f := &csvFile{source: s, separator: ',', trims: true}
+	f := &csvFile{source: s, trims: true}
 	f.at = len(s.text) - len(strings.TrimLeft(s.text, "\r\n"))
 	if named := separatorLine.FindStringSubmatch(s.text); named != nil {
 		f.at, f.separator = len(named[0]), named[1][0]
-	} else if first, _, _ := strings.Cut(s.text[f.at:], "\n"); strings.ContainsAny(first, ",;\t|") {
-		f.separator = slices.MaxFunc([]byte(",;\t|"), func(a, b byte) int {
-			return strings.Count(first, string(a)) - strings.Count(first, string(b))
-		})
+	} else {
+		first, _, _ := strings.Cut(s.text[f.at:], "\n")
+		first = inQuotes.ReplaceAllString(first, "")
+		f.separator = slices.MaxFunc([]byte(",;\t"), func(a, b byte) int { return strings.Count(first, string(a)) - strings.Count(first, string(b)) })
 	}
 	if f.at == len(s.text) {
 		return f, nil
@@ -38,7 +40,7 @@ func readCSV(s source) (*csvFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	names := s.text[header.at:f.at]
+	names := inQuotes.ReplaceAllString(s.text[header.at:f.at], `""`)
 	f.header = header.fields
 	f.trims = strings.Contains(names, string(f.separator)+" ") || strings.Contains(names, " "+string(f.separator))
 	for f.at < len(s.text) {
@@ -117,7 +119,8 @@ func (f *csvFile) named(keepsNullRows bool) ([]record, error) {
 			continue
 		}
 		if len(r.fields) < len(f.header) {
-			return nil, f.faultf(r.at, "the row has %d values, but the first line names %d columns: leave a value empty for NULL", len(r.fields), len(f.header))
+			return nil, f.faultf(r.at, "the row has %s, but the first line names %d columns: leave a value empty for NULL",
+				counted(len(r.fields), "value"), len(f.header))
 		}
 		named := record{at: r.at}
 		for i, v := range r.fields {

@@ -31,7 +31,7 @@ func isNote(name string) bool {
 
 // choose returns the name of each table's file. For an update, the expected files need not exist.
 func (ts tables) choose(dir string, present []string, update bool) (chosen []string, faults manifest.Faults) {
-	wrong := func(name, format string, args ...any) {
+	add := func(name, format string, args ...any) {
 		faults = append(faults, &manifest.Fault{File: filepath.Join(dir, name), Text: fmt.Sprintf(format, args...)})
 	}
 	var known []string
@@ -41,7 +41,8 @@ func (ts tables) choose(dir string, present []string, update bool) (chosen []str
 	}
 	for _, name := range present {
 		if !slices.Contains(known, name) && !isNote(name) {
-			wrong(name, "belongs to no table of the job%s: %s", flink.Meant(name, known), ts.summary())
+			ext := filepath.Ext(name)
+			add(name, "belongs to no table of the job%s: %s", flink.Meant(strings.TrimSuffix(name, ext)+strings.ToLower(ext), known), ts.summary())
 		}
 	}
 	for _, t := range ts.all() {
@@ -49,16 +50,16 @@ func (ts tables) choose(dir string, present []string, update bool) (chosen []str
 		name := csv
 		switch hasCSV, hasJSONL := slices.Contains(present, csv), slices.Contains(present, jsonl); {
 		case filepath.Base(csv) != csv:
-			wrong("", "the table %q cannot have a file: give it a name without a slash", t.Name)
+			add("", "the table %q cannot have a file: give it a name without a slash", t.Name)
 		case hasCSV && hasJSONL:
-			wrong(csv, "%s has rows for the same table: remove one of the two", jsonl)
+			add(csv, "%s has rows for the same table: remove one of the two", jsonl)
 		case hasJSONL:
 			name = jsonl
 		case hasCSV:
 		case t.isRead():
-			wrong(csv, "does not exist, but the job reads %s: create it with the first line %s", t.Name, strings.Join(t.names(), ","))
+			add(csv, "does not exist, but the job reads %s: create it with the first line %s", t.Name, strings.Join(t.names(), ","))
 		case !update:
-			wrong(csv, "does not exist, but the job writes %s: create it with the first line %s, or by --update", t.Name, strings.Join(t.names(), ","))
+			add(csv, "does not exist, but the job writes %s: create it with the first line %s, or by --update", t.Name, strings.Join(t.names(), ","))
 		}
 		chosen = append(chosen, name)
 	}

@@ -28,8 +28,39 @@ type Test struct {
 	Place    func(text string) string // turns places in spec.sql into those of a file
 }
 
-// Counts are of cases. A wrong one could not be compared.
-type Counts struct{ Passed, Failed, Wrong int }
+// verdict is how a case has ended.
+type verdict int
+
+const (
+	passed    verdict = iota // or updated
+	different                // a table is not the expected one
+	crashed                  // the job has failed
+	wrong                    // a file cannot be read
+)
+
+// Counts are of cases, by their verdicts.
+type Counts [wrong + 1]int
+
+// Failed is how many cases have run and not passed.
+func (c Counts) Failed() int { return c[different] + c[crashed] }
+
+// Wrong is how many cases have not run because of their files.
+func (c Counts) Wrong() int { return c[wrong] }
+
+// Summary is the last line of a test. It is empty if the lines of the cases say everything.
+func (c Counts) Summary(updated bool) string {
+	var sentences []string
+	if c.Failed()+c.Wrong() > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d of %d failed.", c.Failed()+c.Wrong(), c[passed]+c.Failed()+c.Wrong()))
+	}
+	if c[different] > 0 {
+		sentences = append(sentences, "If the job's results are right, run this again with --update.")
+	}
+	if updated && c[passed] > 0 {
+		sentences = append(sentences, "Read the expected files before you commit them.")
+	}
+	return strings.Join(sentences, " ")
+}
 
 // Refusal says why a job cannot be tested. It can have several lines.
 type Refusal string
@@ -52,18 +83,13 @@ func (t Test) Run(ctx context.Context, counts *Counts) error {
 			"With --update, this command writes the expected files from the job's results.", t.Dir, job.firstSteps(filepath.Join(t.Dir, "first"))))
 	}
 	for _, dir := range dirs {
-		passed, err := testCase{Test: t, job: job, dir: dir}.run(ctx, p)
-		switch faults, isWrong := errors.AsType[manifest.Faults](err); {
-		case isWrong:
-			counts.Wrong++
+		v, err := testCase{Test: t, job: job, dir: dir}.run(ctx, p)
+		if faults, ok := errors.AsType[manifest.Faults](err); ok {
 			t.say("ERROR", dir, strings.Split(faults.Error(), "\n")...)
-		case err != nil:
+		} else if err != nil {
 			return err
-		case passed:
-			counts.Passed++
-		default:
-			counts.Failed++
 		}
+		counts[v]++
 	}
 	return nil
 }

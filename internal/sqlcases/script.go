@@ -18,10 +18,11 @@ const keyTTL = "table.exec.state.ttl"
 
 // fixed are the options that no job changes in a test: a result must not depend on the clock, and SerialRun.java runs each operator alone.
 var fixed = map[string]string{
-	keyTTL:                           "0",
-	"table.exec.mini-batch.enabled":  "false",
-	"table.exec.source.idle-timeout": "0",
-	"table.exec.async-state.enabled": "false",
+	keyTTL:                               "0",
+	"table.exec.mini-batch.enabled":      "false",
+	"table.exec.source.idle-timeout":     "0",
+	"table.exec.emit.early-fire.enabled": "false",
+	"table.exec.async-state.enabled":     "false",
 
 	"parallelism.default":                               "1",
 	"table.exec.resource.default-parallelism":           "1",

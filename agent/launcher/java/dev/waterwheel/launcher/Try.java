@@ -26,7 +26,10 @@ public final class Try {
             CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration ofJob, ClassLoader classes)
                     throws Exception {
                 Jobs.name(pipeline, id);
-                return cluster.loader.getExecutorFactory(ofJob).getExecutor(ofJob).execute(pipeline, ofJob, classes);
+                return cluster.loader
+                        .getExecutorFactory(ofJob)
+                        .getExecutor(ofJob)
+                        .execute(pipeline, ofJob, classes);
             }
         };
         try (PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length))) {

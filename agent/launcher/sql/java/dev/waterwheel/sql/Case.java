@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -23,7 +24,9 @@ final class Case {
     private final Cases cases;
     private final SerialRun run;
     private final Values values;
-    private final List<Map<String, Object>> faults = new ArrayList<>();
+
+    /** The first one of each file and column. */
+    private final Map<List<Integer>, Object> faults = new LinkedHashMap<>();
 
     /** The rows of all inputs; at last in the order in which they are read. */
     private final List<InputRow> order = new ArrayList<>();
@@ -62,7 +65,7 @@ final class Case {
                     .collect(Collectors.toList()));
         }
         if (!faults.isEmpty()) {
-            return Map.of("faults", faults);
+            return Map.of("faults", faults.values());
         }
         run.node = null;
         try {
@@ -87,7 +90,7 @@ final class Case {
         }
         String text = Cases.refusal(cases.outputAfter(run.node), "fails: " + Cause.telling(cause))
                 .getMessage();
-        InputRow row = run.step < order.size() ? order.get(run.step) : null;
+        InputRow row = run.step >= 0 && run.step < order.size() ? order.get(run.step) : null;
         return row == null ? fault(-1, -1, -1, text) : fault(row.file, row.number, -1, text);
     }
 
@@ -107,7 +110,7 @@ final class Case {
                 try {
                     row.setField(i, values.read(texts.get("values").get(i).textValue(), types.get(i)));
                 } catch (Values.Wrong e) {
-                    faults.add(fault(file, rows.size(), i, e.getMessage()));
+                    faults.putIfAbsent(List.of(file, i), fault(file, rows.size(), i, e.getMessage()));
                 }
             }
             rows.add(row);

@@ -36,6 +36,7 @@ public final class Cases {
 
     private static final Map<String, String> CLUSTER = Map.of(
             "rest.bind-address", "localhost",
+            "web.submit.enable", "false",
             "jobmanager.bind-host", "localhost",
             "taskmanager.bind-host", "localhost",
             "taskmanager.memory.managed.size", "1g", // operators take it page by page
@@ -72,14 +73,14 @@ public final class Cases {
         }
     }
 
-    public static void main(String[] args) throws Exception {
+    public static void main(String[] args) {
         System.setOut(System.err); // a function may print
         new Thread(Cases::startFlink).start();
         try {
             Cases cases = new Cases(Cells.JSON.readTree(REQUESTS.readLine()));
             answer(cases.describe());
             PLANNED.complete(cases);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (Throwable e) { // also an AssertionError of the planner: Flink's threads would wait for good
             answer(Map.of("error", e instanceof StatementException ? e.getMessage() : Cause.telling(e)));
             Runtime.getRuntime().halt(0);
         }

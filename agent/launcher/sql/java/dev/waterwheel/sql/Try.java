@@ -52,7 +52,8 @@ public final class Try {
             List<ContextResolvedTable> tables = new ArrayList<>(read.values());
             detour = new TryDetour(request);
             session = detour.plan(config, showing(script, tables));
-            detour.outputs.forEach(output -> output.name = tables.get(output.number).getIdentifier().getObjectName());
+            detour.outputs.forEach(output ->
+                    output.name = tables.get(output.number).getIdentifier().getObjectName());
         }
         StreamGraph graph = session.job().graph;
         graph.setJobName("Waterwheel try");
@@ -85,7 +86,8 @@ public final class Try {
 
     /** The script with a query for each table, in place of its INSERTs and queries. */
     private static List<Statement> showing(List<Statement> script, List<ContextResolvedTable> tables) {
-        List<Statement> steps = script.stream().filter(step -> !step.readsRows()).collect(Collectors.toList());
+        List<Statement> steps =
+                script.stream().filter(step -> !step.readsRows()).collect(Collectors.toList());
         if (tables.isEmpty()) {
             throw script.get(script.size() - 1).refuse("the statements read no table");
         }
@@ -94,7 +96,8 @@ public final class Try {
                     .filter(column -> !(column instanceof Column.ComputedColumn))
                     .map(column -> EncodingUtils.escapeIdentifier(column.getName()))
                     .collect(Collectors.joining(", "));
-            String query = "SELECT " + columns + " FROM " + table.getIdentifier().asSerializableString();
+            String query =
+                    "SELECT " + columns + " FROM " + table.getIdentifier().asSerializableString();
             Map<String, Object> part = Map.of("line", 0, "column", 1, "text", query);
             JsonNode step = Cells.JSON.valueToTree(
                     Set.of(Map.of("do", "show", "line", 0, "column", 1, "parts", List.of(part))));

@@ -54,7 +54,8 @@ final class TryDetour extends Detour {
 
     /** For a table whose catalog has made the source. Empty: it changes nothing. */
     private static String whyNotOfCatalog(ContextResolvedTable table, Session session, List<Statement> script) {
-        Map<String, String> catalog = session.optionsOfCatalog(table.getIdentifier().getCatalogName());
+        Map<String, String> catalog =
+                session.optionsOfCatalog(table.getIdentifier().getCatalogName());
         String type = catalog == null ? "" : catalog.getOrDefault("type", "");
         String connector = Tables.options(table).getOrDefault("connector", type);
         if (!CATALOGS.contains(type) || !connector.equals(type)) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.api.common.io.RichInputFormat;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.runtime.checkpoint.SubTaskInitializationMetricsBuilder;
 import org.apache.flink.runtime.jobgraph.JobVertex;
@@ -14,6 +15,7 @@ import org.apache.flink.streaming.api.graph.StreamConfig;
 import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.BoundedMultiInput;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.Input;
@@ -119,11 +121,16 @@ public final class SerialRun {
         List<Arrival> arrivals = arrivals(next);
         List<Event> events = new ArrayList<>();
         StreamConfig config = configs.get(next.getId());
+        Output<StreamRecord<Object>> output = into(events, config);
         node = next;
         step = END;
         StreamOperator<Object> operator = StreamOperatorFactoryUtil.<Object, StreamOperator<Object>>createOperator(
-                        config.getStreamOperatorFactory(classes), task, config, into(events, config), null)
+                        config.getStreamOperatorFactory(classes), task, config, output, null)
                 .f0;
+        if (next.getInputFormat() != null) {
+            emitValues((AbstractStreamOperator<?>) operator, output);
+            return events;
+        }
         try {
             operator.initializeState(task.createStreamTaskStateInitializer(new SubTaskInitializationMetricsBuilder(0)));
             operator.open();
@@ -133,6 +140,18 @@ public final class SerialRun {
             operator.close();
         }
         return events;
+    }
+
+    /** The rows of VALUES come before all others, and then their source ends. */
+    private void emitValues(AbstractStreamOperator<?> operator, Output<StreamRecord<Object>> output) throws Exception {
+        RichInputFormat values = (RichInputFormat) InstantiationUtil.clone(node.getInputFormat(), classes);
+        values.setRuntimeContext(operator.getRuntimeContext());
+        values.open(values.createInputSplits(1)[0]);
+        step = -1;
+        while (!values.reachedEnd()) {
+            output.collect(new StreamRecord<>(values.nextRecord(null)));
+        }
+        output.emitWatermark(Watermark.MAX_WATERMARK);
     }
 
     /** A proxy, since each version of Flink adds methods for events that SQL does not need. */
