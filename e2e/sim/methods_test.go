@@ -35,6 +35,7 @@ var excused = map[string]string{
 	"RebalanceClusters": "moves nothing unless a cluster has many jobs; its moves are those of MoveJob",
 	"StartRehearsal":    "runs a job of its own, and changes no other; rehearsal_test.go has the scenarios",
 	"CheckManifest":     "reads a text, and then is CheckJob",
+	"TryManifest":       "reads a text, and then is TryJob",
 
 	"IssueAdmin": ofCallers, "RevokeAdmin": ofCallers, "SignOutUser": ofCallers,
 	"CreateToken": ofCallers, "RevokeToken": ofCallers, "GrantRole": ofCallers, "RevokeRole": ofCallers,

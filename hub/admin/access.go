@@ -160,6 +160,7 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.ManifestService/PreviewManifest": in(tenantFilter, access.Viewer),
 	"/waterwheel.admin.v1.ManifestService/CheckManifest":   in(tenantFilter, access.Operator),
 	"/waterwheel.admin.v1.ManifestService/ApplyManifest":   in(tenantFilter, access.Operator),
+	"/waterwheel.admin.v1.TryService/TryManifest":          in(tenantFilter, access.Operator),
 
 	"/waterwheel.admin.v1.JobService/GetJob":           in(tenantField, access.Viewer),
 	"/waterwheel.admin.v1.JobService/ListJobs":         in(listed, access.Viewer),

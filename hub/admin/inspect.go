@@ -266,7 +266,7 @@ func (s *inspector) around(api http.Handler) http.Handler {
 		switch {
 		case strings.HasPrefix(r.URL.Path, FlinkLinks):
 			s.serveLink(w, r)
-		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure, r.URL.Path == adminv1connect.TryServiceTryJobProcedure:
+		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure, strings.HasPrefix(r.URL.Path, "/"+adminv1connect.TryServiceName+"/"):
 			api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), deadlinesKey{}, http.NewResponseController(w))))
 		default:
 			api.ServeHTTP(w, r)

@@ -79,7 +79,8 @@ func explainSize(err error) error {
 }
 
 func checkStreamRequest(req any) error {
-	if _, hasSpec := req.(*adminv1.TryJobRequest); hasSpec { // few tries can be open
+	switch req.(type) {
+	case *adminv1.TryJobRequest, *adminv1.TryManifestRequest: // they have a spec, and few tries can be open
 		return checkItems(req)
 	}
 	if m, ok := req.(proto.Message); ok && proto.Size(m) > maxStreamBytes {

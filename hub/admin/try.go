@@ -31,6 +31,31 @@ const (
 
 // TryJob implements TryService.
 func (s *inspector) TryJob(ctx context.Context, req *adminv1.TryJobRequest, stream adminv1connect.TryServiceTryJobServerStream) error {
+	return s.try(ctx, req, func(p *flinkv1.TryProgress) error {
+		return stream.Send(adminv1.TryJobResponse_builder{Progress: p}.Build())
+	})
+}
+
+// TryManifest implements TryService.
+func (s *inspector) TryManifest(ctx context.Context, req *adminv1.TryManifestRequest, stream adminv1connect.TryServiceTryManifestServerStream) error {
+	_, faults, err := s.withManifest(ctx, req.GetTenant(), req.GetManifest(), func(j *flinkv1.Job) error {
+		try := adminv1.TryJobRequest_builder{Job: j, Query: req.GetQuery(), Rows: req.GetRows(), Time: req.GetTime()}.Build()
+		if err := s.permit(adminv1connect.TryServiceTryJobProcedure, callerIn(ctx), try); err != nil {
+			return err
+		}
+
+		return s.try(ctx, try, func(p *flinkv1.TryProgress) error {
+			return stream.Send(adminv1.TryManifestResponse_builder{Progress: p}.Build())
+		})
+	})
+	if err != nil || len(faults) == 0 {
+		return err
+	}
+
+	return patiently(ctx, stream.Send)(adminv1.TryManifestResponse_builder{Faults: faults}.Build())
+}
+
+func (s *inspector) try(ctx context.Context, req *adminv1.TryJobRequest, send func(*flinkv1.TryProgress) error) error {
 	if faults := checkManifest(req.GetJob()); len(faults) > 0 {
 		return Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
@@ -52,8 +77,7 @@ func (s *inspector) TryJob(ctx context.Context, req *adminv1.TryJobRequest, stre
 	defer time.AfterFunc(tryBeginsWithin+r.Time, func() {
 		end(failure(connect.CodeUnavailable, "the try did not begin within %.0f minutes: see `waterwheel cluster check %s`", tryBeginsWithin.Minutes(), f.Cluster.Name))
 	}).Stop()
-	send := patiently(ctx, stream.Send)
-	report := func(p *flinkv1.TryProgress) error { return send(adminv1.TryJobResponse_builder{Progress: p}.Build()) }
+	report := patiently(ctx, send)
 	defer every(logHeartbeat, func() error { return report(nil) })()
 	release, err := s.awaitTurn(ctx, f, report)
 	if err != nil {

@@ -229,11 +229,233 @@ func (b0 TryJobResponse_builder) Build() *TryJobResponse {
 	return m0
 }
 
+type TryManifestRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Tenant   string                 `protobuf:"bytes,1,opt,name=tenant"`
+	xxx_hidden_Manifest *Manifest              `protobuf:"bytes,2,opt,name=manifest"`
+	xxx_hidden_Query    string                 `protobuf:"bytes,3,opt,name=query"`
+	xxx_hidden_Rows     int32                  `protobuf:"varint,4,opt,name=rows"`
+	xxx_hidden_Time     *durationpb.Duration   `protobuf:"bytes,5,opt,name=time"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *TryManifestRequest) Reset() {
+	*x = TryManifestRequest{}
+	mi := &file_waterwheel_admin_v1_try_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TryManifestRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TryManifestRequest) ProtoMessage() {}
+
+func (x *TryManifestRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_try_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TryManifestRequest) GetTenant() string {
+	if x != nil {
+		return x.xxx_hidden_Tenant
+	}
+	return ""
+}
+
+func (x *TryManifestRequest) GetManifest() *Manifest {
+	if x != nil {
+		return x.xxx_hidden_Manifest
+	}
+	return nil
+}
+
+func (x *TryManifestRequest) GetQuery() string {
+	if x != nil {
+		return x.xxx_hidden_Query
+	}
+	return ""
+}
+
+func (x *TryManifestRequest) GetRows() int32 {
+	if x != nil {
+		return x.xxx_hidden_Rows
+	}
+	return 0
+}
+
+func (x *TryManifestRequest) GetTime() *durationpb.Duration {
+	if x != nil {
+		return x.xxx_hidden_Time
+	}
+	return nil
+}
+
+func (x *TryManifestRequest) SetTenant(v string) {
+	x.xxx_hidden_Tenant = v
+}
+
+func (x *TryManifestRequest) SetManifest(v *Manifest) {
+	x.xxx_hidden_Manifest = v
+}
+
+func (x *TryManifestRequest) SetQuery(v string) {
+	x.xxx_hidden_Query = v
+}
+
+func (x *TryManifestRequest) SetRows(v int32) {
+	x.xxx_hidden_Rows = v
+}
+
+func (x *TryManifestRequest) SetTime(v *durationpb.Duration) {
+	x.xxx_hidden_Time = v
+}
+
+func (x *TryManifestRequest) HasManifest() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Manifest != nil
+}
+
+func (x *TryManifestRequest) HasTime() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Time != nil
+}
+
+func (x *TryManifestRequest) ClearManifest() {
+	x.xxx_hidden_Manifest = nil
+}
+
+func (x *TryManifestRequest) ClearTime() {
+	x.xxx_hidden_Time = nil
+}
+
+type TryManifestRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// As in PreviewManifestRequest.
+	Tenant   string
+	Manifest *Manifest
+	// As in TryJobRequest.
+	Query string
+	Rows  int32
+	Time  *durationpb.Duration
+}
+
+func (b0 TryManifestRequest_builder) Build() *TryManifestRequest {
+	m0 := &TryManifestRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Tenant = b.Tenant
+	x.xxx_hidden_Manifest = b.Manifest
+	x.xxx_hidden_Query = b.Query
+	x.xxx_hidden_Rows = b.Rows
+	x.xxx_hidden_Time = b.Time
+	return m0
+}
+
+type TryManifestResponse struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Progress *v1.TryProgress        `protobuf:"bytes,1,opt,name=progress"`
+	xxx_hidden_Faults   *[]*ManifestFault      `protobuf:"bytes,2,rep,name=faults"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *TryManifestResponse) Reset() {
+	*x = TryManifestResponse{}
+	mi := &file_waterwheel_admin_v1_try_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TryManifestResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TryManifestResponse) ProtoMessage() {}
+
+func (x *TryManifestResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_try_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TryManifestResponse) GetProgress() *v1.TryProgress {
+	if x != nil {
+		return x.xxx_hidden_Progress
+	}
+	return nil
+}
+
+func (x *TryManifestResponse) GetFaults() []*ManifestFault {
+	if x != nil {
+		if x.xxx_hidden_Faults != nil {
+			return *x.xxx_hidden_Faults
+		}
+	}
+	return nil
+}
+
+func (x *TryManifestResponse) SetProgress(v *v1.TryProgress) {
+	x.xxx_hidden_Progress = v
+}
+
+func (x *TryManifestResponse) SetFaults(v []*ManifestFault) {
+	x.xxx_hidden_Faults = &v
+}
+
+func (x *TryManifestResponse) HasProgress() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Progress != nil
+}
+
+func (x *TryManifestResponse) ClearProgress() {
+	x.xxx_hidden_Progress = nil
+}
+
+type TryManifestResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Progress *v1.TryProgress
+	// Only in the last message. A fault of the query has the field query, and no line: its message has the position.
+	Faults []*ManifestFault
+}
+
+func (b0 TryManifestResponse_builder) Build() *TryManifestResponse {
+	m0 := &TryManifestResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Progress = b.Progress
+	x.xxx_hidden_Faults = &b.Faults
+	return m0
+}
+
 var File_waterwheel_admin_v1_try_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_try_proto_rawDesc = "" +
 	"\n" +
-	"\x1dwaterwheel/admin/v1/try.proto\x12\x13waterwheel.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a\x1ewaterwheel/flink/v1/rows.proto\"\xae\x01\n" +
+	"\x1dwaterwheel/admin/v1/try.proto\x12\x13waterwheel.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"waterwheel/admin/v1/manifest.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a\x1ewaterwheel/flink/v1/rows.proto\"\xae\x01\n" +
 	"\rTryJobRequest\x12*\n" +
 	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x14\n" +
 	"\x05query\x18\x02 \x01(\tR\x05query\x12\x18\n" +
@@ -241,31 +463,51 @@ const file_waterwheel_admin_v1_try_proto_rawDesc = "" +
 	"\x04rows\x18\x04 \x01(\x05R\x04rows\x12-\n" +
 	"\x04time\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04time\"N\n" +
 	"\x0eTryJobResponse\x12<\n" +
-	"\bprogress\x18\x01 \x01(\v2 .waterwheel.flink.v1.TryProgressR\bprogress2a\n" +
+	"\bprogress\x18\x01 \x01(\v2 .waterwheel.flink.v1.TryProgressR\bprogress\"\xc0\x01\n" +
+	"\x12TryManifestRequest\x12\x16\n" +
+	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x129\n" +
+	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\x12\x14\n" +
+	"\x05query\x18\x03 \x01(\tR\x05query\x12\x12\n" +
+	"\x04rows\x18\x04 \x01(\x05R\x04rows\x12-\n" +
+	"\x04time\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\x04time\"\x8f\x01\n" +
+	"\x13TryManifestResponse\x12<\n" +
+	"\bprogress\x18\x01 \x01(\v2 .waterwheel.flink.v1.TryProgressR\bprogress\x12:\n" +
+	"\x06faults\x18\x02 \x03(\v2\".waterwheel.admin.v1.ManifestFaultR\x06faults2\xc5\x01\n" +
 	"\n" +
 	"TryService\x12S\n" +
-	"\x06TryJob\x12\".waterwheel.admin.v1.TryJobRequest\x1a#.waterwheel.admin.v1.TryJobResponse0\x01B\xe1\x01\n" +
+	"\x06TryJob\x12\".waterwheel.admin.v1.TryJobRequest\x1a#.waterwheel.admin.v1.TryJobResponse0\x01\x12b\n" +
+	"\vTryManifest\x12'.waterwheel.admin.v1.TryManifestRequest\x1a(.waterwheel.admin.v1.TryManifestResponse0\x01B\xe1\x01\n" +
 	"\x17com.waterwheel.admin.v1B\bTryProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_try_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_waterwheel_admin_v1_try_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_waterwheel_admin_v1_try_proto_goTypes = []any{
 	(*TryJobRequest)(nil),       // 0: waterwheel.admin.v1.TryJobRequest
 	(*TryJobResponse)(nil),      // 1: waterwheel.admin.v1.TryJobResponse
-	(*v1.Job)(nil),              // 2: waterwheel.flink.v1.Job
-	(*durationpb.Duration)(nil), // 3: google.protobuf.Duration
-	(*v1.TryProgress)(nil),      // 4: waterwheel.flink.v1.TryProgress
+	(*TryManifestRequest)(nil),  // 2: waterwheel.admin.v1.TryManifestRequest
+	(*TryManifestResponse)(nil), // 3: waterwheel.admin.v1.TryManifestResponse
+	(*v1.Job)(nil),              // 4: waterwheel.flink.v1.Job
+	(*durationpb.Duration)(nil), // 5: google.protobuf.Duration
+	(*v1.TryProgress)(nil),      // 6: waterwheel.flink.v1.TryProgress
+	(*Manifest)(nil),            // 7: waterwheel.admin.v1.Manifest
+	(*ManifestFault)(nil),       // 8: waterwheel.admin.v1.ManifestFault
 }
 var file_waterwheel_admin_v1_try_proto_depIdxs = []int32{
-	2, // 0: waterwheel.admin.v1.TryJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	3, // 1: waterwheel.admin.v1.TryJobRequest.time:type_name -> google.protobuf.Duration
-	4, // 2: waterwheel.admin.v1.TryJobResponse.progress:type_name -> waterwheel.flink.v1.TryProgress
-	0, // 3: waterwheel.admin.v1.TryService.TryJob:input_type -> waterwheel.admin.v1.TryJobRequest
-	1, // 4: waterwheel.admin.v1.TryService.TryJob:output_type -> waterwheel.admin.v1.TryJobResponse
-	4, // [4:5] is the sub-list for method output_type
-	3, // [3:4] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	4, // 0: waterwheel.admin.v1.TryJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	5, // 1: waterwheel.admin.v1.TryJobRequest.time:type_name -> google.protobuf.Duration
+	6, // 2: waterwheel.admin.v1.TryJobResponse.progress:type_name -> waterwheel.flink.v1.TryProgress
+	7, // 3: waterwheel.admin.v1.TryManifestRequest.manifest:type_name -> waterwheel.admin.v1.Manifest
+	5, // 4: waterwheel.admin.v1.TryManifestRequest.time:type_name -> google.protobuf.Duration
+	6, // 5: waterwheel.admin.v1.TryManifestResponse.progress:type_name -> waterwheel.flink.v1.TryProgress
+	8, // 6: waterwheel.admin.v1.TryManifestResponse.faults:type_name -> waterwheel.admin.v1.ManifestFault
+	0, // 7: waterwheel.admin.v1.TryService.TryJob:input_type -> waterwheel.admin.v1.TryJobRequest
+	2, // 8: waterwheel.admin.v1.TryService.TryManifest:input_type -> waterwheel.admin.v1.TryManifestRequest
+	1, // 9: waterwheel.admin.v1.TryService.TryJob:output_type -> waterwheel.admin.v1.TryJobResponse
+	3, // 10: waterwheel.admin.v1.TryService.TryManifest:output_type -> waterwheel.admin.v1.TryManifestResponse
+	9, // [9:11] is the sub-list for method output_type
+	7, // [7:9] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_try_proto_init() }
@@ -273,13 +515,14 @@ func file_waterwheel_admin_v1_try_proto_init() {
 	if File_waterwheel_admin_v1_try_proto != nil {
 		return
 	}
+	file_waterwheel_admin_v1_manifest_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_try_proto_rawDesc), len(file_waterwheel_admin_v1_try_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -26,6 +26,8 @@ const (
 const (
 	// TryServiceTryJobProcedure is the procedure name of the TryService's TryJob RPC.
 	TryServiceTryJobProcedure = "/waterwheel.admin.v1.TryService/TryJob"
+	// TryServiceTryManifestProcedure is the procedure name of the TryService's TryManifest RPC.
+	TryServiceTryManifestProcedure = "/waterwheel.admin.v1.TryService/TryManifest"
 )
 
 var (
@@ -34,6 +36,13 @@ var (
 			StreamType: connect.StreamTypeServer,
 			Schema:     v1.File_waterwheel_admin_v1_try_proto.Services().ByName("TryService").Methods().ByName("TryJob"),
 			Procedure:  TryServiceTryJobProcedure,
+		}
+	})
+	tryServiceTryManifestSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_waterwheel_admin_v1_try_proto.Services().ByName("TryService").Methods().ByName("TryManifest"),
+			Procedure:  TryServiceTryManifestProcedure,
 		}
 	})
 )
@@ -47,6 +56,8 @@ type TryServiceClient interface {
 	// failed_precondition if the cluster's owner has not allowed it, or the statements fail; unavailable if the agent is not connected;
 	// resource_exhausted at a limit.
 	TryJob(context.Context, *v1.TryJobRequest) (TryServiceTryJobClientStream, error)
+	// TryManifest is TryJob for editors. As in ManifestService, what is wrong with a text is an answer with faults.
+	TryManifest(context.Context, *v1.TryManifestRequest) (TryServiceTryManifestClientStream, error)
 }
 
 // NewTryServiceClient constructs a client for the waterwheel.admin.v1.TryService service. Multiple
@@ -75,6 +86,26 @@ func (s TryServiceTryJobClientStream) Close() error {
 	return s.stream.Close()
 }
 
+// TryServiceTryManifestClientStream is the client stream for the TryService's TryManifest RPC.
+type TryServiceTryManifestClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s TryServiceTryManifestClientStream) Receive() (*v1.TryManifestResponse, error) {
+	var res v1.TryManifestResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s TryServiceTryManifestClientStream) Close() error {
+	return s.stream.Close()
+}
+
 // TryServiceHandler is an implementation of the waterwheel.admin.v1.TryService service.
 type TryServiceHandler interface {
 	// TryJob runs a job's statements in its cluster, on the real sources and without state. It writes to no sink. The job need not
@@ -84,6 +115,8 @@ type TryServiceHandler interface {
 	// failed_precondition if the cluster's owner has not allowed it, or the statements fail; unavailable if the agent is not connected;
 	// resource_exhausted at a limit.
 	TryJob(context.Context, *v1.TryJobRequest, TryServiceTryJobServerStream) error
+	// TryManifest is TryJob for editors. As in ManifestService, what is wrong with a text is an answer with faults.
+	TryManifest(context.Context, *v1.TryManifestRequest, TryServiceTryManifestServerStream) error
 }
 
 // RegisterTryServiceHandler registers svc as the waterwheel.admin.v1.TryService implementation on
@@ -92,6 +125,7 @@ func RegisterTryServiceHandler(server *connect.Server, svc TryServiceHandler) {
 	adapter := tryServiceHandler{svc: svc}
 	server.Register(
 		connect.Method{Spec: tryServiceTryJobSpec(), Handler: adapter.tryJob},
+		connect.Method{Spec: tryServiceTryManifestSpec(), Handler: adapter.tryManifest},
 	)
 }
 
@@ -110,11 +144,30 @@ func (s TryServiceTryJobServerStream) Send(res *v1.TryJobResponse) error {
 	return s.stream.Send(res)
 }
 
+// TryServiceTryManifestServerStream is the server stream for the TryService's TryManifest RPC.
+type TryServiceTryManifestServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s TryServiceTryManifestServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s TryServiceTryManifestServerStream) Send(res *v1.TryManifestResponse) error {
+	return s.stream.Send(res)
+}
+
 // UnimplementedTryServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedTryServiceHandler struct{}
 
 func (UnimplementedTryServiceHandler) TryJob(context.Context, *v1.TryJobRequest, TryServiceTryJobServerStream) error {
 	return connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.TryService.TryJob is not implemented")
+}
+
+func (UnimplementedTryServiceHandler) TryManifest(context.Context, *v1.TryManifestRequest, TryServiceTryManifestServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "waterwheel.admin.v1.TryService.TryManifest is not implemented")
 }
 
 type tryServiceClient struct {
@@ -129,6 +182,14 @@ func (c *tryServiceClient) TryJob(ctx context.Context, req *v1.TryJobRequest) (T
 	return TryServiceTryJobClientStream{stream: stream}, nil
 }
 
+func (c *tryServiceClient) TryManifest(ctx context.Context, req *v1.TryManifestRequest) (TryServiceTryManifestClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, tryServiceTryManifestSpec(), req)
+	if err != nil {
+		return TryServiceTryManifestClientStream{}, err
+	}
+	return TryServiceTryManifestClientStream{stream: stream}, nil
+}
+
 type tryServiceHandler struct{ svc TryServiceHandler }
 
 func (h tryServiceHandler) tryJob(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
@@ -137,4 +198,12 @@ func (h tryServiceHandler) tryJob(ctx context.Context, _ connect.Spec, stream co
 		return err
 	}
 	return h.svc.TryJob(ctx, &req, TryServiceTryJobServerStream{stream: stream})
+}
+
+func (h tryServiceHandler) tryManifest(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.TryManifestRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.TryManifest(ctx, &req, TryServiceTryManifestServerStream{stream: stream})
 }
