@@ -117,7 +117,7 @@ SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-tests-maven-kafka-node ## linters, all packages, six short tests on real Flink; needs no root and no Docker
+test: need-flink-tests-maven-kafka-node ## linters, all packages, short tests on real Flink; needs no root and no Docker
 	@$(STEPS) modules test-unit test-java-cached test-flink $(CHECKS)
 
 .PHONY: e2e
@@ -146,7 +146,7 @@ scenarios.host-kafka := -tags e2e -run '^Test($(KAFKA))' -skip '^Test($(STATUS))
 scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
 scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
 scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
-scenarios.versions := -tags e2e -short -run '^TestFlinkVersion'
+scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion|SQLCases)'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(Tutorial)?$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'

@@ -43,7 +43,11 @@ func readCSV(s source) (*csvFile, error) {
 	names := inQuotes.ReplaceAllString(s.text[header.at:f.at], `""`)
 	f.header = header.fields
 	f.trims = strings.Contains(names, string(f.separator)+" ") || strings.Contains(names, " "+string(f.separator))
-	for f.at < len(s.text) {
+	end := len(s.text)
+	if last := len(strings.TrimRight(s.text, "\r\n")); last > f.at {
+		end = last // empty lines after a value are no rows. An update writes those of NULL first
+	}
+	for f.at < end {
 		r, err := f.line()
 		if err != nil {
 			return nil, err

@@ -98,6 +98,12 @@ func TestANumberThatMayBeAThousandKeepsItsComma(t *testing.T) {
 	}
 }
 
+func TestEmptyLinesAtTheEndAreNoExpectedRows(t *testing.T) {
+	if got, want := read(table{Columns: orders(nil).Columns[:1]}, "a.csv", "id\n\n1\n\n\n"), `+I, +I"1",`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestEventTimeNeedsAValue(t *testing.T) {
 	timed := table{Name: "clicks", Ops: appends, Time: "ts", Columns: []rows.Column{{Name: "op", Type: "STRING"}, {Name: "ts", Type: "TIMESTAMP(3)"}}}
 	if got, want := read(timed, "a.csv", "op,_op\nclick,+I\n"), "a.csv:2:1: ts: needs a value, since it is the event time of clicks"; got != want {
@@ -130,6 +136,7 @@ func TestWhatAnUpdateWritesIsReadBack(t *testing.T) {
 			written.Columns = append(written.Columns, rows.Column{Name: name, Type: "STRING"})
 		}
 		written.Rows = rapid.SliceOfN(rapid.SliceOfN(rapid.Ptr(text, true), len(written.Columns), len(written.Columns)), 0, 3).Draw(t, "rows")
+		written.Rows = sorted(written.Rows)
 		var want []string
 		for _, r := range written.Rows {
 			want = append(want, insert+identity(r))

@@ -76,7 +76,8 @@ func (m machine) start(ctx context.Context, runner []byte) (_ *process, err erro
 }
 
 func (p *process) ask(ctx context.Context, request, answer any) error {
-	if json.NewEncoder(p.requests).Encode(request) == nil && p.answers.Decode(answer) == nil {
+	err := json.NewEncoder(p.requests).Encode(request)
+	if err == nil && p.answers.Decode(answer) == nil {
 		return nil
 	}
 	p.stop()

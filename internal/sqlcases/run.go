@@ -154,11 +154,11 @@ func (t Test) plan(ctx context.Context) (*process, tables, error) {
 		return p, answer.tables, err
 	}
 	p.stop()
-	text := t.Place(answer.Error)
+	lines := []string{t.Place(answer.Error)}
 	for _, uri := range m.lacking {
-		text += fmt.Sprintf("\nA test cannot load the library %s. If the job needs it, save it beside the manifest and name it with file: in spec.jar.libraries.", uri)
+		lines = append(lines, "A test cannot load the library "+uri+". If the job needs it, save it beside the manifest and name it with file: in spec.jar.libraries.")
 	}
-	return nil, answer.tables, Refusal(text)
+	return nil, answer.tables, Refusal(strings.Join(lines, "\n"))
 }
 
 // libraries are those that the script needs. One that a statement loads itself must be a file of this machine.

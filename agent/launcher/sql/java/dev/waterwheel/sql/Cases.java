@@ -152,6 +152,11 @@ public final class Cases {
             throw refusal(outputAfter(operator), "has a window of processing time, " + NEEDS_CLOCK);
         } else if (String.valueOf(operator.getOperatorDescription()).contains("PROCTIME_MATERIALIZE(")) {
             throw refusal(outputAfter(operator), "uses the value of PROCTIME(), " + NEEDS_CLOCK);
+        } else if (planned.getClass().getSimpleName().equals("StreamExecWatermarkAssigner")) {
+            throw refusal(
+                    outputAfter(operator),
+                    "reads a table whose watermarks Flink emits by the clock, so a test cannot repeat its result."
+                            + " Compute its event time with built-in functions");
         }
     }
 
