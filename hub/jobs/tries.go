@@ -21,7 +21,7 @@ import (
 const (
 	maxTryFlinks  = 4                // of one tenant
 	maxOpenTries  = 32               // of one tenant, with those that wait
-	triesPerFlink = 25               // each try loads the connectors anew, and some of their classes stay in memory
+	triesPerFlink = 50               // each try loads the connectors anew, and a driver can keep its classes in memory
 	tryFlinkStays = 10 * time.Minute // after the latest end of its last try
 	yieldEvery    = 3 * time.Second
 )

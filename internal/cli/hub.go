@@ -136,6 +136,7 @@ func knock(ctx context.Context, address string, config *tls.Config) error {
 
 func newHub(client *connect.Client) *hub {
 	return &hub{
+		tries:    adminv1connect.NewTryServiceClient(client),
 		jobs:     adminv1connect.NewJobServiceClient(client),
 		actions:  adminv1connect.NewJobActionServiceClient(client),
 		changes:  adminv1connect.NewStateChangeServiceClient(client),
