@@ -16,6 +16,9 @@ const (
 // CheckAnnotation marks an order that only checks a spec and belongs to no job. Its value is the name in the manifest.
 const CheckAnnotation = "waterwheel.dev/check-of"
 
+// TryAnnotation marks such an order whose Flink stays, to run tries of SQL.
+const TryAnnotation = "waterwheel.dev/for-tries"
+
 // MaxReport is how many bytes a check may say about the statements of a job.
 const MaxReport = 16 << 10
 

@@ -89,7 +89,7 @@ func TestEditsAreTriedInOneFlinkThatEndsByItself(t *testing.T) {
 		if now := north.Alive(); len(first) != 1 || !slices.Equal(now, first) {
 			f.t.Errorf("the first try had the runs %v, and the last has %v", first, now)
 		}
-		f.shows("get jobs -A", "!check-")
+		f.shows("get jobs -A", "!try-")
 
 		f.tries(f.inSQL("default/sales", copyRows, "edited"), cli.ExitOK, "starts a Flink", "a row")
 		f.rest()

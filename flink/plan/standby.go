@@ -74,6 +74,9 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	}
 	p.standsBy(r, true, "")
 	p.tellFetched(n)
+	if p.order.Annotations[flink.TryAnnotation] != "" {
+		return p.rest(Standby, waitsForTries, n.Run)
+	}
 	return p.rest(Standby, standsReady, n.Run)
 }
 

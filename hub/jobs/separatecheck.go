@@ -13,7 +13,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
-	"github.com/waterwheel-io/waterwheel/internal/trial"
 )
 
 // A job that does not run, or does not exist, is checked by a separate check: an order with a uid of its own and without a job, so
@@ -107,13 +106,13 @@ func (s *Service) orderSeparateCheck(t *store.Txn, key checkKey, e preview.Edit,
 // orderStandBy writes the order of a separate check.
 func (s *Service) orderStandBy(t *store.Txn, key checkKey, r checkRecord, spec flink.Spec) error {
 	spec.State = flink.StateSuspended
-	annotations := map[string]string{flink.CheckAnnotation: key.name}
+	name, annotations := "check-"+r.id, map[string]string{flink.CheckAnnotation: key.name}
 	if r.isForTries() {
-		annotations[trial.Annotation] = "true"
+		name, annotations[flink.TryAnnotation] = "try-"+r.id, "true"
 	}
 	body, err := s.encode(withSealed(t, key.clusterUID, flink.OrderFor(flink.Job{
 		// Not the job's name, which its Service in Kubernetes has.
-		UID: r.orderUID, Tenant: key.tenant, Name: "check-" + r.id, Generation: 1, Spec: spec, Annotations: annotations,
+		UID: r.orderUID, Tenant: key.tenant, Name: name, Generation: 1, Spec: spec, Annotations: annotations,
 		Requests: []flink.Request{{ID: r.id, Verb: flink.StandBy, Target: spec.StartFrom.Snapshot, NotAfter: r.notAfter}},
 	}, flink.Assignment{Term: 1})))
 	if err != nil {

@@ -9,14 +9,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
-// Annotation marks an order that holds a Flink for tries. It has flink.CheckAnnotation too.
-const Annotation = "waterwheel.dev/for-tries"
-
 // AtOnce is how many tries one Flink runs at a time.
 const AtOnce = 2
 
 // IsMarked reports whether an order, or a run, is one for tries.
-func IsMarked(annotations map[string]string) bool { return annotations[Annotation] != "" }
+func IsMarked(annotations map[string]string) bool { return annotations[flink.TryAnnotation] != "" }
 
 // FlinkFor is the spec of the Flink in which a spec is tried. It has what the statements need of their surroundings, and nothing of
 // their text. So the hub saves no query, and most edits are tried in the same Flink.
