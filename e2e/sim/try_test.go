@@ -99,6 +99,19 @@ func TestEditsAreTriedInOneFlinkThatEndsByItself(t *testing.T) {
 	})
 }
 
+func TestANewJobWithoutAClusterIsTriedWhereItWasLast(t *testing.T) {
+	withTries(t, func(f *fences, _ *sim.Place) {
+		for _, name := range []string{"north", "south"} {
+			f.changeAgent(name, func(m *sim.Member) { m.Config().Inspect.Rows, m.Place.Memory = true, 8<<30 })
+			f.member(name).Place.Print("a row")
+		}
+		job := sized(f.fleet, "default/sales", "", func(s *flink.Spec) { s.Jar, s.SQL = flink.Jar{}, copyRows })
+		f.tries(job, cli.ExitOK, "starts a Flink")
+		f.rest()
+		f.tries(job, cli.ExitOK, "!starts a Flink")
+	})
+}
+
 func TestIdleFlinksOfTriesMakeRoom(t *testing.T) {
 	withTries(t, func(f *fences, _ *sim.Place) {
 		for i := range 6 {

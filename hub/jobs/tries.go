@@ -72,6 +72,14 @@ func (s *Service) admitTry(t *store.Txn, c *change, r trial.Request) (store.Clus
 	faults := slices.Concat(c.faults, pinSecrets(t, c, have))
 	home, unplaced := s.home(t, c.want, have)
 	spec := c.want.Spec
+	if isChosenAnew := spec.Placed() && have.UID == ""; isChosenAnew { // the last try's own Flink would tip that choice
+		for key, record := range s.checks.separate() {
+			last, _ := t.Cluster(key.clusterUID)
+			if record.isForTries() && key.tenant == c.want.Tenant && key.name == c.want.Name && s.stillFits(last, c.want) {
+				home, unplaced = last, nil
+			}
+		}
+	}
 	if faults = slices.Concat(faults, unplaced); len(faults) == 0 {
 		faults = slices.Concat(s.border(t, c.want.Tenant, home.UID).Spec(spec, have.Spec), s.plainPasswords(have.Spec, spec),
 			s.notUploaded(have, c.want), unopenable(t, home, c.want.Tenant, spec))
@@ -92,6 +100,11 @@ func (s *Service) admitTry(t *store.Txn, c *change, r trial.Request) (store.Clus
 		return home, CannotCheck(why)
 	}
 	return home, nil
+}
+
+func (s *Service) stillFits(c store.Cluster, want flink.Job) bool {
+	takesTheJob := takesNone(c, want.Spec.Placement) == "" && c.Serves(want.Tenant) && s.unserved(c, want.Tenant) == ""
+	return takesTheJob && s.clusterNow(c).Absence == preview.Present
 }
 
 // takeTryFlink counts a try in the Flink that fits it, or in a new one with the uid.

@@ -189,7 +189,7 @@ func rowCount(t *flinkv1.TriedTable) string {
 		text = "1 row"
 	}
 	if t.GetMore() {
-		text = "the first " + text
+		text = "the first " + strings.TrimPrefix(text, "1 ")
 	}
 	if t.GetChanges() && len(t.GetRows()) > 0 {
 		text += ", which later input can change"
