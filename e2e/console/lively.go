@@ -18,11 +18,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
 
-// lively gives the fake Flink of a place logs, figures and a web page.
-func lively(p *sim.Place) func(*agent.Config, *agent.Deps) {
+// lively gives the fake Flink of a place logs, figures, a web page and tries. The owner of us-1 allows no tries.
+func lively(m *sim.Member) func(*agent.Config, *agent.Deps) {
 	return func(cfg *agent.Config, deps *agent.Deps) {
-		cfg.Inspect = agent.InspectConfig{Logs: true, FlinkUI: true}
-		deps.Runtime, deps.Flink = logging{p}, measured{deps.Flink.(sim.Witnesses)}
+		cfg.Inspect = agent.InspectConfig{Logs: true, FlinkUI: true, Rows: m.Name != "us-1"}
+		deps.Runtime, deps.Flink = logging{m.Place}, measured{deps.Flink.(sim.Witnesses)}
 	}
 }
 

@@ -68,7 +68,7 @@ func command(ctx context.Context, w *sim.World, storage *sim.Storage, line strin
 	case verb == "start":
 		return w.StartHub(ctx)
 	case verb == "join":
-		_, err := w.Join(ctx, name, func(m *sim.Member) { m.Place.Storage, m.Place.Fences, m.Adapt = storage, true, lively(m.Place) })
+		_, err := w.Join(ctx, name, func(m *sim.Member) { m.Place.Storage, m.Place.Fences, m.Adapt = storage, true, lively(m) })
 
 		return err
 	case verb == "leave" && i >= 0:

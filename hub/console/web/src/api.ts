@@ -17,6 +17,7 @@ import { RoleService } from "./gen/waterwheel/admin/v1/role_pb";
 import { RolloutService } from "./gen/waterwheel/admin/v1/rollout_pb";
 import { SecretService } from "./gen/waterwheel/admin/v1/secret_pb";
 import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
+import { TryService } from "./gen/waterwheel/admin/v1/try_pb";
 import { UploadService } from "./gen/waterwheel/admin/v1/upload_pb";
 import { Store } from "./store";
 
@@ -74,6 +75,7 @@ export const api = {
   secrets: createClient(SecretService, transport),
   stateChanges: createClient(StateChangeService, transport),
   tenants: createClient(TenantService, transport),
+  tries: createClient(TryService, transport),
   uploads: createClient(UploadService, transport),
 };
 

@@ -116,6 +116,50 @@ scenario("a SQL job goes from the editor to its rows in the log", async (page) =
   assert.deepEqual(await flink.evaluate(() => [window.origin, window.opener]), ["null", null]);
 });
 
+scenario("a try shows its rows as text, and a wrong statement marks its line", async (page) => {
+  const ended = () => page.waitForEvent("requestfailed", (request) => request.url().endsWith("/TryManifest"));
+  const table = page.getByRole("region", { name: "INSERT INTO counts" });
+  await click(page, "link", "New job");
+  await click(page, "button", "Try");
+  await table.getByRole("cell", { name: html }).waitFor();
+  const cells = await table.getByRole("cell").allTextContents();
+  assert.deepEqual(cells.slice(2, 5), ["NULL", "NULL, no value", "\\x1b[2J\\u202e"]);
+  assert.equal(await page.locator("main img").count(), 0);
+  await table.getByRole("cell", { name: cells[1] }).waitFor({ state: "detached" });
+  await see(page, "The source balls has given");
+  await Promise.all([ended(), click(page, "button", "Stop")]);
+  await see(page, "You have stopped the try. It ran without the job's state, and wrote to no sink.");
+  await table.locator("summary").click();
+  await accessible(page, "try");
+
+  await type(page, "SQL", "-- only a query, which cannot be applied\nSELECT *\nFROM balls");
+  await see(page, "Of an earlier text");
+  await page.keyboard.press("Control+Enter");
+  await see(page, "The statements run.");
+  await type(page, "SQL", "INSERT INTO counts\nSELECT *\nFROM nowhere");
+  await Promise.all([ended(), page.keyboard.press("Control+Enter")]);
+  await page.getByRole("alert").getByText("Object 'nowhere' not found").waitFor();
+  await page.locator(".cm-line:has(.cm-lintRange-error)", { hasText: "FROM nowhere" }).waitFor();
+  await accessible(page, "try-wrong");
+
+  await type(page, "SQL", "INSERT INTO counts SELECT * FROM balls");
+  await page.getByRole("textbox", { name: "Query" }).fill("DROP TABLE balls");
+  await page.keyboard.press("Enter");
+  await page.getByRole("alert").getByText("must be one SELECT").waitFor();
+  await page.getByRole("textbox", { name: "Query" }).fill("");
+  await page.keyboard.press("Enter");
+  await table.waitFor();
+  await Promise.all([ended(), click(page, "link", "Clusters")]);
+
+  await click(page, "link", "us-1");
+  await page.locator(".pairs > div", { hasText: "Rows of a try" }).getByText("Stay in the cluster").waitFor();
+  await page.goto("/new?jar=1");
+  const spec = '{cluster: us-1, flinkVersion: "2.3", sql: SELECT 1}';
+  await type(page, "Manifest", `apiVersion: waterwheel.dev/v1\nkind: Job\nmetadata: {name: private}\nspec: ${spec}\n`);
+  await click(page, "button", "Try");
+  await page.getByRole("alert").getByText("inspect.rows: true").waitFor();
+});
+
 scenario("a refused edit shows its cause, and the job keeps running", async (page) => {
   const manifest = (more, entryClass = "Main") => `apiVersion: waterwheel.dev/v1
 kind: Job
@@ -447,7 +491,8 @@ scenario("clusters are invited and drained, and tokens are created and audited",
 });
 
 scenario("a cluster is checked from its page", async (page) => {
-  await page.goto("/clusters/us-1");
+  await world.do("join ca-1"); // earlier scenarios leave us-1 failing each job, and eu-2 drained
+  await page.goto("/clusters/ca-1");
   await click(page, "button", "Check the cluster");
   await see(page, "a new run continued from that savepoint");
   await see(page, "Jobs with state can run there.");
@@ -515,6 +560,7 @@ scenario(
       "/",
       "/jobs",
       "/jobs/default/payments",
+      "/new",
       "/jobs/default/payments/versions",
       "/jobs/default/clicks/snapshots",
       "/clusters",

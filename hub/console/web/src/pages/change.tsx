@@ -1,11 +1,13 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { api, may } from "../api";
 import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
 import { pause, useLoad } from "../live";
-import { Badge, Button, Card, Empty, Head, Loading, Notice, Problem, Sentence, Show } from "../parts/basics";
+import { Badge, Button, Card, Empty, Head, Loading, Problem, Sentence, Show } from "../parts/basics";
 import { dialog, tell } from "../parts/dialog";
+import { FaultNotice } from "../parts/fault";
 import { Preview, Verdict } from "../parts/preview";
+import { Try, useTry } from "../parts/try";
 import { UploadJar } from "../parts/upload";
 import { go, idOf, type JobId, jobPath, useAddress } from "../route";
 import { Crumbs } from "./job";
@@ -114,6 +116,9 @@ interface FormProps {
 
 const noFaults: ManifestFault[] = [];
 
+/** Finds spec.sql in YAML or JSON, well enough to offer a try. */
+const sqlField = /[\s{,"]sql"?\s*:/;
+
 function Form({ id, base, draft, discard, Editor }: FormProps) {
   const [manifest, setManifest] = useState<Text>(() => JSON.parse(sessionStorage.getItem(draft) ?? "null") ?? base);
   const [call, setCall] = useState<{ busy?: boolean; error?: unknown; faults?: ManifestFault[] }>({});
@@ -138,6 +143,12 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
     return () => clearInterval(timer);
   }, [checking]);
   const faults = call.faults?.length ? call.faults : (answer?.faults ?? noFaults);
+  const tries = useTry(manifest, id?.tenant);
+  const triedFaults = tries.isOfThisText ? tries.run?.faults : undefined;
+  const marked = useMemo(() => [...faults, ...(triedFaults ?? [])], [faults, triedFaults]);
+  const hasSqlEditor = !!(base.sql || manifest.sql);
+  const canTry = hasSqlEditor || sqlField.test(manifest.yaml);
+  const ofEditors = { faults: marked, onTry: canTry ? tries.start : undefined };
   const other = id && answer?.name && (answer.name !== id.name || answer.tenant !== id.tenant);
   const ready = preview.data?.of === manifest && !preview.error && faults.length === 0 && !other && !call.busy;
   const error = call.error ?? preview.error;
@@ -181,13 +192,14 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
             </Button>
           }
         >
-          <Editor key={uploads} language="yaml" label="Manifest" text={manifest.yaml} faults={faults} onChange={edit("yaml")} />
+          <Editor key={uploads} language="yaml" label="Manifest" text={manifest.yaml} onChange={edit("yaml")} {...ofEditors} />
         </Card>
-        {(base.sql || manifest.sql) && (
+        {hasSqlEditor && (
           <Card title="SQL">
-            <Editor language="sql" label="SQL" text={manifest.sql} faults={faults} onChange={edit("sql")} />
+            <Editor language="sql" label="SQL" text={manifest.sql} onChange={edit("sql")} {...ofEditors} />
           </Card>
         )}
+        {(canTry || tries.run) && <Try {...tries} />}
       </div>
       <Card
         title="What this does"
@@ -196,14 +208,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
         <div class="stack pad">
           {!answer && !preview.error && <Loading />}
           {faults.map((f) => (
-            <Notice tone="bad" key={`${f.source}${f.line}${f.message}`}>
-              <strong>
-                {[f.line > 0 && `${f.source === "sql" ? "SQL" : "Manifest"}, line ${f.line}`, f.field].filter(Boolean).join(" · ")}
-              </strong>
-              <div>
-                <Sentence text={f.message} />
-              </div>
-            </Notice>
+            <FaultNotice key={`${f.source}${f.line}${f.message}`} of={f} />
           ))}
           {other ? (
             <Problem error="A job keeps its name and tenant. Use New job to create another one." />
@@ -227,6 +232,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
             <Button disabled={!ready || !canCheck} onClick={check}>
               Check in the cluster
             </Button>
+            {canTry && <Button onClick={tries.start}>Try the SQL</Button>}
             {edited && <Button onClick={discard}>Discard</Button>}
           </footer>
         </div>

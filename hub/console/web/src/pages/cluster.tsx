@@ -195,6 +195,7 @@ function Policy({ of: policy }: { of?: OwnerPolicy }) {
           ["Texts of failures", failureTexts[policy.failureTexts] ?? "Shown, with secrets masked"],
           ["Logs", policy.logs ? "Can be read here" : "Stay in the cluster"],
           ["Flink's UI", policy.flinkUi ? "Can be opened here" : "Stays in the cluster"],
+          ["Rows of a try", policy.rows ? "Can be seen here" : "Stay in the cluster"],
         ]}
       />
     </Card>

@@ -45,6 +45,8 @@ interface Props {
   text: string;
   faults: ManifestFault[];
   onChange: (text: string) => void;
+  /** For Ctrl-Enter. */
+  onTry?: () => unknown;
 }
 
 export function Editor(props: Props) {
@@ -54,6 +56,10 @@ export function Editor(props: Props) {
   latest.current = props;
   useEffect(() => {
     const { language, label, text } = latest.current;
+    const tryText = () => {
+      latest.current.onTry?.();
+      return !!latest.current.onTry;
+    };
     // In a shadow root CodeMirror needs no inline style element, which the hub's policy forbids.
     const root = host.current?.attachShadow({ mode: "open" });
     view.current = new EditorView({
@@ -67,7 +73,7 @@ export function Editor(props: Props) {
         lineNumbers(),
         history(),
         drawSelection(),
-        keymap.of([...defaultKeymap, ...historyKeymap]),
+        keymap.of([{ key: "Ctrl-Enter", run: tryText }, { key: "Meta-Enter", run: tryText }, ...defaultKeymap, ...historyKeymap]),
         language === "yaml" ? yaml() : StandardSQL.language,
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ "aria-label": label }),
@@ -82,6 +88,7 @@ export function Editor(props: Props) {
     if (!state) return;
     const diagnostics = faults
       .filter((f) => f.source === language && f.line > 0)
+      .filter((f, i, all) => all.findIndex((g) => g.line === f.line && g.message === f.message) === i) // of a preview and a try
       .map((f) => {
         const line = state.doc.line(Math.min(f.line, state.doc.lines));
         return {
