@@ -118,9 +118,24 @@ var meetings = map[string]func(*scenario){
 		s.wait(settle)
 		s.replace("south")
 		s.deleteAndUndelete("savepoint")
-		if !strings.Contains(s.story(), "not known whether the deleted job still runs in cluster south") {
-			s.t.Error("undelete has no doubt")
+		s.doubtsItsEndIn("south")
+	},
+	"it is deleted during a failover to the cluster that it was leaving": func(s *scenario) {
+		s.run("move clicks --to south")
+		for s.holder() != "south" {
+			s.wait(10 * time.Millisecond)
 		}
+		s.cutOff("south")
+		s.stopAgent("north")
+		s.wait(35 * time.Second)
+		s.failOver("north")
+		s.deleteAndUndelete("savepoint")
+		s.doubtsItsEndIn("south")
+	},
+	"it is canceled before its first checkpoint after a failover": func(s *scenario) {
+		s.loseTo("south")
+		s.deleteAndUndelete("cancel")
+		s.doubtsItsEndIn("north")
 	},
 	"it is restarted before the hub hears of its first run": func(s *scenario) {
 		s.run("delete job clicks")
@@ -158,6 +173,12 @@ func (s *scenario) replaceUntilReported(cluster string) {
 		s.wait(5 * time.Millisecond)
 	}
 	s.says("lost its record")
+}
+
+func (s *scenario) doubtsItsEndIn(cluster string) {
+	if !strings.Contains(s.story(), "not known whether the deleted job still runs in cluster "+cluster) {
+		s.t.Errorf("undelete has no doubt:\n%s", s.story())
+	}
 }
 
 func (s *scenario) story() (text string) {

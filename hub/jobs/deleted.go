@@ -17,17 +17,22 @@ import (
 func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named string) {
 	holder := holderOf(t, j)
 	row, _ := s.store.Status(j.UID)
-	last := row.LastWords().Snapshot
+	last, hasRun := row.LastWords().Snapshot, row.Status.Run > 0 || row.Before != nil
 	deleted := store.DeletedJob{
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Cluster: holder.Name, At: t.Now(), Snapshot: last.Path,
-		Doubt: doubtOf(j, hasEnded, row.Status.Run > 0 || row.Before != nil, last),
+		Doubt: doubtOf(j, hasEnded, hasRun, last),
 	}
-	switch m := j.Move; {
-	case row.Status.Run > 0 || row.Before != nil:
-	case m != nil && m.IsFailover() && m.Phase == move.Failed && m.To == holder.UID: // the lost cluster has not reported its end
-		deleted.Snapshot, deleted.Cluster, deleted.Doubt = m.Snapshot, clusterName(t, m.From), store.DoubtMayRun
-	case !flink.IsNothing(j.RestartFrom): // it has not run since an undelete or a move
+	if !hasRun && !flink.IsNothing(j.RestartFrom) { // it has not run since an undelete or a move
 		deleted.Snapshot = cmp.Or(j.RestartFrom, last.Path)
+	}
+	if m := j.Move; hasOnlyLostState(m, holder.UID, last) {
+		_, mayRun := t.Order(m.From, j.UID) // the lost cluster has not reported its end, and can still discard that state
+		if m.Phase == move.Failed || mayRun && m.From != m.To && deleted.Doubt == store.DoubtUnsaved {
+			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
+		}
+		if m.Phase == move.Failed && !flink.IsNothing(m.StartsFrom()) {
+			deleted.Snapshot = m.StartsFrom()
+		}
 	}
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: j.Spec}
 	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() { // the state is that of the version which ran
@@ -36,6 +41,13 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
 	return newestText(deleted.Snapshot)
+}
+
+// hasOnlyLostState reports whether a job has saved nothing in the target of its failover. The target's last snapshot can be from an
+// earlier stay of the job.
+func hasOnlyLostState(m *move.Move, holderUID string, last flink.Snapshot) bool {
+	_, part, _ := flink.PartOf(last.Path)
+	return m != nil && m.IsFailover() && m.To == holderUID && (flink.Stored{Name: part}).Term() < m.ArrivalTerm()
 }
 
 func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doubt {
