@@ -153,6 +153,13 @@ var combinations = []struct {
 		s.wait(4 * settle)
 		s.repair("north")
 	}},
+	{"the target of a move is removed before it reports the job, and joins again", func(s *scenario) {
+		s.run("move clicks --to south")
+		for s.holder() != "south" {
+			s.wait(time.Millisecond)
+		}
+		s.removeAndJoin("south")
+	}},
 	{"a cluster is lost in which the job never ran", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

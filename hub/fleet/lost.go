@@ -118,7 +118,9 @@ func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had s
 		// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
 		again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
 		needsRescue := unknown && !again && row.LastWords().State != flink.Finished
-		if needsRescue && command.Takes(r, j, command.Upkeep) && (had == now.UID || inherits(r, now, had, j.Tenant)) {
+		// A move would wait for ever for a removed cluster to say that it does not run the job.
+		isFree := command.Takes(r, j, command.Upkeep) || command.StageOf(r, j, store.StatusRow{}) == command.Stranded
+		if needsRescue && isFree && (had == now.UID || inherits(r, now, had, j.Tenant)) {
 			f.rescue(ctx, j, now)
 		}
 	}
