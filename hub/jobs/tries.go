@@ -23,6 +23,7 @@ const (
 	maxOpenTries  = 32               // of one tenant, with those that wait
 	triesPerFlink = 50               // each try loads the connectors anew, and a driver can keep its classes in memory
 	tryFlinkStays = 10 * time.Minute // after the latest end of its last try
+	usualStart    = 40 * time.Second // after it, a try tells what its Flink waits for
 	yieldEvery    = 3 * time.Second
 )
 
@@ -31,7 +32,8 @@ type TryFlink struct {
 	UID     string
 	Cluster store.Cluster
 
-	key checkKey
+	key     checkKey
+	askedAt time.Time
 }
 
 // OrderTry validates and audits a try, and orders a Flink for it unless one fits. The Flink stays at least until done is called.
@@ -115,7 +117,7 @@ func (s *Service) takeTryFlink(t *store.Txn, f *TryFlink, want flink.Job, uid st
 	wanted := keyOf(outcome{home: f.Cluster}, want)
 	take := func(key checkKey, r *checkRecord) {
 		r.tries, r.open, r.notAfter = r.tries+1, r.open+1, t.Now().Add(trial.MaxTime+tryFlinkStays)
-		f.key, f.UID = key, r.orderUID
+		f.key, f.UID, f.askedAt = key, r.orderUID, t.Now()
 	}
 	var taken checkRecord
 	s.checks.updateTryFlinks(func(key checkKey, r *checkRecord) {
@@ -163,6 +165,8 @@ func (s *Service) AwaitedBy(f TryFlink) (waiting string, err error) {
 		return "", CannotCheck(fmt.Sprintf("cluster %s is not connected: try again when it is", f.Cluster.Name))
 	case said.Status.Situation == string(plan.Standby):
 		return "", nil
+	case time.Since(f.askedAt) > usualStart && said.Status.Message != "":
+		return fmt.Sprintf("Cluster %s still starts a Flink: %s", f.Cluster.Name, said.Status.Message), nil
 	}
 	return fmt.Sprintf("Cluster %s starts a Flink, which stays for the next try", f.Cluster.Name), nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/waterwheel-io/waterwheel/internal/printable"
 	"github.com/waterwheel-io/waterwheel/internal/rows"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
@@ -90,11 +91,7 @@ func (o tryOptions) deliver(cmd *cobra.Command, p *flinkv1.TryProgress) error {
 	case o.form == "json":
 		err = writeTriedJSON(out, tables, p.GetEnd())
 	case o.form == "csv":
-		all := rowsOf(tables[0])
-		for _, t := range tables[1:] {
-			all.Rows = append(all.Rows, rowsOf(t).Rows...)
-		}
-		err = all.WriteCSV(out)
+		_, err = io.WriteString(out, csvOf(tables, isTerminal(out)))
 	default:
 		_, err = io.WriteString(out, tablesText(tables, 0))
 	}
@@ -105,6 +102,19 @@ func (o tryOptions) deliver(cmd *cobra.Command, p *flinkv1.TryProgress) error {
 	}
 	cmd.PrintErrln(oneLine(p.GetEnd() + " It ran without the job's state, and wrote to no sink."))
 	return err
+}
+
+// csvOf has the rows of several INSERTs into one table. CSV has no escapes, so only a file can get control characters as they are.
+func csvOf(tables []*flinkv1.TriedTable, forTerminal bool) string {
+	all := rowsOf(tables[0])
+	for _, t := range tables[1:] {
+		all.Rows = append(all.Rows, rowsOf(t).Rows...)
+	}
+	var text strings.Builder
+	if _ = all.WriteCSV(&text); forTerminal { // into memory
+		return printable.Lines(text.String())
+	}
+	return text.String()
 }
 
 func (o tryOptions) saveInputs(cmd *cobra.Command, tables []*flinkv1.TriedTable) error {

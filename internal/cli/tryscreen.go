@@ -50,6 +50,11 @@ func (s *tryScreen) update(p *flinkv1.TryProgress) error {
 	return nil
 }
 
+func isTerminal(out io.Writer) bool {
+	file, ok := out.(*os.File)
+	return ok && atTerminal(file)
+}
+
 // size is zero if the output is no terminal.
 func (s *tryScreen) size() (width, height int) {
 	if file, ok := s.out.(*os.File); ok && terminal(file) {
