@@ -26,7 +26,7 @@ func (measured) StartTry(_ context.Context, _, _ string, r trial.Request) error 
 // TriedJob runs for ever, and its second output gets no row.
 func (measured) TriedJob(context.Context, string, string) (trial.Job, error) { //nolint:unparam // an interface
 	return trial.Job{Runs: true, Operators: []trial.Operator{
-		{ID: "source", Description: "TableSourceScan(table=[[catalog, database, balls]])"},
+		{ID: "source", Description: "Table `balls` TableSourceScan"},
 		{Name: "Output 1", Inputs: []string{"source"}},
 	}}, nil
 }

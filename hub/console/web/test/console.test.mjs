@@ -120,13 +120,14 @@ scenario("a try shows its rows as text, and a wrong statement marks its line", a
   const ended = () => page.waitForEvent("requestfailed", (request) => request.url().endsWith("/TryManifest"));
   const table = page.getByRole("region", { name: "INSERT INTO counts" });
   await click(page, "link", "New job");
+  await page.getByLabel("Most time").selectOption("5 min");
   await click(page, "button", "Try");
   await table.getByRole("cell", { name: html }).waitFor();
   const cells = await table.getByRole("cell").allTextContents();
   assert.deepEqual(cells.slice(2, 5), ["NULL", "NULL, no value", "\\x1b[2J\\u202e"]);
   assert.equal(await page.locator("main img").count(), 0);
   await table.getByRole("cell", { name: cells[1] }).waitFor({ state: "detached" });
-  await see(page, "The source balls has given");
+  await page.locator(".rows .quote", { hasText: /Why there are no rows.*balls/ }).waitFor();
   await Promise.all([ended(), click(page, "button", "Stop")]);
   await see(page, "You have stopped the try. It ran without the job's state, and wrote to no sink.");
   await table.locator("summary").click();
