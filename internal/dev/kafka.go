@@ -1,11 +1,14 @@
 package dev
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
@@ -18,6 +21,12 @@ const (
 	kafkaVariable = "DEV_KAFKA"
 )
 
+// The login of the broker's second port. It protects nothing, since the first port needs none: it is for trying jobs that log in.
+const (
+	kafkaUser     = "dev"
+	kafkaPassword = "dev-password"
+)
+
 // The pipeline for the broker, and its topics.
 const (
 	kafkaExample = "docs/examples/kafka"
@@ -28,8 +37,19 @@ const (
 // kafkaBroker is the broker of a world that was started with --kafka once.
 type kafkaBroker struct {
 	Port       int      `json:"port"`
+	LoginPort  int      `json:"loginPort,omitempty"` // 0 until the next up, if an earlier release made the broker
 	Controller int      `json:"controller"`
 	Command    []string `json:"command"`
+}
+
+// choosePorts sets the ports that the broker lacks.
+func (k *kafkaBroker) choosePorts(free func() (int, error)) (err error) {
+	for _, port := range []*int{&k.Port, &k.LoginPort, &k.Controller} {
+		if *port == 0 && err == nil {
+			*port, err = free()
+		}
+	}
+	return err
 }
 
 // variables are what the world adds to the environment of its processes. Jobs get them from their agent.
@@ -54,26 +74,31 @@ func (d dev) prepareKafka(ctx context.Context, w *world, say func(string)) error
 	if err != nil {
 		return err
 	}
-	if w.Kafka == nil {
-		free, done := freePorts(w.ports()...)
-		defer done()
-		port, err1 := free()
-		controller, err2 := free()
-		if err := errors.Join(err1, err2); err != nil {
-			return err
-		}
-		w.Kafka = &kafkaBroker{Port: port, Controller: controller}
+	lacksLogin := w.Kafka != nil && w.Kafka.LoginPort == 0
+	w.Kafka = cmp.Or(w.Kafka, &kafkaBroker{})
+	free, done := freePorts(w.ports()...)
+	err = w.Kafka.choosePorts(free)
+	done()
+	if err != nil {
+		return err
 	}
 	broker := kafkadist.Broker{
 		Java: jdk.Java, ClassPath: classPath, Dir: d.at.kafka(), Plain: address(w.Kafka.Port), Controller: address(w.Kafka.Controller),
-		Properties: []string{"transaction.max.timeout.ms=3600000"}, // the default of Flink's sink
+		SASL: address(w.Kafka.LoginPort), User: kafkaUser, Password: kafkaPassword,
+		Properties: []string{
+			"transaction.max.timeout.ms=3600000", // the default of Flink's sink
+			"num.partitions=1",                   // a partition without records would hold event time back, and no window would close
+		},
 	}
 	say(broker.Dir)
 	if err := broker.Prepare(ctx); err != nil {
 		return err
 	}
 	w.Kafka.Command = broker.Command()
-	return d.at.save(*w)
+	if err := d.at.save(*w); err != nil || !lacksLogin {
+		return err
+	}
+	return d.restart(kafkaName)
 }
 
 // reloadSupervisor has the running supervisor start what is missing. One of a release that knows no broker is replaced.
@@ -90,11 +115,11 @@ func (d dev) reloadSupervisor(ctx context.Context, w world) error {
 	return d.startSupervisor(ctx)
 }
 
-// waitKafka waits until the broker has the topics of the example.
+// waitKafka waits until the broker takes the login and has the topics of the example.
 func (d dev) waitKafka(ctx context.Context, w world, say func(string)) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, kafkaTimeout, fmt.Errorf("not ready within %s: see %s", kafkaTimeout, d.at.log(kafkaName)))
 	defer cancel()
-	client, err := w.Kafka.client()
+	client, err := kafkaClient(w.Kafka.LoginPort, kgo.SASL(plain.Auth{User: kafkaUser, Pass: kafkaPassword}.AsMechanism()))
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,8 @@ func (d dev) whatNext(p *progress, w world, current bool) {
 			p.line("  %s", command)
 		}
 	}
-	p.line("See them in a browser:")
+	p.line("Learn to try, test, apply and move a job: docs/tutorial.md")
+	p.line("See the jobs in a browser:")
 	p.line("  waterwheel console")
 	p.line("Cut the agent of %s off the hub, and connect it again:", first)
 	p.line("  %s", d.at.command("cut", first))

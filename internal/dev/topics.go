@@ -43,7 +43,7 @@ func kafkaCommand(open opener) *cobra.Command {
 	}
 	read.Flags().BoolVarP(&follow, "follow", "f", false, "wait for new records until interrupted")
 	root := &cobra.Command{Use: kafkaName, Short: "Use the broker of `dev up --kafka`"}
-	root.AddCommand(read, &cobra.Command{
+	root.AddCommand(addressCommand(open), read, &cobra.Command{
 		Use: "write TOPIC", Short: "Send each line of standard input to a topic, which is created if it is missing", Args: cobra.ExactArgs(1),
 		Example: `  echo '{"product": "tea", "cents": 250}' | waterwheel dev kafka write orders`,
 		RunE: connected(func(c *cobra.Command, client *kgo.Client, args []string) error {
@@ -58,13 +58,42 @@ func kafkaCommand(open opener) *cobra.Command {
 	return root
 }
 
-func (k *kafkaBroker) client() (*kgo.Client, error) {
-	return kgo.NewClient(kgo.SeedBrokers(address(k.Port)), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
-		kgo.MetadataMinAge(250*time.Millisecond), kgo.UnknownTopicRetries(-1), kgo.RecordDeliveryTimeout(time.Minute),
-		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DisableClientMetrics())
+func addressCommand(open opener) *cobra.Command {
+	var login bool
+	c := &cobra.Command{
+		Use: "address", Short: "Print the broker's address", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			d, err := open(c)
+			if err != nil {
+				return err
+			}
+			broker, err := d.broker()
+			if err != nil {
+				return err
+			}
+			port := broker.Port
+			if login {
+				port = broker.LoginPort
+			}
+			if port == 0 {
+				return fmt.Errorf("the Kafka broker takes no login yet: run `%s`", d.at.command("up"))
+			}
+			_, err = fmt.Fprintln(d.out, address(port))
+			return err
+		},
+	}
+	c.Flags().BoolVar(&login, "login", false,
+		fmt.Sprintf("the address that needs a login: SASL_PLAINTEXT with PLAIN, user %s, password %s", kafkaUser, kafkaPassword))
+	return c
 }
 
-func (d dev) connectKafka(ctx context.Context) (*kgo.Client, error) {
+func kafkaClient(port int, more ...kgo.Opt) (*kgo.Client, error) {
+	return kgo.NewClient(append(more, kgo.SeedBrokers(address(port)), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(),
+		kgo.MetadataMinAge(250*time.Millisecond), kgo.UnknownTopicRetries(-1), kgo.RecordDeliveryTimeout(time.Minute),
+		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DisableClientMetrics())...)
+}
+
+func (d dev) broker() (*kafkaBroker, error) {
 	w, _, err := d.at.load()
 	if err != nil {
 		return nil, err
@@ -72,7 +101,15 @@ func (d dev) connectKafka(ctx context.Context) (*kgo.Client, error) {
 	if w.Kafka == nil {
 		return nil, fmt.Errorf("%s has no Kafka broker: start one with `%s`", d.at, d.at.command("up", "--kafka"))
 	}
-	client, err := w.Kafka.client()
+	return w.Kafka, nil
+}
+
+func (d dev) connectKafka(ctx context.Context) (*kgo.Client, error) {
+	broker, err := d.broker()
+	if err != nil {
+		return nil, err
+	}
+	client, err := kafkaClient(broker.Port)
 	if err != nil {
 		return nil, err
 	}

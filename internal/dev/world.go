@@ -72,7 +72,7 @@ func (w *world) ports() []int {
 		all = append(all, c.Relay, c.Listen)
 	}
 	if w.Kafka != nil {
-		all = append(all, w.Kafka.Port, w.Kafka.Controller)
+		all = append(all, w.Kafka.Port, w.Kafka.LoginPort, w.Kafka.Controller)
 	}
 	return all
 }

@@ -23,7 +23,7 @@ type Broker struct {
 	User, Password    string // of that listener
 
 	TransactionVersion int      // 1 or 2, fixed at the first Prepare; 0: Kafka's default
-	Properties         []string // further lines of server.properties
+	Properties         []string // further lines of server.properties, which override earlier ones
 }
 
 const singleNode = `process.roles=broker,controller
