@@ -17,15 +17,22 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
-// tutorialSteps are the commands of the tutorial by their heading, for the Flink under test.
-func tutorialSteps(t *testing.T) map[string]string {
+// tutorialPage is a page of the manual, for the Flink under test.
+func tutorialPage(t *testing.T, name string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/tutorial.md")
+	page, err := os.ReadFile(filepath.Join("../../docs", name))
 	framework.Must(t, err)
 	text := strings.ReplaceAll(string(page), `"2.3"`, `"`+flinkVersion+`"`)
 	if flinkVersion == "1.20" {
 		text = strings.NewReplacer("2.3.0", "1.20.5", "5.0.0-2.2", "3.4.0-1.20").Replace(text)
 	}
+	return text
+}
+
+// tutorialSteps are the first commands below each heading of the second tutorial.
+func tutorialSteps(t *testing.T) map[string]string {
+	t.Helper()
+	text := tutorialPage(t, "tutorial-jar.md")
 	steps := map[string]string{}
 	for _, m := range regexp.MustCompile("(?s)\n## ([^\n]+)\n.*?```sh\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		steps[m[1]] = m[2]
@@ -33,7 +40,7 @@ func tutorialSteps(t *testing.T) map[string]string {
 	return steps
 }
 
-// The reader has a tenant's token, and no kubeconfig.
+// The second tutorial in a cluster and on a Kafka of the reader's own. The reader has a tenant's token, and no kubeconfig.
 func TestKafkaTutorial(t *testing.T) {
 	env := setup(t)
 	cluster, dir, config := env.Clusters[0], t.TempDir(), filepath.Join(t.TempDir(), "customer.yaml")
