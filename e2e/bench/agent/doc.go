@@ -1,5 +1,12 @@
 // Package agent measures what the agent asks of a real API server without nodes. Its benchmarks have the build tag
-// apiserver; docs/benchmarks.md has the commands and explains the figures.
+// apiserver. `make bench-agent BENCH=Idle` runs one; with go test, -jobs and -duration set other sizes.
+//
+// Idle measures requests, memory and processor time with 100 jobs in sync, for 10 minutes. It fails if the agent sends more
+// than 6 requests per job and hour, without watches and renewals of its Lease.
+//
+// Converge measures the time until 1,000 new jobs are in sync, beside a loop that only creates the same objects. It fails if a
+// job does not get in sync, or the numbers of objects differ. Its ratio is the agent's speed divided by the loop's. The agent
+// saves each step first, and sends 13 requests for 10 objects, so expect 0.77. On a busy machine, read cpu_ratio.
 //
 // The agent's real parts run as a ServiceAccount with the rights that its chart grants. A stand-in answers for Flink.
 // Requests are counted from the API server's audit log. No hub takes part: orders go into the agent's records by the
