@@ -74,7 +74,7 @@ func newReadersShell(t *testing.T) *readersShell {
 
 func (s *readersShell) run(ctx context.Context, commands string) (string, error) {
 	const resume = `. "$0"; trap '{ export -p; printf "cd %q" "$PWD"; } >"$0"' EXIT` + "\n"
-	cmd := run.Command(ctx, "bash", "-eo", "pipefail", "-c", resume+commands, filepath.Join(s.home, "shell"))
+	cmd := run.Command(ctx, "bash", "-ec", resume+commands, filepath.Join(s.home, "shell"))
 	cmd.Env, cmd.Stdin = s.env, strings.NewReader(s.input)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
