@@ -84,8 +84,9 @@ func (c *Client) TriedJob(ctx context.Context, endpoint, id string) (trial.Job, 
 		return trial.Job{}, err
 	}
 	job := trial.Job{Finished: answer.State == "FINISHED"}
+	statuses := map[string]bool{}
 	for _, v := range answer.Vertices[:min(len(answer.Vertices), maxVertices)] {
-		job.Runs = job.Runs || v.Status == "RUNNING"
+		statuses[v.Status] = true
 		o := trial.Operator{ID: v.ID, Name: v.Name, Read: v.Metrics.Read, Written: v.Metrics.Written}
 		if i := slices.IndexFunc(answer.Plan.Nodes, func(n triedNode) bool { return n.ID == v.ID }); i >= 0 {
 			o.Description = html.UnescapeString(answer.Plan.Nodes[i].Description)
@@ -99,6 +100,7 @@ func (c *Client) TriedJob(ctx context.Context, endpoint, id string) (trial.Job, 
 		}
 		job.Operators = append(job.Operators, o)
 	}
+	job.Runs = statuses["RUNNING"] && !statuses["DEPLOYING"] && !statuses["INITIALIZING"]
 	if slices.Contains([]string{"FAILED", "CANCELED", "SUSPENDED"}, answer.State) {
 		var exceptions exceptionsAnswer
 		job.Failure = "its job is " + answer.State

@@ -154,8 +154,10 @@ func (t trying) look(ctx context.Context, p *trial.Progress) (err error) {
 // shown is what may leave the cluster of a try's progress.
 func (t trying) shown(p trial.Progress) *flinkv1.TryProgress {
 	var shown flinkv1.TryProgress_builder
+	isCounted := false // a failure is the only reason then
 	if p.Job.Failure == "" {
 		shown.End = t.End(p)
+		isCounted = p.Ran > countsAfter || shown.End != ""
 	}
 	for i, table := range p.Tables {
 		b := flinkv1.TriedTable_builder{Name: t.maskValue(table.Name), Line: t.Line(table.Line), Changes: table.Changes, More: table.More}
@@ -165,7 +167,7 @@ func (t trying) shown(p trial.Progress) *flinkv1.TryProgress {
 		for _, row := range table.Rows {
 			b.Rows = append(b.Rows, t.values(row))
 		}
-		if isCounted := p.Ran > countsAfter || shown.End != ""; isCounted && len(table.Rows) == 0 && !table.More {
+		if isCounted && len(table.Rows) == 0 && !table.More {
 			b.WhyEmpty = strings.ToValidUTF8(t.maskText(p.Job.WhyEmpty(i)), "")
 		}
 		shown.Tables = append(shown.Tables, b.Build())

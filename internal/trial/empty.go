@@ -27,7 +27,7 @@ func (j Job) WhyEmpty(output int) string {
 		return ""
 	}
 	if last := j.Operators[i]; last.Read > 0 {
-		return ""
+		return "Later changes have deleted each of its rows."
 	}
 	var sources, stops []string
 	isQuiet := false

@@ -34,7 +34,7 @@ function titleOf({ name, line }: TriedTable): string {
 
 function countOf({ rows, more, changes }: TriedTable): string {
   if (rows.length === 0 && !more) return "no rows";
-  return `${plural(rows.length, "row")}${more ? " of more" : ""}${changes ? ", which later input can change" : ""}`;
+  return `${more ? "the first " : ""}${plural(rows.length, "row")}${changes ? ", which later input can change" : ""}`;
 }
 
 export function Rows({ of: table }: { of: TriedTable }) {
