@@ -15,8 +15,10 @@ import (
 
 // Limits of one try.
 const (
-	DefaultRows, MaxRows = 100, 1000 // of each table
-	DefaultTime, MaxTime = 30 * time.Second, 5 * time.Minute
+	DefaultRows = 100 // of each table
+	MaxRows     = 1000
+	DefaultTime = 30 * time.Second
+	MaxTime     = 5 * time.Minute
 
 	MaxQueryBytes = 32 << 10
 	MaxHeldBytes  = 384 << 10 // of all tables together; they travel in one message
