@@ -26,11 +26,13 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 		deleted.Snapshot = cmp.Or(j.RestartFrom, last.Path)
 	}
 	if m := j.Move; hasOnlyLostState(m, holder.UID, last) {
-		_, mayRun := t.Order(m.From, j.UID) // the lost cluster has not reported its end, and can still discard that state
-		if m.Phase == move.Failed || mayRun && m.From != m.To && deleted.Doubt == store.DoubtUnsaved {
+		_, hasOrder := t.Order(m.From, j.UID)
+		hasNotEnded := hasOrder && m.From != m.To // the lost cluster has not reported the job's end
+		wasGivenUp, canDiscardState := m.Phase == move.Failed, hasNotEnded && !m.Final && j.Spec.Stateful()
+		if wasGivenUp || canDiscardState {
 			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
 		}
-		if m.Phase == move.Failed && !flink.IsNothing(m.StartsFrom()) {
+		if wasGivenUp && !flink.IsNothing(m.StartsFrom()) {
 			deleted.Snapshot = m.StartsFrom()
 		}
 	}
