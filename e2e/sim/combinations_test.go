@@ -160,6 +160,14 @@ var combinations = []struct {
 		}
 		s.removeAndJoin("south")
 	}},
+	{"the last good version carries out the restart of a refused one", func(s *scenario) {
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.withSavepoint(func(f sim.File) { s.run("restart clicks --from %s", f.Path) })
+		s.edit(func(spec *flink.Spec) { spec.State = flink.StateRunning; s.setProgram(spec, sim.OtherMeaning) })
+		s.wait(2 * settle)
+		s.says("Generation 2 keeps running")
+	}},
 	{"a cluster is lost in which the job never ran", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

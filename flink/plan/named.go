@@ -17,6 +17,10 @@ func (p *facts) namesStart() bool {
 // startNamed records that a run starts from the snapshot that the restart named.
 // By the user's word that is the newest from now on.
 func (p *ledger) startNamed(r *RunRecord) {
+	// The named snapshot can be the job's own newest. If the restart waited on, the next edit would take the job back to it.
+	if p.refused() && r.Intended != "" && flink.SamePath(r.Intended, p.namedPath()) {
+		p.namedIsBehind()
+	}
 	if !p.namesStart() || r.Restart != p.order.Restart || !flink.SamePath(r.Intended, p.namedPath()) {
 		return
 	}
