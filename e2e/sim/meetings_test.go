@@ -137,6 +137,27 @@ var meetings = map[string]func(*scenario){
 		s.deleteAndUndelete("cancel")
 		s.doubtsItsEndIn("north")
 	},
+	"it is deleted while it is suspended with a checkpoint of the lost cluster": func(s *scenario) {
+		s.cutOff("north")
+		s.setState(flink.StateSuspended)
+		s.loseTo("south")
+		s.deleteAndUndelete("savepoint")
+		s.doubtsItsEndIn("north")
+	},
+	"it is deleted while the hub refuses its first object": func(s *scenario) {
+		s.replace("north")
+		s.commitProgram(sim.Works)
+		s.wait(settle)
+		s.succeeds("delete job clicks")
+		s.wait(5 * time.Minute)
+		s.setPassword()
+		s.succeeds("undelete clicks")
+		s.wait(5 * time.Minute)
+		if spec := s.spec(); spec.State != flink.StateSuspended || version(spec) != version(s.git.spec) {
+			s.t.Errorf("the job is %s, want the object's program, suspended", outline(spec))
+		}
+		s.findLastState()
+	},
 	"it is restarted before the hub hears of its first run": func(s *scenario) {
 		s.run("delete job clicks")
 		s.awaitDeletion()

@@ -33,6 +33,17 @@ func (c *controller) jobOf(ctx context.Context, o object) (*flinkv1.Job, error) 
 	return resp.GetJob(), err
 }
 
+// waitsFor and the job's uid are in status.applied while that job has taken no version of the object. So the object does not create
+// the job anew, without its state, if somebody deletes it meanwhile.
+const waitsFor = "waits-for:"
+
+// isBackSuspended reports whether the job that an object waits for was deleted, and has come back suspended. Only a person can know
+// that it is safe to resume it.
+func isBackSuspended(o object, job *flinkv1.Job) bool {
+	uid, waits := strings.CutPrefix(o.Status.Applied, waitsFor)
+	return waits && uid != job.GetMetadata().GetUid() && job.GetSpec().GetState() == "suspended"
+}
+
 // sync applies what has changed of an object. After an error it is worth another try soon.
 func (c *controller) sync(ctx context.Context, o object) (outcome, error) {
 	job, err := c.jobOf(ctx, o)
@@ -44,7 +55,8 @@ func (c *controller) sync(ctx context.Context, o object) (outcome, error) {
 	if c.owns(o, job) {
 		found.job = job
 	}
-	switch mayTake := notes[ownerNote] == "" || o.Annotations[takeOver] == "true"; {
+	mayTake := notes[ownerNote] == "" || c.owns(o, job) || o.Annotations[takeOver] == "true"
+	switch {
 	case o.wrongAnnotation() != "":
 		found.trouble = verdict{stuck, "Invalid", o.wrongAnnotation()}
 	case job == nil && o.Status.Applied != "": // else a changed label would start the job without its state
@@ -65,6 +77,8 @@ func (c *controller) sync(ctx context.Context, o object) (outcome, error) {
 	}
 	if found.applied != "" {
 		found.drift = c.driftOf(ctx, o, found.job)
+	} else if isMeant := job != nil && mayTake && !job.GetMetadata().HasDeletedAt(); isMeant && o.Status.Applied == "" {
+		found.applied = waitsFor + job.GetMetadata().GetUid()
 	}
 	return found, err
 }
@@ -77,6 +91,9 @@ func (c *controller) apply(ctx context.Context, o object, job *flinkv1.Job, appl
 	}
 	// Only the changed parts are judged: a job that an earlier controller applied without quotes can still be suspended or moved.
 	spec := o.mergedSpec(applied, atHub)
+	if isBackSuspended(o, job) {
+		spec["state"] = "suspended"
+	}
 	if faults := unquotedIn(spec); len(faults) > 0 {
 		found.trouble = verdict{stuck, "Invalid", "The controller refuses the object, and has changed nothing: " + unquotedWords(faults)}
 		return found, nil

@@ -16,7 +16,7 @@ type status struct {
 	Conditions         []metav1.Condition `json:"conditions,omitempty"`
 	Message            string             `json:"message,omitempty"`
 
-	Applied string `json:"applied,omitempty"` // the fingerprint of the object that the hub took last
+	Applied string `json:"applied,omitempty"` // the fingerprint of the object that the hub took last; see also waitsFor
 	UID     string `json:"uid,omitempty"`     // of its job, as are those below
 	State   string `json:"state,omitempty"`
 	Cluster string `json:"cluster,omitempty"`
