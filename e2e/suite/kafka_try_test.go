@@ -4,6 +4,8 @@ package suite
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -37,6 +39,12 @@ func TestKafkaTry(t *testing.T) {
 	shows("\n1,9\n", "SELECT k, SUM(n) FROM src GROUP BY k", "--for", "5s", "-o", "csv")
 	shows("The source src has given 6 rows.\n  The filter (n > 9) has dropped all of 6 rows.", "SELECT n FROM src WHERE n > 9", "--for", "5s")
 	shows("\n***\n", "SELECT '$("+kafka.PasswordVariable+")'", "-o", "csv")
+	inputs := t.TempDir()
+	shows("src.jsonl has 6 rows", "--save", inputs, "--rows", "6")
+	saved, err := os.ReadFile(filepath.Join(inputs, "src.jsonl"))
+	if err != nil || !strings.Contains(string(saved), `{"n":5,"k":1}`) {
+		t.Errorf("the saved input is %s (%v)", saved, err)
+	}
 	env.RunFails(t, "query: line 1, column 8: Column 'nope' not found", job.Manifest(), "try", "-f", "-", "SELECT nope FROM src")
 	tries := 15
 	if testing.Short() {

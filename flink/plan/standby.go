@@ -61,8 +61,12 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	case n.Phase == PhaseWarming:
 		preflight := p.preflight(n, r.Target)
 		preflight.Program.Edit = p.order.Annotations[flink.CheckAnnotation] != ""
+		purpose := toTakeOver
+		if p.isForTries() {
+			purpose = forTries
+		}
 		return p.act(Checking, flink.Suspended, preflight,
-			checkingProgram, n.Run, toTakeOver, p.atWork(n))
+			checkingProgram, n.Run, purpose, p.atWork(n))
 	case n.Graph != nil && n.Graph.Unread != "":
 		return p.cannotStandBy(r, fmt.Sprintf(stateUnreadHere, brief(r.Target), n.Graph.Unread))
 	case n.Graph.Refuses(n.Spec):
@@ -74,11 +78,13 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	}
 	p.standsBy(r, true, "")
 	p.tellFetched(n)
-	if p.order.Annotations[flink.TryAnnotation] != "" {
+	if p.isForTries() {
 		return p.rest(Standby, waitsForTries, n.Run)
 	}
 	return p.rest(Standby, standsReady, n.Run)
 }
+
+func (p *facts) isForTries() bool { return p.order.Annotations[flink.TryAnnotation] != "" }
 
 // blockedLimit is how long a run that stands by may wait for something that is missing here. A person waits for the answer, and the
 // job works elsewhere.

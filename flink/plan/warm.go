@@ -271,6 +271,8 @@ func (p *facts) state(r *RunRecord) flink.JobState {
 
 func (p *facts) reason(r *RunRecord) string {
 	switch {
+	case p.isForTries():
+		return forTries
 	case p.m.Current == nil:
 		return toTakeOver
 	case r != p.m.Current && p.m.Current.End != nil:

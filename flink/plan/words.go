@@ -396,6 +396,7 @@ const (
 const (
 	toTakeOver      = "to take the job over from another cluster"
 	standsReady     = "Run %s is ready to take the job over from another cluster"
+	forTries        = "for tries of SQL"
 	waitsForTries   = "Run %s is the Flink of `waterwheel try`, and ends by itself"
 	cannotTakeOver  = "The job cannot come here"
 	noRoomToStandBy = "one run needs %s, and %s leaves %s"

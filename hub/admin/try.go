@@ -105,7 +105,9 @@ func (s *inspector) try(ctx context.Context, req *adminv1.TryJobRequest, send fu
 
 // awaitTurn returns when the Flink of a try is ready, and has a slot for it.
 func (s *inspector) awaitTurn(ctx context.Context, f jobs.TryFlink, report func(*flinkv1.TryProgress) error) (release func(), err error) {
-	for told := ""; ; {
+	var told string
+	var toldAt time.Time
+	for {
 		waiting, err := s.cfg.Jobs.AwaitedBy(f)
 		if err != nil {
 			return nil, err
@@ -116,11 +118,11 @@ func (s *inspector) awaitTurn(ctx context.Context, f jobs.TryFlink, report func(
 			}
 			waiting = "Other tries have to end first"
 		}
-		if waiting != told {
+		if waiting != told && time.Since(toldAt) > logHeartbeat {
 			if err := report(flinkv1.TryProgress_builder{Waiting: waiting}.Build()); err != nil {
 				return nil, err
 			}
-			told = waiting
+			told, toldAt = waiting, time.Now()
 		}
 		select {
 		case <-ctx.Done():

@@ -101,7 +101,6 @@ func (r Request) Line(inScript int32) int32 {
 var (
 	position = regexp.MustCompile(`^line (\d+)(, column .*)`)
 	inText   = regexp.MustCompile(`spec\.sql: (line \d+, column \d+: .*)`)
-	detour   = regexp.MustCompile(`'waterwheel\.\d+\.`) // before the name of a sink: see Detour.java
 )
 
 // Locate moves a fault of Whole to the query, if it is there.
@@ -122,5 +121,5 @@ func (r Request) FaultIn(failure string) (_ flink.Fault, ok bool) {
 	if m == nil {
 		return flink.Fault{}, false
 	}
-	return r.Locate(flink.Fault{Field: "spec.sql", Remedy: detour.ReplaceAllString(m[1], "'")}), true
+	return r.Locate(flink.Fault{Field: "spec.sql", Remedy: m[1]}), true
 }

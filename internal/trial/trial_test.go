@@ -44,8 +44,8 @@ func TestAQueryIsOneSelect(t *testing.T) {
 func TestAFaultIsInTheTextThatHasIt(t *testing.T) {
 	r := trial.Request{SQL: script, Query: "SELECT\n nope"}
 	for failure, want := range map[string]string{
-		"cluster a: spec.sql: line 8, column 2: no such column":             "query: line 2, column 2: no such column",
-		"spec.sql: line 5, column 1: sink 'waterwheel.0.u' takes no update": "spec.sql: line 5, column 1: sink 'u' takes no update",
+		"cluster a: spec.sql: line 8, column 2: no such column": "query: line 2, column 2: no such column",
+		"spec.sql: line 5, column 1: sink 'u' takes no update":  "spec.sql: line 5, column 1: sink 'u' takes no update",
 	} {
 		if got, _ := r.FaultIn(failure); got.String() != want {
 			t.Errorf("%s is told as %s", failure, got)

@@ -1,3 +1,4 @@
+SET 'table.exec.sink.require-on-conflict' = 'false'; -- Flink 1.20 has no ON CONFLICT
 CREATE TABLE orders (
   id INT, customer INT, currency STRING, amount DECIMAL(10, 2), ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp',
   arrived AS PROCTIME(), WATERMARK FOR ts AS ts

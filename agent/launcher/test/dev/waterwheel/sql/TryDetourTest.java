@@ -57,7 +57,7 @@ class TryDetourTest {
     @Test
     void aSinkThatOnlyAppendsRefusesUpdatesAsItsConnectorWould() {
         assertRefused(
-                "doesn't support consuming update changes",
+                "sink 'sink' doesn't support consuming update changes",
                 NUMBERS,
                 SINK.replace("'without-a-jar'", "'kafka', 'format' = 'json'"),
                 "INSERT INTO sink SELECT COUNT(*) FROM numbers");

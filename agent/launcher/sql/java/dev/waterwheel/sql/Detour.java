@@ -69,6 +69,11 @@ abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTable
         return new SinkModifyOperation(output("", table), query);
     }
 
+    /** A message of Flink in which each output has the name of its table. */
+    static String withOwnNames(String message) {
+        return message.replaceAll("'" + MODULE + "\\.\\d+\\.", "'");
+    }
+
     static boolean isOutput(ContextResolvedTable table) {
         return table.isTemporary() && table.getIdentifier().getCatalogName().equals(MODULE);
     }

@@ -58,7 +58,14 @@ final class DetourSink extends StandIn implements DataStreamSinkProvider {
 
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
+        if (alwaysUpserts()) { // Flink 2.3 then asks for ON CONFLICT, also where rows are only appended
+            return ChangelogMode.upsert();
+        }
         return onlyAppends() ? ChangelogMode.insertOnly() : super.getChangelogMode(requested);
+    }
+
+    private boolean alwaysUpserts() {
+        return !output.key.isEmpty() && Set.of("upsert-kafka", "jdbc").contains(options.getOrDefault("connector", ""));
     }
 
     private boolean onlyAppends() {

@@ -191,7 +191,10 @@ final class Statement {
                 break;
             }
         }
-        return where + hide(PLACE.matcher(Cause.telling(failure)).replaceAll("").trim());
+        return where
+                + hide(PLACE.matcher(Detour.withOwnNames(Cause.telling(failure)))
+                        .replaceAll("")
+                        .trim());
     }
 
     /** Turns a place in the text that Flink got into one in the script. */
