@@ -105,6 +105,26 @@ func TestARestartThatFailsReturnsToTheOldImage(t *testing.T) {
 	})
 }
 
+func TestAVersionThatSettledElsewhereReturnsOnTheImageThatWorkedHere(t *testing.T) {
+	withOldJobs(t, "clicks", func(f *fences) {
+		edit := func(mark string) {
+			f.applies(sized(f.fleet, "default/clicks", "south", settlesAsByDefault, func(s *flink.Spec) {
+				s.Jar.Args, s.Switch = []string{mark}, flink.SwitchCold
+			}), cli.ExitOK)
+		}
+		f.join("south", "default")
+		edit("moved")
+		sleep(20 * time.Second)
+		f.hasRuns("north", 0)
+		f.offer(sim.ImageThatThrows)
+		edit("before the moved version has settled")
+		f.rest()
+		if last := f.lastStart("clicks"); f.job("clicks").GetStatus().GetFlink().GetState() != "RUNNING" || last.Launch.Spec.Base.Image != "flink:old" {
+			f.t.Errorf("the job does not run on its old image: %s", f.run("why clicks"))
+		}
+	})
+}
+
 func TestARolloutAcrossAFleet(t *testing.T) {
 	clusters, each := 10, 50
 	if testing.Short() {

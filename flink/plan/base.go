@@ -81,6 +81,17 @@ func (p *facts) baseOfOrder() flink.Base {
 	return p.seen.Room.BaseFor(p.order.Spec)
 }
 
+// stableWorksHere reports whether a return starts what is known to work in this cluster. A version that settled elsewhere, on
+// another Flink, gets a default image that nothing of the job has tried.
+func (p *facts) stableWorksHere() bool {
+	s := p.m.Stable
+	if s == nil {
+		return true
+	}
+	lacksImage := s.Spec.Base.Image == "" && len(p.m.Bases) > 0
+	return !s.Untried && !lacksImage
+}
+
 // continues reports whether the order asks for no other image than a version has.
 func (p *facts) continues(v Version) bool {
 	asked := p.order.Spec

@@ -99,6 +99,9 @@ func (p *ledger) followFallback() {
 	if c, s := p.m.Current, p.m.Stable; s != nil && s.Untried && c != nil && c.Phase == PhaseProven {
 		p.m.Stable = new(*s)
 		p.m.Stable.Untried = false
+		if chosenBy(s.Spec) == chosenBy(c.Spec) && s.Spec.Base.Image == "" { // the cluster's default may be another by the time of a rollback
+			p.m.Stable.Spec.Base = c.Spec.Base
+		}
 	}
 }
 

@@ -114,7 +114,7 @@ func (p *ledger) newRun() *RunRecord {
 	p.m.LastRun++
 	p.m.Place = p.seen.Room.Place
 	v, c := p.wanted(), p.m.Current
-	good := c != nil && c.Good && !flink.NeedsNewRun(c.Spec, v.Spec) || p.returns() && (p.m.Stable == nil || !p.m.Stable.Untried)
+	good := c != nil && c.Good && !flink.NeedsNewRun(c.Spec, v.Spec) || p.returns() && p.stableWorksHere()
 	unasked := good && (p.returns() || c.Restart == v.Restart && (c.Phase == PhaseProven || c.Unasked))
 	v.Spec.Base = v.Spec.Base.With(p.seen.Room.BaseFor(v.Spec))
 	var progress Progress
