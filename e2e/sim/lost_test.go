@@ -83,3 +83,17 @@ func lostUnderFaults(ctx context.Context, t *testing.T, dir string, seed uint64)
 		t.Errorf("seed %d: %d jobs work in south", seed, n)
 	}
 }
+
+func TestAFailoverOfItsLostTargetSendsAJobOn(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.join("west")
+		f.start("clicks", "north")
+		f.powerOff("north")
+		sleep(time.Minute)
+		f.shows("failover north --to south --confirm-it-is-down --wait=false")
+		f.powerOff("south")
+		sleep(time.Minute)
+		f.shows("failover south --to west --confirm-it-is-down", "clicks", "!has no jobs")
+		f.runsIn("clicks", "west")
+	})
+}

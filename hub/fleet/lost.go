@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,15 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 		return nil, err
 	}
 	w, all := f.census(&view)
+	// A job that fails over to this cluster would wait for ever. Its own may be removed, and have no name any more.
+	sources := map[string]string{}
+	for _, j := range view.Moving() {
+		if awaits(&view, j, c.UID) && j.Move.From != c.UID {
+			arriving := f.jobOf(&view, j, j.Move.From)
+			sources[j.UID], arriving.At = arriving.At, c.UID
+			all = append(all, arriving)
+		}
+	}
 	for i := range all {
 		if j, _ := view.Job(all[i].UID); !command.Takes(view, j, command.Upkeep) && command.Takes(view, j, command.FailOver) {
 			all[i].Held = "" // that move does not come to its end
@@ -35,6 +45,7 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 	}
 	var out []place.Planned
 	for _, s := range w.Leave(c.UID, all, to) {
+		s.Job.At = cmp.Or(sources[s.Job.UID], s.Job.At)
 		out = append(out, f.planned(&view, s, true))
 	}
 	return out, nil
@@ -132,11 +143,15 @@ func (f *Fleet) redirect(ctx context.Context, view *store.View, now store.Cluste
 		return
 	}
 	for _, j := range view.Moving() {
-		waits := command.StageOf(view, j, store.StatusRow{}) == command.AwaitsTarget && j.Move.To == had
-		if waits && inherits(view, now, had, j.Tenant) {
+		if awaits(view, j, had) && inherits(view, now, had, j.Tenant) {
 			f.rescue(ctx, j, now)
 		}
 	}
+}
+
+// awaits reports whether a job's failover waits for a cluster as its target.
+func awaits(view *store.View, j store.Job, clusterUID string) bool {
+	return command.StageOf(view, j, store.StatusRow{}) == command.AwaitsTarget && j.Move.To == clusterUID
 }
 
 func (f *Fleet) rescue(ctx context.Context, j store.Job, to store.Cluster) {

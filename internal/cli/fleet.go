@@ -117,6 +117,13 @@ func (a *app) showPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, none str
 // mostAtOnce is how many jobs of a plan are looked at together. A hub moves at most so many at the same time.
 const mostAtOnce = 50
 
+// isPlanned reports whether a job's last move is that of a plan. A failover that the plan has corrected began earlier.
+func isPlanned(m *flinkv1.Move, p *adminv1.PlannedMove, since time.Time) bool {
+	hasItsWay := m.GetFrom() == p.GetFrom() && m.GetTo() == p.GetTo()
+	isCorrected := hasItsWay && m.GetFailover() && m.GetPhase() != string(move.Failed)
+	return isCorrected || !m.GetBeganAt().AsTime().Before(since)
+}
+
 // followPlan says of each job of a plan when it has moved, until all have.
 func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeout time.Duration) error {
 	goes := slices.DeleteFunc(slices.Clone(plan), func(p *adminv1.PlannedMove) bool { return p.GetTo() == "" })
@@ -138,7 +145,7 @@ func (h *hub) followPlan(cmd *cobra.Command, plan []*adminv1.PlannedMove, timeou
 			m := j.GetStatus().GetMove()
 			switch {
 			case notFound(err):
-			case err != nil && passing(err), err == nil && (m.GetBeganAt().AsTime().Before(began) || !arrived(j)):
+			case err != nil && passing(err), err == nil && (!isPlanned(m, p, began) || !arrived(j)):
 				still = append(still, p)
 				if why := inBlocks(j); summaryOf(j).GetReason() == reports.MoveBlocked && waits[p] != why {
 					waits[p] = why
