@@ -372,7 +372,7 @@ func TestAClusterThatCannotFenceGetsNoJobByItself(t *testing.T) {
 		{"replica, watched", "copy of the", replica, func(f *fences) { f.link("north").Cut(); f.rest() }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			withTenants(t, func(fl *fleet) {
+			withoutDailyChecks(t, func(fl *fleet) {
 				f := fenced(fl)
 				f.join("north")
 				f.equip = c.equip
@@ -507,7 +507,7 @@ func TestAnotherClusterStandsByIfTheFirstCannotTakeOver(t *testing.T) {
 		then  string
 	}{"cordoned": {func(m *sim.Member) { m.Place.Fences = true }, "cordon south"}, "replica": {replica, "get clusters"}} {
 		t.Run(name, func(t *testing.T) {
-			withTenants(t, func(fl *fleet) {
+			withoutDailyChecks(t, func(fl *fleet) {
 				f := fenced(fl)
 				f.join("north")
 				f.join("west")

@@ -126,7 +126,10 @@ func TestARestoreOverAnIntactStoreKeepsWhatWasForbidden(t *testing.T) {
 }
 
 func TestSpecFailoverComesBackAfterARestore(t *testing.T) {
-	withFences(t, func(f *fences) {
+	withoutDailyChecks(t, func(all *fleet) { // their runs would count as disturbances
+		f := fenced(all)
+		f.join("north")
+		f.join("south")
 		f.start("switched-on", "north", manual)
 		f.start("switched-off", "north")
 		f.backup()

@@ -31,6 +31,12 @@ func withTenants(t *testing.T, test func(*fleet)) {
 	})
 }
 
+// withoutDailyChecks runs a test on a hub that checks no other cluster for a job by itself.
+func withoutDailyChecks(t *testing.T, test func(*fleet)) {
+	t.Helper()
+	withHub(t, func(c *hub.Config) { c.CheckHomes = 0 }, test)
+}
+
 func withHub(t *testing.T, edit func(*hub.Config), test func(*fleet)) {
 	t.Helper()
 	t.Parallel()
