@@ -21,9 +21,7 @@ var combinations = []struct {
 	}},
 	{"a failover of a job that was to return is canceled", func(s *scenario) {
 		s.run("move clicks --to south")
-		for s.member("south").Place.Working(s.uid()) == 0 {
-			s.wait(20 * time.Millisecond)
-		}
+		s.awaitRunIn("south")
 		s.cutOff("south")
 		s.cutOff("west")
 		s.run("move clicks --cancel")
@@ -160,6 +158,31 @@ var combinations = []struct {
 		}
 		s.removeAndJoin("south")
 	}},
+	{"the target of a failover is replaced while the job starts there", func(s *scenario) {
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		s.awaitRunIn("south")
+		s.wait(100 * time.Millisecond)
+		s.replace("south")
+	}},
+	{"the target of a move is replaced after it has committed unseen", func(s *scenario) {
+		s.run("move clicks --to south")
+		s.awaitRunIn("south")
+		s.cutOff("south")
+		s.wait(time.Minute)
+		s.replace("south")
+		s.arrivesIn("south")
+	}},
+	{"the target of a canceled move is replaced after it has committed unseen", func(s *scenario) {
+		s.run("move clicks --to south")
+		s.awaitRunIn("south")
+		s.cutOff("south")
+		s.run("move clicks --cancel")
+		s.wait(time.Minute)
+		s.replace("south")
+		s.arrivesIn("north")
+	}},
 	{"the last good version carries out the restart of a refused one", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)
@@ -225,6 +248,13 @@ func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
 func (s *scenario) says(want string) {
 	if why, _ := s.run("why clicks"); !strings.Contains(why, want) {
 		s.t.Errorf("why says %q, want %q in it", why, want)
+	}
+}
+
+// awaitRunIn returns as soon as the job works in a cluster, which the hub cannot know yet.
+func (s *scenario) awaitRunIn(cluster string) {
+	for s.member(cluster).Place.Working(s.uid()) == 0 {
+		s.wait(20 * time.Millisecond)
 	}
 }
 

@@ -16,6 +16,10 @@ func (e Advance) decide(d *draft) {
 	if m == nil || m.Over() {
 		return
 	}
+	if !e.Check && d.targetLostItsRecord(*m) {
+		FailOver{To: d.destination(*m), By: m.By}.decide(d)
+		return
+	}
 	next, changed := d.rules(*m, d.facts(*m))
 	if !changed {
 		return
@@ -28,6 +32,22 @@ func (e Advance) decide(d *draft) {
 		return
 	}
 	d.carryOutMove(next.read())
+}
+
+// targetLostItsRecord reports whether a move has given the job to a cluster that no longer knows what came of that. The job may
+// have committed there, and only the search of a failover finds that state.
+func (d *draft) targetLostItsRecord(m Move) bool {
+	hasJob := !m.IsFailover() && (m.Phase == Starting || m.Phase == Returning)
+	said := d.said(m.To, m.ArrivalTerm())
+	return hasJob && (said.RecordLost || lostItsRecord(said.Status))
+}
+
+// destination is the cluster in which a move is to end.
+func (d *draft) destination(m Move) string {
+	if goesBack := m.Phase == Returning || m.Canceled; goesBack && !d.clusters[m.From].Lost() {
+		return m.From
+	}
+	return m.To
 }
 
 func (d *draft) facts(m Move) Facts {

@@ -167,7 +167,11 @@ func (f *failover) awaitStart(facts Facts) {
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
-		f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
+		if lostItsRecord(t) {
+			f.TargetRestart++ // nothing speaks against the snapshot, but such an agent takes the last restart for carried out
+		} else {
+			f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
+		}
 		if f.Arrival++; IsFenced(t) {
 			f.Arrival += lostTerms
 		}

@@ -39,7 +39,7 @@ func (d *draft) mayHaveRunElsewhere(target string) bool {
 
 func (m *plannedMove) advance(f Facts) {
 	awaitsSource := m.Phase == Preparing || m.Phase == Releasing
-	if awaitsSource && f.Source.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
+	if awaitsSource && lostItsRecord(f.Source) {
 		m.enter(Undoing, f.Now, "the first cluster has lost its record of the job, and cannot say which state is the newest")
 		return
 	}

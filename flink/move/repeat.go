@@ -102,3 +102,8 @@ func snapshotMissing(st flink.Status) bool {
 	atRestore := failure.ClassifyCause(&flink.Cause{Class: q.Exception, Message: q.Text}, failure.AtRestore)
 	return st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing || failure.Verdict{ID: q.ID}.OfSnapshot() || atRestore.OfSnapshot()
 }
+
+// lostItsRecord reports whether a status comes from an agent that knows nothing of the job's earlier runs.
+func lostItsRecord(st flink.Status) bool {
+	return st.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
+}
