@@ -105,6 +105,19 @@ func TestARestartThatFailsReturnsToTheOldImage(t *testing.T) {
 	})
 }
 
+func TestAJobThatFailsOnAWithdrawnImageIsToldToRestart(t *testing.T) {
+	withOldJobs(t, "", func(f *fences) {
+		f.offer(sim.ImageThatCrashes)
+		f.applies(sized(f.fleet, "default/clicks", "north", settlesAsByDefault), cli.ExitOK)
+		f.rest()
+		f.shows("why clicks", "by zero", "!new image")
+		f.offer("flink:mended")
+		f.shows("why clicks", "new image", "`waterwheel restart clicks`")
+		f.shows("restart clicks")
+		f.have("flink:mended", "clicks")
+	})
+}
+
 func TestAVersionThatSettledElsewhereReturnsOnTheImageThatWorkedHere(t *testing.T) {
 	withOldJobs(t, "clicks", func(f *fences) {
 		edit := func(mark string) {

@@ -36,6 +36,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	agentRefusedOrder,
 	agentReported,
 	loginIsRefused,
+	failsOnOldImage,
 	changeLacksOldRow,
 	outputMayBeLost,
 	hubRefusesAgent,
