@@ -21,7 +21,7 @@ var combinations = []struct {
 	}},
 	{"a failover of a job that was to return is canceled", func(s *scenario) {
 		s.run("move clicks --to south")
-		s.awaitRunIn("south")
+		s.awaitRun("south")
 		s.cutOff("south")
 		s.cutOff("west")
 		s.run("move clicks --cancel")
@@ -162,13 +162,13 @@ var combinations = []struct {
 		s.cutOff("north")
 		s.wait(35 * time.Second)
 		s.failOver("south")
-		s.awaitRunIn("south")
+		s.awaitRun("south")
 		s.wait(100 * time.Millisecond)
 		s.replace("south")
 	}},
 	{"the target of a move is replaced after it has committed unseen", func(s *scenario) {
 		s.run("move clicks --to south")
-		s.awaitRunIn("south")
+		s.awaitRun("south")
 		s.cutOff("south")
 		s.wait(time.Minute)
 		s.replace("south")
@@ -176,12 +176,20 @@ var combinations = []struct {
 	}},
 	{"the target of a canceled move is replaced after it has committed unseen", func(s *scenario) {
 		s.run("move clicks --to south")
-		s.awaitRunIn("south")
+		s.awaitRun("south")
 		s.cutOff("south")
 		s.run("move clicks --cancel")
 		s.wait(time.Minute)
 		s.replace("south")
 		s.arrivesIn("north")
+	}},
+	{"a failover out of a removed cluster is not canceled", func(s *scenario) {
+		s.destroy("north")
+		s.succeeds("cluster remove north --force")
+		s.succeeds("move clicks --to south")
+		if out, code := s.run("move clicks --cancel"); code == 0 || !strings.Contains(out, "cluster north is removed") {
+			s.t.Errorf("exit %d: %s", code, out)
+		}
 	}},
 	{"the last good version carries out the restart of a refused one", func(s *scenario) {
 		s.setState(flink.StateSuspended)
@@ -248,13 +256,6 @@ func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
 func (s *scenario) says(want string) {
 	if why, _ := s.run("why clicks"); !strings.Contains(why, want) {
 		s.t.Errorf("why says %q, want %q in it", why, want)
-	}
-}
-
-// awaitRunIn returns as soon as the job works in a cluster, which the hub cannot know yet.
-func (s *scenario) awaitRunIn(cluster string) {
-	for s.member(cluster).Place.Working(s.uid()) == 0 {
-		s.wait(20 * time.Millisecond)
 	}
 }
 

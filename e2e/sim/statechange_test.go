@@ -119,6 +119,16 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
 		s.runsClass(sim.Works)
 	},
+	"the way back does not use its consent a second time": func(s *scenario) {
+		s.deploy(sim.OtherMeaning)
+		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.OtherMeaning)
+		s.deploy(sim.CrashesLate)
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.wait(2 * settle)
+		s.offers("empty", "keep")
+		s.says("Stopped")
+	},
 	"the target of a failover refuses the way back": func(s *scenario) {
 		s.deploy(sim.CrashesInMeaning)
 		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))

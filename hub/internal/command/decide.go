@@ -67,15 +67,13 @@ func Decide(w World, c Command) (d Decision, err error) {
 	if d.Action = Admit(w.Stage, c.Verb); d.Action == Refused {
 		return d, w.refusal(c.Verb)
 	}
-	switch j := w.Job; c.Verb {
+	switch c.Verb {
 	case Restart:
 		d.Event, err = w.restart(d.Action, c)
 	case Move, FailOver:
 		d.Event, err = w.leave(d.Action, c)
 	case CancelMove:
-		if d.Event = (move.Cancel{}); !j.Move.CanBeCanceled() {
-			err = movingConflict(j)
-		}
+		d.Event, err = move.Cancel{}, w.mayCancel()
 	case Delete:
 		d.Policy = w.policy(c.Policy)
 		d.Event = move.Delete{Policy: d.Policy}
@@ -148,6 +146,17 @@ func (w World) MayRedirect(to Target, isDown bool) error {
 		return &flink.Invalid{Faults: []flink.Fault{{Field: "cluster", Value: to.Name, Remedy: CleansUp}}}
 	}
 	return to.Unfit
+}
+
+// mayCancel refuses to end a failover that has nowhere to go back to.
+func (w World) mayCancel() error {
+	switch {
+	case !w.Job.Move.CanBeCanceled():
+		return movingConflict(w.Job)
+	case w.Stage == AwaitsTarget && w.Holder.State == store.ClusterRemoved:
+		return noWayBackConflict(w.Job, w.Holder)
+	}
+	return nil
 }
 
 func (w World) mayRenew(action Action) error {

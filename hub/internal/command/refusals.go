@@ -67,6 +67,13 @@ func nothingToCancel(j store.Job) *flink.Conflict {
 	return &flink.Conflict{Field: "status.move", Want: "under way", Have: "over", Remedy: "there is nothing to cancel"}
 }
 
+func noWayBackConflict(j store.Job, removed store.Cluster) *flink.Conflict {
+	return &flink.Conflict{
+		Field: "cluster " + removed.Name, Want: "there to go back to", Have: "removed",
+		Remedy: fmt.Sprintf("to keep the job from starting, run `waterwheel suspend %s`; to choose another cluster, run `waterwheel move %[1]s --to CLUSTER`", j.Name),
+	}
+}
+
 func heldConflict(j store.Job, held flink.Condition) *flink.Conflict {
 	return &flink.Conflict{Field: "job " + j.Name, Want: "free to leave", Have: "held", Remedy: held.Message + ". Ask the owner of the cluster to remove the hold"}
 }
