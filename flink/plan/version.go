@@ -140,7 +140,7 @@ func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 	if r != nil {
 		r.Good, told = false, r.Run
 	}
-	if image := p.newDefaultImage(); image != "" {
+	if image := p.newDefaultImage(); image != "" && reason != cannotReturn { // that repeats the refusal before it
 		e = followedBy(e, ownWords(withNewImage, image)) // not known to be the cause
 	}
 	p.m.Refused = &RefusedRecord{
