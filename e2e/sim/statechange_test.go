@@ -119,6 +119,17 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
 		s.runsClass(sim.Works)
 	},
+	"the version before it has never worked": func(s *scenario) {
+		s.deploy(sim.CrashesInMeaning)
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.wait(5 * time.Second)
+		s.deleteAndUndelete("savepoint")
+		s.wait(5 * time.Second)
+		s.deploy(sim.Works)
+		s.until(func() bool { return s.job.GetStatus().GetState() == string(flink.Failed) })
+		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
+		s.runsClass(sim.Works)
+	},
 	"the way back does not use its consent a second time": func(s *scenario) {
 		s.deploy(sim.OtherMeaning)
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))

@@ -101,6 +101,9 @@ func severity(f *Facts) string {
 	return Warning
 }
 
+// unrecoverable is why a job stalls that healing has stopped.
+const unrecoverable = "Unrecoverable"
+
 // passesWithin is how long an outage of a storage or a service may last before the job counts as stopped.
 const passesWithin = 3 * time.Minute
 
@@ -112,7 +115,7 @@ func mayPass(f *Facts, e *flink.Explanation, r *Report) bool {
 	}
 	reason := f.Status.Condition(flink.ConditionStalled).Reason
 	isOutage := reason == "Unreachable" || reason == "SnapshotsUnread" || failure.Verdict{ID: e.Quote.ID}.OfStorage()
-	triesAgain := f.Status.State == flink.Failing || !e.RetryAt.IsZero() && reason != "Unrecoverable"
+	triesAgain := f.Status.State == flink.Failing || !e.RetryAt.IsZero() && reason != unrecoverable
 	return isOutage && triesAgain && isRecent
 }
 

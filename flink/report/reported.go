@@ -103,7 +103,7 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 	if f.Status.Situation == preflightRefused {
 		canUndo = f.Status.ObservedGeneration < f.Job.Generation
 	}
-	if canUndo && refused.Generation == f.Job.Generation {
+	if canUndo && refused.Generation == f.Job.Generation && !earlierVersionNeverWorked(f) {
 		ways = flink.Remedies(flink.RemedyRollBack)
 	}
 	for _, way := range refused.Ways() {
@@ -115,6 +115,13 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 		}
 	}
 	return ways
+}
+
+// earlierVersionNeverWorked reports whether healing has stopped the version before the newest, and no version has ever settled.
+func earlierVersionNeverWorked(f *Facts) bool {
+	s := f.Status
+	isStopped := s.State == flink.Failed && s.Condition(flink.ConditionStalled).Reason == unrecoverable
+	return isStopped && s.ObservedGeneration < f.Job.Generation && len(s.Settled) == 0
 }
 
 // Headline says to a job's owner what an agent's status means for the stream, and why.
