@@ -191,6 +191,14 @@ var combinations = []struct {
 			s.t.Errorf("exit %d: %s", code, out)
 		}
 	}},
+	{"only the version that runs has a secret, and its cluster is replaced", func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { usePassword(spec); s.setProgram(spec, sim.Works) })
+		s.wait(2 * settle)
+		s.edit(func(spec *flink.Spec) { spec.Env = nil; s.setProgram(spec, sim.Throws) })
+		s.wait(10 * time.Second)
+		s.replace("north")
+		s.says("Set the secret again: `waterwheel secret set password`")
+	}},
 	{"the last good version carries out the restart of a refused one", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

@@ -41,7 +41,8 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	if plain := job.Spec.PlainPasswords(); len(plain) > 0 {
 		known.Job.PlainPassword = plain[0].Name
 	}
-	if known.Secrets = job.Spec.SecretNames(); len(known.Secrets) > 0 || job.OtherSpec() != nil {
+	hasSecondVersion := job.OtherSpec() != nil || job.Fallback.Running != nil
+	if known.Secrets = job.Spec.SecretNames(); len(known.Secrets) > 0 || hasSecondVersion {
 		known.Job.ClosedSecret = closedSecret(view, job, c)
 	}
 	if s.cfg.Jobs != nil {
