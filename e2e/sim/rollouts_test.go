@@ -105,6 +105,20 @@ func TestARestartThatFailsReturnsToTheOldImage(t *testing.T) {
 	})
 }
 
+func TestARestartThatFailsReturnsToTheOldImageAfterARefusedEdit(t *testing.T) {
+	withOldJobs(t, "clicks", func(f *fences) {
+		f.offer(sim.ImageThatCrashes)
+		f.shows("restart clicks")
+		sleep(10 * time.Second)
+		f.applies(sized(f.fleet, "default/clicks", "north", settlesAsByDefault, func(s *flink.Spec) { s.Jar.EntryClass = sim.Throws }), cli.ExitOK)
+		sleep(10 * time.Minute)
+		if last := f.lastStart("clicks"); last.Launch.Spec.Base.Image != "flink:old" || last.File.Path == "" {
+			f.t.Errorf("the job ends with %s, from %q", last.Launch.Spec.Base.Image, last.File.Path)
+		}
+		f.shows("why clicks", "Running, but without the last change", "wrong option")
+	})
+}
+
 func TestAJobThatFailsOnAWithdrawnImageIsToldToRestart(t *testing.T) {
 	withOldJobs(t, "", func(f *fences) {
 		f.offer(sim.ImageThatCrashes)

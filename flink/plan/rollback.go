@@ -65,7 +65,14 @@ func (p *facts) unsettled(c *RunRecord) bool {
 
 // standsIn reports whether a run that is on trial itself goes on in place of a refused order.
 func (p *facts) standsIn(c *RunRecord) bool {
-	return p.refused() && p.differs(c) && p.onTrial(c) && p.m.Refused.Run != c.Run && p.m.Stable.Generation < c.Generation
+	return p.refused() && p.differs(c) && p.onTrial(c) && p.m.Refused.Run != c.Run && p.m.Stable.precedes(c)
+}
+
+// precedes reports whether a person has asked for a run's version since this one settled: by an edit, or by a restart that has
+// brought another image.
+func (s *StableRecord) precedes(c *RunRecord) bool {
+	hasNewImage := s.Restart != c.Restart && !s.Spec.Base.MayBe(c.Spec.Base)
+	return s.Generation < c.Generation || s.Generation == c.Generation && hasNewImage
 }
 
 // standInFailed records that the job returns from such a run.
@@ -142,10 +149,13 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 		cause.Detail = p.remedy(*j.Cause)
 		p.refuse(c, rolledBack, ledBy(fmt.Sprintf(failedUnsettled, times(int(c.failuresOfVersion(*j))), age(p.now.Sub(c.versionSince()))), cause))
 	}
-	if p.m.Stable.Generation == c.Generation {
-		return p.cancel(c, endsTuned, c.Run)
+	switch s := p.m.Stable; {
+	case s.Generation != c.Generation:
+		return p.cancel(c, endsFailing, c.Run, s.Generation)
+	case s.precedes(c):
+		return p.cancel(c, endsOnNewImage, c.Run)
 	}
-	return p.cancel(c, endsFailing, c.Run, p.m.Stable.Generation)
+	return p.cancel(c, endsTuned, c.Run)
 }
 
 // outgrewStable reports whether a run differs from the last good version by memory that the agent added. That version is known

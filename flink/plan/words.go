@@ -57,6 +57,7 @@ const (
 	taskManagersDown     = ": its TaskManagers do not stay up"
 	failedUnsettled      = "it failed %s within %s"
 	endsFailing          = "Canceling run %s, which keeps failing, to return to generation %d"
+	endsOnNewImage       = "Canceling run %s, which keeps failing since its restart, to return to the image before"
 	endsTuned            = "Canceling run %s, which keeps failing since the agent changed settings, to return to the settings before"
 	endsHopeless         = "Canceling run %s, which would fail again and again; its newest snapshot is kept"
 	returnLosesState     = "Generation %d cannot take the state that it wrote"
