@@ -14,7 +14,7 @@ var midMoveSeeds = flag.String("mid-move-seeds", "", "seeds of TestAClusterIsLos
 // TestAClusterIsLostInMidMove destroys one end of a move or a failover, which the steps of TestMix seldom do.
 func TestAClusterIsLostInMidMove(t *testing.T) {
 	t.Parallel()
-	playMixes(t, "mid-move-seeds", seedsOr(*midMoveSeeds, 16), func(seed uint64) mix {
+	playMixes(t, "mid-move-seeds", seedsOr(*midMoveSeeds, 40), func(seed uint64) mix {
 		m, r := newMix(seed), rand.New(rand.NewPCG(seed, 4))
 		m.steps = []step{m.steps[0], {verb{do: (*scenario).loseEndOfMove}, r.Uint64(), settle}}
 		if r.IntN(2) == 0 {
