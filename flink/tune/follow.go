@@ -142,7 +142,17 @@ func (b *book) followPlanner() {
 	if f == nil || d == nil || f.Tuned != b.c.Memory.Tuning.Version || f.Generation != b.c.Order.Generation || f.Restart != b.c.Order.Restart {
 		return
 	}
-	b.undo(d.ID, "the job did not run with it: "+f.Message)
+	if !isFaultOfRequest(f, b.c.Memory.Stable) {
+		b.undo(d.ID, "the job did not run with it: "+f.Message)
+	}
+}
+
+// isFaultOfRequest reports whether the job had settled with the same decisions before the edit or the restart that is refused.
+func isFaultOfRequest(f *plan.RefusedRecord, settled *plan.StableRecord) bool {
+	if settled == nil || settled.Tuned != f.Tuned {
+		return false
+	}
+	return settled.Generation != f.Generation || settled.Restart != f.Restart
 }
 
 // roomReturnsIn is how long a quota may take to show the room of a run that has ended.
