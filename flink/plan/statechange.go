@@ -94,8 +94,12 @@ func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChan
 	} else {
 		e = advising(e, flink.RemedyRestartFromPath)
 	}
+	generation := r.Generation
+	if offered := p.m.Refused.Change; offered.ID == change.ID { // one consent does for both, and the owner has asked for the later one
+		generation = offered.Generation
+	}
 	p.refuse(r, cannotReturn, e)
-	p.offer(change, r.Generation)
+	p.offer(change, generation)
 }
 
 // notePredecessor remembers the version that ran before a run. It is called while the run before is the current one.
