@@ -199,6 +199,30 @@ var combinations = []struct {
 		s.replace("north")
 		s.says("Set the secret again: `waterwheel secret set password`")
 	}},
+	{"an edit fails while the memory that healing has added is on trial", func(s *scenario) {
+		s.needMemory(1025)
+		s.wait(2 * time.Minute)
+		s.deploy(sim.ChangesType)
+		s.wait(2 * settle)
+		s.setBack("")
+		s.runsClass(sim.Works)
+	}},
+	{"the spec that runs is applied again, and fails without a decision that was undone", func(s *scenario) {
+		s.needMemory(1025)
+		s.wait(2 * time.Minute)
+		s.deploy(sim.Throws)
+		s.wait(10 * time.Second)
+		s.stopAgent("north")
+		s.succeeds("decisions undo clicks")
+		s.setBack("")
+		s.startAgent("north")
+		s.wait(settle + 15*time.Second)
+		if why, _ := s.run("why clicks"); !strings.Contains(why, "rolled back") || strings.Contains(why, "waterwheel rollback") {
+			s.t.Errorf("why says %q", why)
+		}
+		s.needMemory(0)
+		s.succeeds("restart clicks")
+	}},
 	{"the last good version carries out the restart of a refused one", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)
@@ -223,6 +247,40 @@ func TestCombinations(t *testing.T) {
 			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, c.steps).check(t)
 		})
 	}
+}
+
+func TestARepeatedFailoverIsNotCanceled(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.loseTo("south")
+		s.powerOff("south")
+		s.wait(time.Minute)
+		s.repair("south")
+		for i := 0; i < 500 && !s.isLost(); i++ {
+			s.wait(20 * time.Millisecond)
+		}
+		if out, code := s.run("move clicks --cancel"); code == 0 || !strings.Contains(out, "says what it waits for") {
+			t.Errorf("exit %d: %s", code, out)
+		}
+	}).check(t)
+}
+
+func TestAChangeIsAllowedForTheNewestSpecIfTheWayBackNeedsItToo(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) {
+			spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true
+			s.setProgram(spec, sim.CrashesInMeaning)
+		})
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.wait(15 * time.Second)
+		s.deploy(sim.Throws)
+		s.wait(settle)
+		s.deploy(sim.Works)
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.Works)
+		s.deleteJob()
+	}).check(t)
 }
 
 func TestTheWayBackToFlink1OutlastsARefusedRollbackAndAFailover(t *testing.T) {

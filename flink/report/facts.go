@@ -34,6 +34,7 @@ type Job struct {
 	SharesFlink         bool
 	StateIsOnHeap       bool // known only while its state grows
 	HasOtherVersion     bool // one that ran differs from the spec
+	RunsEqualSpec       bool // the earlier generation that runs has the same spec as the newest
 	// LeftState is the last snapshot of a deleted job of its name, which this job did not start from; empty: none.
 	LeftState string
 	// PlainPassword is a variable whose value stands in the spec, and that is used as a password; empty: none.

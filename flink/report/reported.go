@@ -86,7 +86,7 @@ func withChangesOfSpec(f *Facts, others []flink.Remedy) []flink.Remedy {
 func hasBetterVersion(f *Facts) bool {
 	s, newest := f.Status, f.Job.Generation
 	if earlierRuns := s.ObservedGeneration > 0 && s.ObservedGeneration < newest; earlierRuns && s.State == flink.Running {
-		return true
+		return !f.Job.RunsEqualSpec
 	}
 	newestNeverWorked := len(s.Settled) > 0 && !slices.Contains(s.Settled, newest)
 	return newestNeverWorked && f.Job.HasOtherVersion && s.State != flink.Finished

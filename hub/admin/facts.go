@@ -64,6 +64,9 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Status = fallback.Shown(job.Job, st)
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
+	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
+		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.At(job.Spec), job.Spec)
+	}
 	if n := known.row.Nack; n != nil {
 		known.Nack = &report.Nack{Code: n.Code, Text: n.Text, Permanent: n.Class == feed.ClassPermanent, At: n.At}
 	}
