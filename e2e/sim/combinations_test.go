@@ -223,6 +223,15 @@ var combinations = []struct {
 		s.needMemory(0)
 		s.succeeds("restart clicks")
 	}},
+	{"a cluster is lost before it gets the job of the removed one whose name it has", func(s *scenario) {
+		s.edit(usePassword)
+		s.wait(2 * settle)
+		s.removeAndJoin("north")
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		s.arrivesIn("south")
+	}},
 	{"the last good version carries out the restart of a refused one", func(s *scenario) {
 		s.setState(flink.StateSuspended)
 		s.wait(5 * time.Second)

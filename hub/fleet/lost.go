@@ -26,14 +26,10 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 		return nil, err
 	}
 	w, all := f.census(&view)
-	// A job that fails over to this cluster would wait for ever. Its own may be removed, and have no name any more.
 	sources := map[string]string{}
-	for _, j := range view.Moving() {
-		if awaits(&view, j, c.UID) && j.Move.From != c.UID {
-			arriving := f.jobOf(&view, j, j.Move.From)
-			sources[j.UID], arriving.At = arriving.At, c.UID
-			all = append(all, arriving)
-		}
+	for _, arriving := range f.waitingFor(&view, c) {
+		sources[arriving.UID], arriving.At = arriving.At, c.UID
+		all = append(all, arriving)
 	}
 	for i := range all {
 		if j, _ := view.Job(all[i].UID); !command.Takes(view, j, command.Upkeep) && command.Takes(view, j, command.FailOver) {
@@ -49,6 +45,36 @@ func (f *Fleet) PlanFailOver(name string, to []string) ([]place.Planned, error) 
 		out = append(out, f.planned(&view, s, true))
 	}
 	return out, nil
+}
+
+// waitingFor are the jobs that are to continue in a cluster, and would wait for ever if it is lost: those that fail over to it, and
+// those of a removed cluster whose name it has. The cluster that a job is at may be removed.
+func (f *Fleet) waitingFor(view *store.View, c store.Cluster) (jobs []place.Job) {
+	for _, j := range view.Moving() {
+		if awaits(view, j, c.UID) && j.Move.From != c.UID {
+			jobs = append(jobs, f.jobOf(view, j, j.Move.From))
+		}
+	}
+	for _, old := range view.Clusters() {
+		if !succeeds(c, old) {
+			continue
+		}
+		for _, uid := range view.JobsOf(old.UID) {
+			j, _ := view.Job(uid)
+			stage := command.StageOf(view, j, store.StatusRow{})
+			if isLeft := stage == command.HolderRemoved || stage == command.Stranded; isLeft && inherits(view, c, old.UID, j.Tenant) {
+				jobs = append(jobs, f.jobOf(view, j, old.UID))
+			}
+		}
+	}
+	return jobs
+}
+
+// succeeds reports whether a cluster has joined with the name of a removed one. One from before the removal came back after a restore,
+// and has the jobs already that were to continue there.
+func succeeds(next, old store.Cluster) bool {
+	tookName := old.State == store.ClusterRemoved && next.Name == old.Name
+	return tookName && next.State == store.ClusterJoined && !next.CreatedAt.Before(old.RemovedAt)
 }
 
 // CheckReconnect refuses to take a cluster for lost whose agent has not had the time to connect since the hub started.
@@ -109,8 +135,7 @@ func (f *Fleet) replacements(ctx context.Context) {
 			f.comeBack(ctx, &view, c, c.UID)
 			continue
 		}
-		// A successor from before the removal came back after a restore, and has the jobs already that were to continue there.
-		if next, ok := view.ClusterByName(c.Name); ok && next.State == store.ClusterJoined && !next.CreatedAt.Before(c.RemovedAt) {
+		if next, _ := view.ClusterByName(c.Name); succeeds(next, c) {
 			f.comeBack(ctx, &view, next, c.UID)
 			f.redirect(ctx, &view, next, c.UID)
 		}
