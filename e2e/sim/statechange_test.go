@@ -130,6 +130,13 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("empty", "keep"))
 		s.runsClass(sim.Works)
 	},
+	"its ways stay open if the last good version cannot take the state either": func(s *scenario) {
+		s.deploy(sim.CrashesWithState)
+		s.wait(2 * settle)
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.OtherMeaning); spec.AllowNonRestoredState = true })
+		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
+		s.runsClass(sim.OtherMeaning)
+	},
 	"the way back does not use its consent a second time": func(s *scenario) {
 		s.deploy(sim.OtherMeaning)
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))

@@ -169,6 +169,10 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 		return false // once RUNNING: it comes back from its newest checkpoint, with back-off
 	}
 	v := failure.ClassifyCause(e.Cause, failure.AtRestore)
+	if refusesState := v.Kind == failure.Permanent && !v.OfSnapshot() && !v.Outside(); refusesState && p.replacesAllowableChange(c) {
+		p.refuseReturn(c, bounded(e.Cause.String()), p.m.Refused.Change)
+		return true
+	}
 	if v.Kind == failure.Permanent && !(c.Good && v.OfStorage()) {
 		p.refuse(c, "StartFailed", followedBy(ofCause(*e.Cause, failure.AtRestore, p.order.Spec), p.wayToState(c)))
 		if v.Outside() {

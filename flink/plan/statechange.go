@@ -79,6 +79,12 @@ func (p *ledger) postponeNamed(c *RunRecord) flink.Explanation {
 	return own
 }
 
+// replacesAllowableChange reports whether a run is in place of a refused version that a person can allow. That way stays open if
+// the run cannot take the state either.
+func (p *facts) replacesAllowableChange(c *RunRecord) bool {
+	return p.refused() && p.differs(c) && p.m.Refused.Change.ID != ""
+}
+
 // refuseReturn records that the version of a run cannot take the state that a failed one wrote.
 func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChange) {
 	without := ""
