@@ -307,6 +307,19 @@ func TestTheWayBackToFlink1OutlastsARefusedRollbackAndAFailover(t *testing.T) {
 	}).check(t)
 }
 
+func TestTheWayBackToFlink1OfAJobThatHasMovedOutlastsAReplacedCluster(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) {
+		spec.FlinkVersion, spec.Snapshots = "1.20", flink.Snapshots{Every: "1m", Keep: 1}
+	}, func(s *scenario) {
+		s.moveTo("south")
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true })
+		s.wait(2 * time.Minute)
+		s.replace("south")
+		s.wait(3 * time.Minute)
+	}).check(t)
+}
+
 func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
 	t.Parallel()
 	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {

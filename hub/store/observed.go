@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"hash/maphash"
+	"slices"
 	"sync"
 	"time"
 
@@ -103,11 +104,12 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		kept = &StatusRow{}
 	} else if s.hasLostRecord(r, kept) {
 		r.Before = new(kept.LastWords())
-		if old := kept.Status.OldState(); old != nil && r.Status.OldState() == nil {
+		if old := kept.Status.OldState(); old != nil { // the agent knows only the one in its order, which can be from before the upgrade
 			if e := r.Status.Explanation; e != nil {
 				e.OlderSnapshot, e.OlderFlink = old.Path, old.Version
 			}
-			r.Status.Conditions = append([]flink.Condition{kept.Status.Condition(flink.ConditionMajorUpgrade)}, r.Status.Conditions...)
+			others := slices.DeleteFunc(slices.Clone(r.Status.Conditions), func(c flink.Condition) bool { return c.Type == flink.ConditionMajorUpgrade })
+			r.Status.Conditions = append([]flink.Condition{kept.Status.Condition(flink.ConditionMajorUpgrade)}, others...)
 		}
 		r.Status.Overrides = kept.Status.RunningOverrides()
 	}
