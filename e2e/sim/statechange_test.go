@@ -159,6 +159,9 @@ var refusedChanges = map[string]func(*scenario){
 		}
 		s.deploy(sim.ChangesType) // before the program that wrote the state has run there
 		s.wait(2 * settle)
+		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep")) // for the newest spec
+		s.wait(2 * settle)
+		s.says("no longer fits its saved state")
 		s.says("The failover is blocked")
 		s.says("to the spec of generation 1")
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))
