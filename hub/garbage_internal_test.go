@@ -1,30 +1,11 @@
 package hub
 
-import (
-	"testing"
-	"testing/fstest"
-)
+import "testing"
 
 func TestAHubLeavesNoMoreGarbageThanItCanSpare(t *testing.T) {
 	for inUse, want := range map[uint64]int{0: 400, 8 << 20: 400, 64 << 20: 200, 128 << 20: 100, 4 << 30: 100} {
 		if got := garbage(inUse); got != want {
 			t.Errorf("%d MiB in use: %d %%, want %d %%", inUse>>20, got, want)
-		}
-	}
-}
-
-func TestTheCollectorKnowsTheLimitOfTheContainer(t *testing.T) {
-	for _, c := range []struct {
-		file, text string
-		want       int64
-	}{
-		{"memory.max", "1000000000\n", 900_000_000},
-		{"memory/memory.limit_in_bytes", "1000000000\n", 900_000_000},
-		{"memory.max", "max\n", 0},
-		{"memory/memory.limit_in_bytes", "9223372036854771712\n", 0},
-	} {
-		if got, ok := memoryLimit(fstest.MapFS{c.file: {Data: []byte(c.text)}}); got != c.want || ok != (c.want > 0) {
-			t.Errorf("%s is %q: the limit is %d, want %d", c.file, c.text, got, c.want)
 		}
 	}
 }

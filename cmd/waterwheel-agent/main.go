@@ -15,12 +15,15 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	"github.com/waterwheel-io/waterwheel/internal/memlimit"
 )
 
 // version may be set by the linker; build.Version knows it else.
 var version string
 
 func main() {
+	memlimit.Apply()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := command().ExecuteContext(ctx); err != nil {
