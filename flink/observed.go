@@ -190,6 +190,8 @@ const (
 	WaitsForImage = "Pulling"
 	WaitsForNode  = "NodeLost"
 	WaitsForQuota = "Quota"
+
+	WaitsForLostJar = "AgentJarLost" // its pod needs a jar of another version of the agent, which nobody can restore
 )
 
 // WhyWaiting is the reason for which a process waits, also if its runtime gives only words.

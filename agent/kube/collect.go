@@ -19,7 +19,7 @@ import (
 // Collect implements reconcile.Runtime. keep are the runs that the job's record
 // names, the current one first. Of all others that have no process any more it
 // removes what is left, Flink's record of their checkpoints last; and it leads
-// the job's Service to the current run. It asks the API server for nothing where
+// the job's Service to the current run. It deletes the jars that no run names. It asks the API server for nothing where
 // the watches show nothing to do.
 //
 // With no run to keep, as for a job that is gone, it is an error while anything
@@ -40,6 +40,7 @@ func (r *Runtime) Collect(ctx context.Context, uid string, keep []flink.Run) err
 		if err != nil {
 			return fmt.Errorf("collect: %w", err)
 		}
+		r.collectJars(ctx, s)
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
@@ -122,6 +123,10 @@ func New(cfg Config) (*Runtime, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}
+	metadataClient, err := metadata.NewForConfig(api)
+	if err != nil {
+		return nil, fmt.Errorf("make a client: %w", err)
+	}
 	r := &Runtime{cfg: cfg, log: cfg.Logger, client: client, apply: apply, bell: newBell(), homes: map[string]home{}, spaces: map[string]*space{}}
 	r.ring = keys.NewRing(r.masterSecret)
 	r.events = newEvents(client)
@@ -132,7 +137,7 @@ func New(cfg Config) (*Runtime, error) {
 			return nil, fmt.Errorf("tenant %s: %w", tenant, err)
 		}
 		if r.spaces[place.Namespace] == nil {
-			if r.spaces[place.Namespace], err = newSpace(client, place.Namespace, r.changed); err != nil {
+			if r.spaces[place.Namespace], err = newSpace(client, metadataClient, place.Namespace, r.changed); err != nil {
 				return nil, err
 			}
 		}

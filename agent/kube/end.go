@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/share"
 )
 
 // lookAgain is how often the API server itself is asked whether a run is gone, once the watches say so.
@@ -38,6 +39,9 @@ func (r *Runtime) End(ctx context.Context, run flink.Run) error {
 		}
 		if err := r.endIn(ctx, s, run); err != nil {
 			return fmt.Errorf("end run %s: %w", run, err)
+		}
+		if share.Is(run.UID) { // no Collect follows the end of a shared Flink
+			r.collectJars(ctx, s)
 		}
 	}
 	return nil

@@ -37,8 +37,7 @@ func TestEndLeavesTheRecordOfCheckpointsUntilItIsCollected(t *testing.T) {
 	if err := a.End(t.Context(), old.Run); err != nil {
 		t.Fatal(err)
 	}
-	ownedByAnchor := func(name string) bool { return name == render.JarsName(old.Run) }
-	if got := slices.DeleteFunc(c.maps(old.Run), ownedByAnchor); !slices.Equal(got, []string{render.CheckpointConfigMap(old.Run)}) {
+	if got := c.maps(old.Run); !slices.Equal(got, []string{render.CheckpointConfigMap(old.Run)}) {
 		t.Errorf("left of the ended run: %v", got)
 	}
 	c.eventually("what the anchor and its Deployments owned goes", func() string {

@@ -106,7 +106,7 @@ func (r *Runtime) Empty(ctx context.Context) (bool, error) {
 	for _, s := range r.spaces {
 		s.inventory(others, objects)
 		ours := slices.ContainsFunc(s.living(), func(x *seen) bool { return !others.have(s, x.run) })
-		if len(objects) > 0 || ours {
+		if len(objects) > 0 || ours || s.showsUnusedJar() {
 			return false, nil
 		}
 	}
@@ -191,7 +191,7 @@ func belongs(o metav1.Object) bool {
 
 // inventory notes the objects that the watches show, but for those of others.
 func (s *space) inventory(others others, objects map[string]bool) {
-	for _, w := range []*watched{s.anchors, s.ha, s.deployments, s.services, s.policies} {
+	for _, w := range []*watched{s.anchors, s.runJars, s.ha, s.deployments, s.services, s.policies} {
 		for _, o := range w.GetStore().List() {
 			if m, ok := o.(metav1.Object); ok && belongs(m) && !others.own(s, m) {
 				objects[s.namespace+"/"+w.what+"/"+m.GetName()] = true
@@ -282,9 +282,9 @@ func (r *Runtime) remnants(ctx context.Context, s *space) ([]remnant, error) {
 		return remnant{o, s.policies.what, 0, net.NetworkPolicies(s.namespace).Delete}
 	})
 	for _, selector := range []string{selectOurs, selectHA} {
-		cms, err := core.ConfigMaps(s.namespace).List(ctx, metav1.ListOptions{LabelSelector: selector})
+		cms, err := listConfigMaps(ctx, r.client, s.namespace, selector)
 		if err != nil {
-			return nil, fmt.Errorf("list ConfigMaps: %w", err)
+			return nil, err
 		}
 		out = with(out, cms.Items, func(o *corev1.ConfigMap) remnant {
 			turn := 0
@@ -293,6 +293,13 @@ func (r *Runtime) remnants(ctx context.Context, s *space) ([]remnant, error) {
 			}
 			return remnant{o, s.anchors.what, turn, core.ConfigMaps(s.namespace).Delete}
 		})
+	}
+	jars, err := r.unusedJars(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	for _, cm := range jars {
+		out = append(out, remnant{cm, s.anchors.what, 0, core.ConfigMaps(s.namespace).Delete})
 	}
 	slices.SortStableFunc(out, func(a, b remnant) int { return a.order - b.order })
 	return out, nil

@@ -93,13 +93,11 @@ func (e *ensuring) do(ctx context.Context) error {
 			before = append(before, put)
 		}
 	}
-	if e.space.jarsMissing(e.launch.Run, anchor) {
-		before = append(before, func(ctx context.Context) error { return e.put(ctx, render.Jars(e.launch, e.place, anchor)) })
-	}
 	// Who deletes one object may have deleted the Secret too, which no watch shows.
 	if len(before)+len(pods) > 0 || e.podsMissSecret() {
 		before = append(before, func(ctx context.Context) error { return e.createSecret(ctx, found.launch, e.place, anchor) })
 	}
+	before = append(before, func(ctx context.Context) error { return e.ensureJars(ctx, anchor) })
 	if err := together(ctx, before); err != nil {
 		return err
 	}

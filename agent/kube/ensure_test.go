@@ -71,7 +71,6 @@ func TestWhatIsChangedOrDeletedByHandIsToldAndPutBack(t *testing.T) {
 		{"scaled", patch(tm, `{"spec":{"replicas":1}}`), "Deployment " + tm + ": spec.replicas is 1, was created as 2"},
 		{"another image", patch(jm, `{"spec":{"template":{"spec":{"containers":[{"name":"jobmanager","image":"evil"}]}}}}`), "image is evil, was created as " + image},
 		{"service deleted", c.admin.CoreV1().Services(c.namespace).Delete(ctx, render.RESTName(l.Run), metav1.DeleteOptions{}), "Service " + render.RESTName(l.Run) + " is missing"},
-		{"jars deleted", c.admin.CoreV1().ConfigMaps(c.namespace).Delete(ctx, render.JarsName(l.Run), metav1.DeleteOptions{}), "ConfigMap " + render.JarsName(l.Run) + " is missing"},
 		{"policy deleted", c.admin.NetworkingV1().NetworkPolicies(c.namespace).Delete(ctx, jm, metav1.DeleteOptions{}), "NetworkPolicy " + jm + " is missing"},
 	} {
 		if step.do != nil {

@@ -77,6 +77,9 @@ func (s *space) live(kind, name string) (runtime.Object, metav1.Object, bool) {
 		return nil, nil, false
 	}
 	found, ok, err := w.GetStore().GetByKey(s.namespace + "/" + name)
+	if !ok && w == s.anchors {
+		found, ok, err = s.runJars.GetStore().GetByKey(s.namespace + "/" + name)
+	}
 	if err != nil || !ok {
 		return nil, nil, false
 	}

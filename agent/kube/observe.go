@@ -173,9 +173,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	if o.Drift, err = r.driftOf(s, x, found); err != nil {
 		return o, err
 	}
-	if x.anchor != nil && s.jarsMissing(x.run, x.anchor) {
-		o.Drift = append(o.Drift, "ConfigMap "+render.JarsName(x.run)+" is missing")
-	}
+	r.observeJars(s, x, &o)
 	if x.anchor != nil && r.secretMissing(x) {
 		o.Drift = append(o.Drift, "Secret "+render.RESTName(x.run)+" is missing")
 	}
@@ -278,12 +276,6 @@ func (r *Runtime) driftOf(s *space, x *seen, found *reading) ([]string, error) {
 		r.agree(x.anchor, found, now)
 	}
 	return out, nil
-}
-
-// jarsMissing reports whether the agent's jars for a run are gone. A run whose anchor is being deleted needs none.
-func (s *space) jarsMissing(run flink.Run, anchor *corev1.ConfigMap) bool {
-	_, _, exists := s.live("ConfigMap", render.JarsName(run))
-	return !exists && render.NeedsJars(anchor) && anchor.DeletionTimestamp == nil
 }
 
 // secretMissing reports whether the run's Secret is known to be gone. Secrets

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/waterwheel-io/waterwheel/agent/kube/keys"
 )
@@ -35,6 +36,14 @@ func (r *Runtime) sealOf(ctx context.Context, anchor *corev1.ConfigMap) (string,
 
 // sealed says why an anchor cannot be believed; nil: it can. err is why that cannot be told.
 func (r *Runtime) sealed(ctx context.Context, anchor *corev1.ConfigMap) (why, err error) {
+	if jarsWereDropped(anchor) { // the seal covers them
+		whole, err := r.client.CoreV1().ConfigMaps(anchor.Namespace).Get(ctx, anchor.Name, metav1.GetOptions{})
+		if err != nil {
+			return nil, fmt.Errorf("check the seal of ConfigMap %s: %w", anchor.Name, err)
+		}
+		anchor = anchor.DeepCopy()
+		anchor.BinaryData = whole.BinaryData
+	}
 	want, err := r.sealOf(ctx, anchor)
 	if err != nil {
 		return nil, fmt.Errorf("check the seal of ConfigMap %s: %w", anchor.Name, err)

@@ -73,9 +73,9 @@ func (r *Runtime) Leave(ctx context.Context, m flink.Member) error {
 func (r *Runtime) Members(ctx context.Context) ([]flink.Member, error) {
 	var all []flink.Member
 	for _, namespace := range slices.Sorted(maps.Keys(r.spaces)) {
-		list, err := r.client.CoreV1().ConfigMaps(namespace).List(ctx, metav1.ListOptions{LabelSelector: selectOurs})
+		list, err := listConfigMaps(ctx, r.client, namespace, selectNoRunJars)
 		if err != nil {
-			return nil, fmt.Errorf("list ConfigMaps of namespace %s: %w", namespace, err)
+			return nil, err
 		}
 		for i := range list.Items {
 			m, ok, err := r.seatOf(ctx, &list.Items[i])

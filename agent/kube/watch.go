@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
@@ -28,7 +29,8 @@ import (
 // hold, and ours are few and small.
 type space struct {
 	namespace   string
-	anchors     *watched
+	anchors     *watched // with seats and shared jars; see dropJars
+	runJars     *watched // the metadata of the ConfigMaps RUN-jars of older agents
 	ha          *watched
 	deployments *watched
 	services    *watched
@@ -37,10 +39,12 @@ type space struct {
 	quotas      *watched
 	remembered  *remembered
 	stranded    strandedPods
+
+	jarsMu sync.Mutex // held to write or delete jars
 }
 
 func (s *space) all() []*watched {
-	return []*watched{s.anchors, s.ha, s.deployments, s.services, s.policies, s.pods, s.quotas}
+	return []*watched{s.anchors, s.runJars, s.ha, s.deployments, s.services, s.policies, s.pods, s.quotas}
 }
 
 // watched is one kind of object in one namespace, and whether it is seen now.
@@ -55,30 +59,32 @@ const byJob = "job"
 
 // newSpace prepares the watches of a namespace. changed is called with what it
 // was and is, either may be nil.
-func newSpace(client kubernetes.Interface, namespace string, changed func(before, now metav1.Object)) (*space, error) {
+func newSpace(client kubernetes.Interface, metadataClient metadata.Interface, namespace string, changed func(before, now metav1.Object)) (*space, error) {
 	s := &space{namespace: namespace, remembered: newRemembered()}
 	core, apps, net := client.CoreV1().RESTClient(), client.AppsV1().RESTClient(), client.NetworkingV1().RESTClient()
+	source := func(from cache.Getter, resource, selector string) *cache.ListWatch {
+		return cache.NewFilteredListWatchFromClient(from, resource, namespace, func(o *metav1.ListOptions) { o.LabelSelector = selector })
+	}
 	for _, k := range []struct {
 		to       **watched
-		from     cache.Getter
 		resource string
+		source   *cache.ListWatch
 		example  runtime.Object
-		selector string
 		keep     cache.TransformFunc
 	}{
-		{&s.anchors, core, "configmaps", &corev1.ConfigMap{}, selectOurs, withoutJars},
-		{&s.ha, core, "configmaps", &corev1.ConfigMap{}, selectHA, keysAlone},
-		{&s.deployments, apps, "deployments", &appsv1.Deployment{}, selectOurs, withoutManagers},
-		{&s.services, core, "services", &corev1.Service{}, selectOurs, withoutManagers},
-		{&s.policies, net, "networkpolicies", &networkingv1.NetworkPolicy{}, selectOurs, withoutManagers},
-		{&s.pods, core, "pods", &corev1.Pod{}, selectOurs, withoutManagers},
-		{&s.quotas, core, "resourcequotas", &corev1.ResourceQuota{}, "", withoutManagers},
+		{&s.anchors, "configmaps", anchorSource(client, namespace), &corev1.ConfigMap{}, withoutJars},
+		{&s.runJars, "configmaps", runJarsSource(metadataClient, namespace), &metav1.PartialObjectMetadata{}, withoutManagers},
+		{&s.ha, "configmaps", source(core, "configmaps", selectHA), &corev1.ConfigMap{}, keysAlone},
+		{&s.deployments, "deployments", source(apps, "deployments", selectOurs), &appsv1.Deployment{}, withoutManagers},
+		{&s.services, "services", source(core, "services", selectOurs), &corev1.Service{}, withoutManagers},
+		{&s.policies, "networkpolicies", source(net, "networkpolicies", selectOurs), &networkingv1.NetworkPolicy{}, withoutManagers},
+		{&s.pods, "pods", source(core, "pods", selectOurs), &corev1.Pod{}, withoutManagers},
+		{&s.quotas, "resourcequotas", source(core, "resourcequotas", ""), &corev1.ResourceQuota{}, withoutManagers},
 	} {
 		w := &watched{what: k.resource}
 		w.link.answer(errors.New("not listed yet since the agent started"))
-		lw := cache.NewFilteredListWatchFromClient(k.from, k.resource, namespace, func(o *metav1.ListOptions) { o.LabelSelector = k.selector })
-		w.SharedIndexInformer = cache.NewSharedIndexInformerWithOptions(w.link.over(lw), k.example, cache.SharedIndexInformerOptions{
-			Indexers: cache.Indexers{byJob: jobOf},
+		w.SharedIndexInformer = cache.NewSharedIndexInformerWithOptions(w.link.over(k.source), k.example, cache.SharedIndexInformerOptions{
+			Indexers: cache.Indexers{byJob: jobOf, bySharedJar: jarIndex(nameIfSharedJar), byNamedJar: jarIndex(jarsNamedBy)},
 		})
 		if err := w.SetTransform(k.keep); err != nil {
 			return nil, fmt.Errorf("watch %s: %w", k.resource, err)
@@ -233,14 +239,6 @@ func withoutManagers(o any) (any, error) {
 	return o, nil
 }
 
-// withoutJars keeps the jars of all runs out of the agent's memory. Those in an older agent's anchor stay: its seal covers them.
-func withoutJars(o any) (any, error) {
-	if cm, ok := o.(*corev1.ConfigMap); ok && len(cm.Data) == 0 {
-		cm.BinaryData = nil
-	}
-	return withoutManagers(o)
-}
-
 // keysAlone leaves of Flink's ConfigMaps the names of what they hold, whether Flink wrote it, and who leads.
 func keysAlone(o any) (any, error) {
 	if cm, ok := o.(*corev1.ConfigMap); ok {
@@ -276,8 +274,11 @@ func handler(changed func(before, now metav1.Object)) cache.ResourceEventHandler
 }
 
 // each yields the objects of one job.
-func each[T runtime.Object](w *watched, uid string) []T {
-	found, err := w.GetIndexer().ByIndex(byJob, uid)
+func each[T runtime.Object](w *watched, uid string) []T { return indexed[T](w, byJob, uid) }
+
+// indexed yields the objects that have a key in an index.
+func indexed[T runtime.Object](w *watched, index, key string) []T {
+	found, err := w.GetIndexer().ByIndex(index, key)
 	if err != nil {
 		return nil // there is no such index: cannot be
 	}
@@ -340,6 +341,9 @@ func (r *Runtime) changed(before, now metav1.Object) {
 	}
 	if o == nil || !matters(before, now) {
 		return
+	}
+	if cm, ok := o.(*corev1.ConfigMap); ok {
+		r.wakeUsersOfJar(cm)
 	}
 	if uids, err := jobOf(o); err == nil && len(uids) > 0 {
 		r.wake.call(uids[0])

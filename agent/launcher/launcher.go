@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// FileName is the name of the jar's file beside a run and in its ConfigMap of jars.
+// FileName is the name of the jar's file beside a run and in its ConfigMap.
 const FileName = "launcher.jar"
 
 // Package is the Java package of the jar's classes.
@@ -27,7 +27,7 @@ func IsWarmUpJob(id string) bool {
 // the launcher only with some jar.
 var NoProgram = append([]byte("PK\x05\x06"), make([]byte, 18)...)
 
-// NoProgramName is its name in a run's ConfigMap of jars.
+// NoProgramName is its name in its ConfigMap.
 const NoProgramName = "no-program.jar"
 
 // Jar is the compiled jar.

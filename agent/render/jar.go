@@ -17,7 +17,7 @@ import (
 // addJars finds the program and its libraries. What has to be fetched is the JobManager's to fetch: it has the job's credentials.
 func (r *rendering) addJars() (err error) {
 	j := r.launch.Spec.Jar
-	if _, own := r.ownJar(); own != "" {
+	if own := r.ownProgram(); own != "" {
 		r.jar = launcherDir + "/" + own
 	} else {
 		if r.jar, err = imagePath(j.URI); err != nil {
@@ -49,15 +49,15 @@ func (r *rendering) mirrorVariables() []corev1.EnvVar {
 	return env
 }
 
-// ownJar is the agent's own jar that stands for the program, and its name among the data of Jars; empty: none does.
-func (r *rendering) ownJar() (content []byte, name string) {
+// ownProgram is the file of the agent's own jar that stands for the program; empty: none does.
+func (r *rendering) ownProgram() string {
 	switch {
 	case r.launch.Spec.SQL != "", r.shared(): // its jobs may have statements too, and their jars are on their class paths
-		return sql.Jar, sql.FileName
+		return sql.FileName
 	case flink.IsRemote(r.launch.Spec.Jar.URI), r.launch.Spec.Python != "":
-		return launcher.NoProgram, launcher.NoProgramName
+		return launcher.NoProgramName
 	}
-	return nil, ""
+	return ""
 }
 
 // imagePath is the path of a jar in the image.
@@ -83,7 +83,8 @@ func (r *rendering) jarLoader() corev1.Container {
 		SecurityContext:          restricted(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 	}
-	if _, own := r.ownJar(); own != "" {
+	if own := r.ownProgram(); own != "" {
+		c.Command = []string{"sh", "-c", checkedCopyScript(own, config.JarPath(uploadDir))}
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeLauncher, MountPath: launcherDir, ReadOnly: true})
 	}
 	return c

@@ -63,7 +63,7 @@ func TaskManagerName(run flink.Run) string { return names(Name(run)).taskManager
 // RESTName is the name of the run's REST Service, and of the Secret of its keys.
 func RESTName(run flink.Run) string { return names(Name(run)).rest() }
 
-// JarsName is the name of the ConfigMap with the agent's jars for the run.
+// JarsName is the name of the ConfigMap with the agent's jars for a run that NeedsJars.
 func JarsName(run flink.Run) string { return names(Name(run)).jars() }
 
 // JobServiceName is the name of the Service that leads to a job's current run.

@@ -19,7 +19,7 @@ type Object interface {
 	runtime.Object
 }
 
-// Objects are all objects of one run but the Secret of its keys and the agent's jars, see Secret and Jars.
+// Objects are all objects of one run but the Secret of its keys and the agent's jars, see Secret and SharedJar.
 type Objects struct {
 	ConfigMap   *corev1.ConfigMap // the anchor: created first, owns all others
 	JobManager  *appsv1.Deployment

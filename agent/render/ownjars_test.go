@@ -21,7 +21,7 @@ func dataBytes(cm *corev1.ConfigMap) (n int) {
 	return n
 }
 
-func TestTheLargestSpecsAndTheJarsFitIntoTheirConfigMaps(t *testing.T) {
+func TestTheLargestSpecsFitIntoTheirAnchors(t *testing.T) {
 	large := strings.Repeat("x", flink.MaxSpecBytes)
 	for name, enlarge := range map[string]func(*flink.Spec){
 		"SQL":         func(s *flink.Spec) { s.Jar, s.SQL = flink.Jar{}, "INSERT INTO t SELECT 1 -- "+large },
@@ -35,24 +35,22 @@ func TestTheLargestSpecsAndTheJarsFitIntoTheirConfigMaps(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		for _, cm := range []*corev1.ConfigMap{o.ConfigMap, render.Jars(l, p, o.ConfigMap)} {
-			if n := dataBytes(cm); n > corev1.MaxSecretSize {
-				t.Errorf("%s: ConfigMap %s has %d bytes, Kubernetes allows %d", name, cm.Name, n, corev1.MaxSecretSize)
-			}
+		if n := dataBytes(o.ConfigMap); n > corev1.MaxSecretSize {
+			t.Errorf("%s: the anchor has %d bytes, Kubernetes allows %d", name, n, corev1.MaxSecretSize)
 		}
 	}
 }
 
-func TestARunOfAnOlderAgentNeedsNoJars(t *testing.T) {
+// After a downgrade, an agent asks the same question, and must not give a new run a ConfigMap that nothing mounts.
+func TestOnlyARunThatNamesItsOwnJarsNeedsThem(t *testing.T) {
 	o, err := render.Run(launch(nil), place(nil))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !render.NeedsJars(o.ConfigMap) {
-		t.Error("a new run needs no jars")
+	if render.NeedsJars(o.ConfigMap) {
+		t.Error("a new run needs jars of its own")
 	}
-	older := &corev1.ConfigMap{Data: map[string]string{"launch.json": "{}"}, BinaryData: map[string][]byte{"launcher.jar": {}}}
-	if render.NeedsJars(older) {
-		t.Error("a run whose anchor has the launcher needs jars")
+	if !render.NeedsJars(&corev1.ConfigMap{Data: map[string]string{"jars": "j1-t1-r1-jars"}}) {
+		t.Error("a run that names its jars needs none")
 	}
 }

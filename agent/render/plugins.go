@@ -11,7 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
-// PluginLoader is the init container that enables Flink's plugins, and writes its class path.
+// PluginLoader is the init container that checks the launcher, enables Flink's plugins, and writes its class path.
 const PluginLoader = "waterwheel-plugins"
 
 const (
@@ -20,11 +20,16 @@ const (
 
 	keyClassPath  = "class-path.sh"
 	classPathFile = tmpDir + "/waterwheel-class-path" // an argument file of Java
+
+	checkedLauncher = tmpDir + "/waterwheel-" + launcher.FileName
 )
 
-// loaderScript runs both scripts for Flink's container. Its arguments are those of the one for plugins.
-const loaderScript = "sh " + confDir + "/" + keyClassPath + " " + launcherDir + "/" + launcher.FileName + " >" + classPathFile +
-	" && exec sh " + confDir + "/" + keyPlugins + ` "$@"`
+// loaderScript checks the launcher, and runs both scripts for Flink's container. Its arguments are those of the one for plugins.
+func loaderScript() string {
+	return checkedCopyScript(launcher.FileName, checkedLauncher) +
+		"sh " + confDir + "/" + keyClassPath + " " + checkedLauncher + " >" + classPathFile +
+		" && exec sh " + confDir + "/" + keyPlugins + ` "$@"`
+}
 
 // enablePlugins adds the PluginLoader to a pod that has its templates: they may name plugins, or bring them in volumes.
 // Every pod gets it, since the image's own environment may name plugins too.
@@ -34,7 +39,7 @@ func (r *rendering) enablePlugins(pod *corev1.PodSpec) {
 	schemes := plugins.Schemes(r.launch, config.StateRoot(r.launch.Spec, r.place.StateRoot), r.place.Settings)
 	pod.InitContainers = append(pod.InitContainers, corev1.Container{
 		Name: PluginLoader, Image: like.Image, ImagePullPolicy: like.ImagePullPolicy, WorkingDir: like.WorkingDir,
-		Command: append([]string{"sh", "-c", loaderScript, "sh", pluginsDir}, schemes...),
+		Command: append([]string{"sh", "-c", loaderScript(), "sh", pluginsDir}, schemes...),
 		Env:     pluginVariables(main), EnvFrom: like.EnvFrom,
 		VolumeMounts: slices.DeleteFunc(like.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volumeKeys }),
 		Resources:    like.Resources, SecurityContext: like.SecurityContext, TerminationMessagePolicy: like.TerminationMessagePolicy,

@@ -23,7 +23,9 @@ const (
 	keyLog4j   = "log4j.properties"
 	keyLaunch  = "launch.json"
 	keyObjects = "objects.json"
-	keyJars    = "jars" // the name of the ConfigMap that has them
+	keyJars    = "jars" // of older agents: the name of the ConfigMap that has them
+
+	keySharedJars = "jars.sha256"
 )
 
 // ConfigOf is the Flink configuration in a run's anchor.

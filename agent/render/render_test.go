@@ -203,7 +203,7 @@ func documents(t *testing.T, l flink.Launch, p render.Place) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		doc, err := yaml.JSONToYAML(body)
+		doc, err := yaml.JSONToYAML(withoutDigests(body))
 		if err != nil {
 			t.Fatal(err)
 		}

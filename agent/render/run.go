@@ -86,7 +86,8 @@ func (r *rendering) objects() (Objects, error) {
 		ConfigMap: &corev1.ConfigMap{
 			TypeMeta: typeMeta("v1", "ConfigMap"), ObjectMeta: r.meta(string(r.names), ""),
 			Data: map[string]string{
-				keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script, keyClassPath: config.ClassPathScript, keyJars: r.names.jars(),
+				keyConfig: c.YAML, keyLog4j: c.Log4j, keyPlugins: plugins.Script, keyClassPath: config.ClassPathScript,
+				keySharedJars: r.sharedJarsText(),
 			},
 		},
 		REST:     r.restService(),

@@ -310,10 +310,16 @@ func (r *run) seeKube(o *flink.RunObserved) {
 		}
 	}
 	k.lost.see(o)
+	if k.jmWait == flink.WaitsForLostJar {
+		o.JobManager.WaitingReason = k.jmWait
+	}
 	if k.jmWait == noPodYet {
 		o.JobManager.ID, o.JobManager.WaitingReason = "", "Waiting"
 	}
 	for i := range o.TaskManagers {
+		if k.tmWait == flink.WaitsForLostJar {
+			o.TaskManagers[i].WaitingReason = k.tmWait
+		}
 		if k.tmWait == noPodYet {
 			o.TaskManagers[i].ID, o.TaskManagers[i].WaitingReason = "", "Waiting"
 		}

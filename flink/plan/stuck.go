@@ -14,6 +14,8 @@ import (
 // nodeIsClearedWithin is how long Kubernetes gets to delete the pods of a lost node. It never does if much of a small zone is lost.
 const nodeIsClearedWithin = 3 * time.Minute
 
+const agentJarLost = "its pods need a jar of another version of the agent, whose ConfigMap was deleted or replaced"
+
 // isOnUnclearedNode reports whether the node of a process is lost, and Kubernetes has not deleted its pod.
 func isOnUnclearedNode(process flink.Process) bool {
 	return process.Exists() && !process.NodeLostAt.IsZero() && !process.Terminating
@@ -31,6 +33,9 @@ func (p *facts) whyStuck(r *RunRecord, processes ...flink.Process) string {
 		}
 		if process.DigestFails && r.Pin.hasFailed(p.now) {
 			return digestFails
+		}
+		if process.WaitingReason == flink.WaitsForLostJar {
+			return agentJarLost
 		}
 	}
 	return ""

@@ -4,7 +4,7 @@ import (
 	_ "embed"
 )
 
-// FileName is the name of the jar's file among the data of a run's anchor.
+// FileName is the name of the jar's file in its ConfigMap.
 const FileName = "sql.jar"
 
 // Jar is the compiled jar.

@@ -91,7 +91,8 @@ data:
   enable-plugins.sh: script
   file-0: |
     {"max": 3}
-  jars: j0123456789abcdef0123456789abcdef-t2-r3-jars
+  jars.sha256: |
+    DIGEST-OF-launcher.jar  launcher.jar
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rules","$(WATERWHEEL_FILES)/rules/eu.json"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"s3.config.file":"$(WATERWHEEL_FILES)/site.conf"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false,"Files":[{"Path":"rules/eu.json","Content":"{\"max\":
     3}\n"},{"Path":"trust.jks","Content":"","Secret":{"Name":"truststore","Key":"trust.jks"}},{"Path":"site.conf","Content":"","ConfigMap":{"Name":"site","Key":"conf"}}],"JavaOptions":["-Djavax.net.ssl.trustStore=$(WATERWHEEL_FILES)/trust.jks"]},"Generation":7,"Restart":1}'
   log4j.properties: |
@@ -555,8 +556,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -638,13 +646,15 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
       - name: waterwheel-files
         projected:
           defaultMode: 288
@@ -909,8 +919,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -992,13 +1009,15 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
       - name: waterwheel-files
         projected:
           defaultMode: 288

@@ -88,7 +88,8 @@ data:
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
   enable-plugins.sh: script
-  jars: j0123456789abcdef0123456789abcdef-t2-r3-jars
+  jars.sha256: |
+    DIGEST-OF-launcher.jar  launcher.jar
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"]},"Parallelism":13,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -538,8 +539,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -618,13 +626,15 @@ spec:
       - emptyDir:
           sizeLimit: 50Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -857,8 +867,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -937,13 +954,15 @@ spec:
       - emptyDir:
           sizeLimit: 50Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          name: j0123456789abcdef0123456789abcdef-t2-r3-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
 ---
 apiVersion: v1
 data:

@@ -80,7 +80,9 @@ data:
     execution.checkpointing.externalized-checkpoint-retention: RETAIN_ON_CANCELLATION
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/shared-0123456789abcdef01234567/t1/r1/ended
   enable-plugins.sh: script
-  jars: jshared-0123456789abcdef01234567-t1-r1-jars
+  jars.sha256: |
+    DIGEST-OF-launcher.jar  launcher.jar
+    DIGEST-OF-sql.jar  sql.jar
   launch.json: '{"Run":{"UID":"shared-0123456789abcdef01234567","Term":1,"Run":1},"Tenant":"team-a","Name":"small","Spec":{"Cluster":"","State":"","FlinkVersion":"2.3","Image":"","Jar":{"URI":"","EntryClass":"","Args":null},"Parallelism":4,"UpgradeMode":"stateless","Switch":"","StateStorage":{"Root":""},"Checkpointing":{"Interval":""},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"heartbeat.timeout":"60
     s"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":0,"Restart":0}'
   log4j.properties: |
@@ -538,10 +540,16 @@ spec:
       enableServiceLinks: false
       initContainers:
       - command:
-        - cp
-        - --
-        - /etc/waterwheel/launcher/sql.jar
-        - /tmp/web/flink-web-upload/job.jar
+        - sh
+        - -c
+        - |
+          cp -f /etc/waterwheel/launcher/sql.jar /tmp/web/flink-web-upload/job.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'sql.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-sql.jar  /tmp/web/flink-web-upload/job.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-sql-DIGEST was replaced: its sql.jar has another digest' >&2
+            exit 1
+          fi
         image: registry.example.org/flink:2.3
         imagePullPolicy: IfNotPresent
         name: jar
@@ -570,8 +578,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -641,15 +656,20 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          - key: sql.jar
-            path: sql.jar
-          name: jshared-0123456789abcdef01234567-t1-r1-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
+          - configMap:
+              items:
+              - key: sql.jar
+                path: sql.jar
+              name: waterwheel-sql-DIGEST
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -875,8 +895,15 @@ spec:
       - command:
         - sh
         - -c
-        - sh /opt/flink/conf/class-path.sh /etc/waterwheel/launcher/launcher.jar >/tmp/waterwheel-class-path
-          && exec sh /opt/flink/conf/enable-plugins.sh "$@"
+        - |-
+          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          if ! command -v sha256sum >/dev/null; then
+            echo 'launcher.jar is not checked: the image has no sha256sum'
+          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+            exit 1
+          fi
+          sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
         - sh
         - /tmp/waterwheel-plugins
         - s3
@@ -955,15 +982,20 @@ spec:
       - emptyDir:
           sizeLimit: 10Gi
         name: tmp
-      - configMap:
+      - name: waterwheel-launcher
+        projected:
           defaultMode: 292
-          items:
-          - key: launcher.jar
-            path: launcher.jar
-          - key: sql.jar
-            path: sql.jar
-          name: jshared-0123456789abcdef01234567-t1-r1-jars
-        name: waterwheel-launcher
+          sources:
+          - configMap:
+              items:
+              - key: launcher.jar
+                path: launcher.jar
+              name: waterwheel-launcher-DIGEST
+          - configMap:
+              items:
+              - key: sql.jar
+                path: sql.jar
+              name: waterwheel-sql-DIGEST
 ---
 apiVersion: v1
 data:

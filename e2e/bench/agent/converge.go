@@ -18,8 +18,9 @@ import (
 // abreast is how many passes the reconciler has under way at once, and so how many requests the raw loop has.
 const abreast = 32
 
-// beside is how many objects the agent makes for itself, once: where it is in the hub's stream, and the secret of its keys.
-const beside = 2
+// beside is how many objects the agent makes for itself, once: where it is in the hub's stream, the secret of its keys, and
+// the launcher.
+const beside = 3
 
 // shownLimit is for the last statuses to be shown, once every job is in sync.
 const shownLimit = 2 * time.Minute

@@ -6,7 +6,7 @@
 //
 // Converge measures the time until 1,000 new jobs are in sync, beside a loop that only creates the same objects. It fails if a
 // job does not get in sync, or the numbers of objects differ. Its ratio is the agent's speed divided by the loop's. The agent
-// saves each step first, and sends 13 requests for 10 objects, so expect 0.77. On a busy machine, read cpu_ratio.
+// saves each step first, and sends 12 requests for 9 objects, so expect 0.75. On a busy machine, read cpu_ratio.
 //
 // The agent's real parts run as a ServiceAccount with the rights that its chart grants. A stand-in answers for Flink.
 // Requests are counted from the API server's audit log. No hub takes part: orders go into the agent's records by the

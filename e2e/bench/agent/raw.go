@@ -85,7 +85,7 @@ func ofRun(anchor *corev1.ConfigMap, keys map[string]*corev1.Secret) ([]object, 
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, Data: secret.Data, Type: secret.Type, Immutable: secret.Immutable,
 		ObjectMeta: metav1.ObjectMeta{Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations, OwnerReferences: secret.OwnerReferences},
 	}
-	all := append(o.All(), service, fresh, render.Jars(l, Place(""), anchor))
+	all := append(o.All(), service, fresh)
 	out := make([]object, len(all))
 	for i, obj := range all {
 		obj.SetNamespace(rawNamespace)
