@@ -46,6 +46,14 @@ final class Handles {
         });
     }
 
+    /** Gives each object of a snapshot, and so each handle. It fails as {@link #forEachPath} does. */
+    static void forEach(CheckpointMetadata metadata, Consumer<Object> action) throws IOException {
+        write(metadata, OutputStream.nullOutputStream(), object -> {
+            action.accept(object);
+            return object;
+        });
+    }
+
     /** A copy of a snapshot's metadata, with other objects in the place of some. */
     static CheckpointMetadata replace(
             CheckpointMetadata metadata, FunctionWithException<Object, Object, IOException> replacement)
