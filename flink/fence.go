@@ -17,6 +17,9 @@ type Fence struct {
 	Sinks []SinkLimit `json:",omitempty"` // that cause some of the Limits, at most MaxRepeating
 	// SinksChecked says that each other sink is known to be exact. Older agents took each sink that commits for exact.
 	SinksChecked bool `json:",omitzero"`
+
+	// Reprocessing is why rows that are processed again can do harm before the sinks. A failover has no choice, and a stop has.
+	Reprocessing SwitchObstacle `json:",omitzero"`
 }
 
 // SinkLimit names a sink that causes a limit.
@@ -34,7 +37,8 @@ func (f Fence) Known() bool { return f.On || len(f.Limits) > 0 }
 // Equal reports whether two fences say the same.
 func (f Fence) Equal(o Fence) bool {
 	sameSinks := f.SinksChecked == o.SinksChecked && slices.Equal(f.Sinks, o.Sinks) && slices.Equal(f.Repeating, o.Repeating)
-	return f.On == o.On && slices.Equal(f.Limits, o.Limits) && sameSinks
+	sameLimits := slices.Equal(f.Limits, o.Limits) && f.Reprocessing == o.Reprocessing
+	return f.On == o.On && sameLimits && sameSinks
 }
 
 // Sentences say why a failover could write output twice or lose it. None: it cannot.

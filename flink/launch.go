@@ -43,6 +43,8 @@ type Program struct {
 	WarmUpFor string
 	Uploads   []Library // see Spec.Uploads
 	Files     string    `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
+	// Follows is the directory of the checkpoints of the run whose options a check compares, or one of them; empty: there is none.
+	Follows string `json:",omitzero"`
 }
 
 // ProgramOf is the program of a spec.
@@ -105,13 +107,14 @@ type RefusalKind string
 
 // The kinds of refusal.
 const (
-	RefusedNoRoom    RefusalKind = "NoRoom"       // declared memory above what is free
-	RefusedJar       RefusalKind = "JarMissing"   // the jar cannot be found or read
-	RefusedVersion   RefusalKind = "FlinkVersion" // no distribution of that version here
-	RefusedPlace     RefusalKind = "PlaceRefuses" // the place's own rules forbid what would have to be made
-	RefusedProgram   RefusalKind = "Program"      // main() or the class: the program itself
-	RefusedInFlight  RefusalKind = "RowsInFlight" // see Submission.RefuseRowsInFlight
-	RefusedTransient RefusalKind = "Transient"    // ask again
+	RefusedNoRoom    RefusalKind = "NoRoom"         // declared memory above what is free
+	RefusedJar       RefusalKind = "JarMissing"     // the jar cannot be found or read
+	RefusedVersion   RefusalKind = "FlinkVersion"   // no distribution of that version here
+	RefusedPlace     RefusalKind = "PlaceRefuses"   // the place's own rules forbid what would have to be made
+	RefusedProgram   RefusalKind = "Program"        // main() or the class: the program itself
+	RefusedInFlight  RefusalKind = "RowsInFlight"   // see Submission.RefuseRowsInFlight
+	RefusedFormat    RefusalKind = "SnapshotFormat" // the job would not get all state from its snapshot
+	RefusedTransient RefusalKind = "Transient"      // ask again
 )
 
 // Refusal is an act's definite "no", with its reason. It is an error.
@@ -120,6 +123,8 @@ type Refusal struct {
 	Cause Cause
 	// Change is set if the program refused to start because of the job's state.
 	Change RefusedChange `json:",omitzero"`
+	// Format is why, with RefusedFormat.
+	Format SwitchObstacle `json:",omitzero"`
 }
 
 // Error is the refusal in one line.

@@ -302,6 +302,7 @@ type JobObserved struct {
 
 	LargeState int64          `json:",omitzero"` // bytes of its newest checkpoint; 0: fewer than LargeState
 	Files      SwitchObstacle `json:",omitzero"` // why no later run can borrow its files; it comes with Fence
+	Layout     StateLayout    `json:",omitzero"` // it comes with Fence too
 }
 
 // FailedCommits is output that the sinks in one vertex could not commit and dropped. Flink goes on after that.

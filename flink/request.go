@@ -41,4 +41,6 @@ type Check struct {
 	RefusedChange RefusedChange `json:",omitzero"`
 	// Fetched is set if a run that stands by has fetched the job's state, and can start from a checkpoint.
 	Fetched bool `json:",omitzero"`
+	// OtherFormat is why such a run is not proven to read a checkpoint or a native savepoint of the job.
+	OtherFormat SwitchObstacle `json:",omitzero"`
 }

@@ -24,6 +24,8 @@ const (
 	RescaleSinksRepeat       RescaleObstacle = "SinksRepeat"
 	RescaleSinksUnknown      RescaleObstacle = "SinksUnknown"
 	RescaleRunUnknown        RescaleObstacle = "RunUnknown"
+	rescaleUnknownSource     RescaleObstacle = "UnknownSource"
+	rescaleAsyncIO           RescaleObstacle = "AsyncIO"
 )
 
 // Obstacles that only the agent finds. The launcher's CheckRescale has the same words.
@@ -52,6 +54,8 @@ var rescaleReasons = map[RescaleObstacle]string{
 	RescaleNoCheckpoints:     "the job takes no checkpoints",
 	RescaleSinksRepeat:       "its sinks would write rows again" + allowRepeats,
 	RescaleSinksUnknown:      "it is not known whether a sink would write rows again" + allowRepeats,
+	rescaleUnknownSource:     sourceUnknown + allowRepeats,
+	rescaleAsyncIO:           repeatsAsyncIO + allowRepeats,
 	RescaleRunUnknown:        "its run has not reported what its sinks do",
 	RescaleOlderRun:          "an older agent started its run",
 	RescaleUnsteady:          "its run is not healthy",
@@ -68,6 +72,9 @@ var rescaleReasons = map[RescaleObstacle]string{
 // Reason says why, as the end of a sentence.
 func (o RescaleObstacle) Reason() string {
 	if reason, ok := rescaleReasons[o]; ok {
+		return reason
+	}
+	if reason, ok := switchReasons[SwitchObstacle(o)]; ok { // ProveStop has found it
 		return reason
 	}
 	return rescaleReasons[RescaleCheckFailed]
@@ -124,7 +131,7 @@ func (f Fence) obstacleToRescale(mayRepeat bool) RescaleObstacle {
 	case has(LimitUnknownSink):
 		return RescaleSinksUnknown
 	}
-	return ""
+	return RescaleObstacle(f.Reprocessing)
 }
 
 // RescaleCheck is what a JobManager says about another parallelism for its running job.

@@ -41,7 +41,35 @@ const (
 	switchFlinkBuild       SwitchObstacle = "FlinkBuild"
 )
 
-const allowRepeatsAtSwitch = " (spec.upgradeMode: " + UpgradeLastState + " allows that)"
+// Obstacles to a premise of ProveStop.
+const (
+	SwitchDamaged          SwitchObstacle = "Damaged"
+	SwitchUnverified       SwitchObstacle = "Unverified"
+	SwitchDropsCheckpoints SwitchObstacle = "DropsCheckpoints"
+	SwitchUnaligned        SwitchObstacle = "Unaligned"
+
+	SwitchBackendChanges SwitchObstacle = "BackendChanges"
+	SwitchTimersToHeap   SwitchObstacle = "TimersToHeap"
+	SwitchOtherOption    SwitchObstacle = "OtherOption"
+	SwitchUncompared     SwitchObstacle = "Uncompared"
+	switchNoCanonical    SwitchObstacle = "NoCanonical"
+
+	SwitchDiskTooSmall SwitchObstacle = "DiskTooSmall"
+	SwitchDiskFull     SwitchObstacle = "DiskFull"
+	switchHeapTooSmall SwitchObstacle = "HeapTooSmall"
+
+	switchUnknownSource SwitchObstacle = "UnknownSource"
+	switchAsyncIO       SwitchObstacle = "AsyncIO"
+)
+
+const (
+	allowRepeatsAtSwitch = " (spec.upgradeMode: " + UpgradeLastState + " allows that)"
+
+	anOption       = "an option of its state"
+	optionChanges  = " changes, and no rule says that the next version can read the files of this one"
+	sourceUnknown  = "it is not known whether a source can read rows again"
+	repeatsAsyncIO = "its async I/O would repeat calls"
+)
 
 // switchReasons also has the words of the launcher's FenceSetup and FetchAhead.
 var switchReasons = map[SwitchObstacle]string{
@@ -62,8 +90,22 @@ var switchReasons = map[SwitchObstacle]string{
 	SwitchCheckpointFailed: "its last checkpoint did not complete",
 	SwitchFetchFailed:      "the next run could not fetch the state",
 	"NotIncremental":       "its checkpoints are not incremental",
-	"Unaligned":            "its checkpoints are unaligned, and only a savepoint has no rows in flight",
+	SwitchUnaligned:        "its checkpoints are unaligned, and only a savepoint has no rows in flight",
 	switchFlinkBuild:       "this build of Flink differs from those that are tested",
+
+	SwitchDamaged:          "a file of its newest checkpoint is damaged",
+	SwitchUnverified:       "the files of its newest checkpoint could not be verified",
+	SwitchDropsCheckpoints: "its program has Flink delete the checkpoints of a canceled job",
+	SwitchBackendChanges:   "the state backend changes, and another backend reads only a canonical savepoint",
+	SwitchTimersToHeap:     "timer-service.factory becomes HEAP, and Flink moves timers to the heap only from a canonical savepoint",
+	SwitchOtherOption:      anOption + optionChanges,
+	SwitchUncompared:       "the options of both versions were not compared",
+	switchNoCanonical:      "only a canonical savepoint could carry all of its state, and ForSt writes none",
+	SwitchDiskTooSmall:     "its state does not fit on the disks of the next version",
+	SwitchDiskFull:         "a TaskManager has too little free disk for its share of the state",
+	switchHeapTooSmall:     "its state does not fit on the heap of the next version",
+	switchUnknownSource:    sourceUnknown + allowRepeatsAtSwitch,
+	switchAsyncIO:          repeatsAsyncIO + allowRepeatsAtSwitch,
 }
 
 // Reason says why, as the end of a sentence.
@@ -104,37 +146,14 @@ func LargeFiles(bytes int64, obstacle SwitchObstacle) StateFiles {
 
 // ObstacleToSwitch is what the specs and a run's reports show against a switch at a checkpoint. Without one, the next version still
 // has to pass its check.
+//
+// Deprecated: use ForecastStop.
 func ObstacleToSwitch(before, after Spec, files StateFiles, f Fence) SwitchObstacle {
-	switch {
-	case files.Bytes == 0:
-		return SwitchSmall
-	case after.Switch == SwitchSavepoint:
-		return SwitchSwitchedOff
-	case after.Switch == SwitchCold:
-		return SwitchStopsFirst
-	case before.ShareWith != "" || after.ShareWith != "":
-		return SwitchShared
-	case files.Obstacle != "":
-		return files.Obstacle
-	case before.FlinkVersion != after.FlinkVersion:
-		return SwitchOtherFlink
-	case !after.NamesRocksDB() && (before.NamesRocksDB() || after.setting(keyBackend) != ""):
+	why := ProveStop(StopFacts{Running: before, Next: after, Successor: SuccessorPresumed, Files: files, Fence: f}).Obstacle
+	if why == SwitchBackendChanges {
 		return SwitchOtherBackend
-	case before.StateStorage != after.StateStorage:
-		return SwitchOtherStorage
-	case after.Check == CheckNever:
-		return SwitchUnchecked
 	}
-	switch f.obstacleToRescale(after.UpgradeMode == UpgradeLastState) {
-	case "":
-		return ""
-	case RescaleSinksRepeat:
-		return SwitchSinksRepeat
-	case RescaleSinksUnknown:
-		return SwitchSinksUnknown
-	default:
-		return SwitchOlderRun
-	}
+	return why
 }
 
 // Size is an amount of state for people.
@@ -168,6 +187,10 @@ type Fetched struct {
 	DiskFull       bool  // one of them has too little room, and has dropped its files
 	OtherSinks     bool  // the next run lacks a sink that commits, or that sink commits elsewhere
 	PooledIDs      bool  // a Kafka sink of the running job pools its transaction ids
+
+	Shortage DiskShortage // with DiskFull
+	Failing  bool         // the last read of a file has failed, and is tried again
+	Verified Verified     // the checkpoint, if the job has taken it for this answer; or a file whose reads keep failing
 }
 
 // Values of Program.Files.

@@ -39,12 +39,24 @@ func (s Spec) backend() string {
 // chooses another backend.
 func (s Spec) StateIsOnHeap() bool { return s.Stateful() && s.backend() == heapBackend }
 
-// NeedsSavepoint says what stands against an edit that has another state backend start from a checkpoint: only the one that
-// wrote a checkpoint can read it. Program or cluster may have chosen the same backend, but that is not known.
+// NeedsSavepoint says what stands against an edit with upgradeMode last-state whose version is known not to get all state from a
+// checkpoint. An older agent would not take a savepoint instead. Program or cluster may have chosen the same backend, but that is not
+// known.
 func NeedsSavepoint(before, after Spec) []Fault {
-	if after.UpgradeMode != UpgradeLastState || before.backend() == after.backend() {
+	if after.UpgradeMode != UpgradeLastState {
 		return nil
 	}
-	return []Fault{{Field: configurationField(backendKey), Value: after.backend(), Remedy: fmt.Sprintf(
-		"cannot read a checkpoint of %s: set spec.upgradeMode to savepoint for this change", before.backend())}}
+	const remedy = ": set spec.upgradeMode to savepoint for this change"
+	switch options := compareSpecs(before, after); options.loss() {
+	case SwitchBackendChanges:
+		return []Fault{{
+			Field: configurationField(backendKey), Value: string(options.Reader.Backend),
+			Remedy: fmt.Sprintf("cannot read a checkpoint of %s", options.Writer.Backend) + remedy,
+		}}
+	case SwitchTimersToHeap:
+		key := timersKey(options.Reader.Backend)
+		return []Fault{{Field: configurationField(key), Value: after.setting(key), Remedy: "would lose the timers of a checkpoint" + remedy}}
+	default:
+		return nil
+	}
 }

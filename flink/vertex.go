@@ -15,6 +15,8 @@ type Graph struct {
 	// FromNowOn names the tables of SQL that are right only from now on; empty: all kept state is as if the SQL had always run.
 	FromNowOn string      `json:",omitempty"`
 	Replay    ReplayOffer `json:",omitzero"`
+
+	Options OptionsCheck `json:",omitzero"`
 }
 
 // Refuses reports whether the program of a spec must not start with the state that it was compared with.

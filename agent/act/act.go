@@ -144,6 +144,8 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 		return at(seen, a.Run, func(e string) error { return stop(ctx, e, a.JobID, a.TriggerID, a.Directory) })
 	case plan.FetchAhead:
 		return d.doFetch(ctx, a, seen, out)
+	case plan.VerifySnapshot:
+		return d.doVerify(ctx, a, seen, out)
 	case plan.CancelJob:
 		return at(seen, a.Run, func(e string) error { return d.flink.Cancel(ctx, e, a.JobID) })
 	}

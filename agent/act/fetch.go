@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
@@ -25,12 +26,12 @@ func (d *Actor) doFetch(ctx context.Context, a plan.FetchAhead, seen flink.Obser
 		return nil
 	}
 	return d.await(ctx, cmp.Or(a.From, a.Into), fmt.Sprint(a), out, func(ctx context.Context) (plan.Outcome, error) {
-		fetched, err := fetch(ctx, f, a, seen)
+		fetched, err := d.fetch(ctx, f, a, seen)
 		return plan.Outcome{Fetched: &fetched}, err
 	})
 }
 
-func fetch(ctx context.Context, f Fetcher, a plan.FetchAhead, seen flink.Observed) (got flink.Fetched, err error) {
+func (d *Actor) fetch(ctx context.Context, f Fetcher, a plan.FetchAhead, seen flink.Observed) (got flink.Fetched, err error) {
 	checkpoint := flink.LastCheckpoint{Path: a.Directory}
 	if !a.From.IsZero() {
 		err = at(seen, a.From, func(e string) error {
@@ -38,8 +39,24 @@ func fetch(ctx context.Context, f Fetcher, a plan.FetchAhead, seen flink.Observe
 			return err
 		})
 	}
-	if err != nil || checkpoint.Path == "" || a.Into.IsZero() {
-		return flink.Fetched{Obstacle: checkpoint.Obstacle, Checkpoint: checkpoint.Path != ""}, err
+	if err != nil || checkpoint.Path == "" {
+		return flink.Fetched{Obstacle: checkpoint.Obstacle}, err
+	}
+	// After its last checkpoint the job's output waits, so the files are verified while they are fetched.
+	var verifying sync.WaitGroup
+	var verified flink.Verified
+	if a.Ask != flink.FetchNewest {
+		verifying.Go(func() { verified = d.verifyLast(ctx, seen, a.From, checkpoint.Path) })
+	}
+	got, err = fetchInto(ctx, f, a, checkpoint, seen)
+	verifying.Wait()
+	got.Verified = cmp.Or(got.Verified, verified)
+	return got, err
+}
+
+func fetchInto(ctx context.Context, f Fetcher, a plan.FetchAhead, checkpoint flink.LastCheckpoint, seen flink.Observed) (got flink.Fetched, err error) {
+	if a.Into.IsZero() {
+		return flink.Fetched{Checkpoint: true}, nil
 	}
 	running := ""
 	if a.From == a.Into {

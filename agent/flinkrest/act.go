@@ -85,7 +85,7 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	if snapshot != "" || p.ComparesRun && !p.Unchecked {
 		graph = c.compared(ctx, answer.Plan.Name)
 	}
-	graph.Vertices = answer.vertices()
+	graph.Vertices, graph.Options = answer.vertices(), c.compareOptions(ctx, endpoint, p, snapshot)
 	if snapshot != "" || p.EntryClass == flink.SQLRunner { // else the name is the program's own
 		graph.Report, graph.Unproven = report(answer.Plan.Name)
 	}

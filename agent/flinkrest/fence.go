@@ -21,9 +21,11 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		TakenOver bool              `json:"takenOver"`
 		SavedAs   string            `json:"savedAs"`
 
-		Files flink.SwitchObstacle `json:"files"`
+		Files        flink.SwitchObstacle `json:"files"`
+		Reprocessing flink.SwitchObstacle `json:"reprocessing"`
+		Layout       flink.StateLayout    `json:"layout"`
 	}
-	a.Files = flink.SwitchOlderRun // unless the answer has the field
+	a.Files, a.Reprocessing = flink.SwitchOlderRun, flink.SwitchOlderRun // unless the answer has the fields
 	err := c.Tool(ctx, endpoint, "FenceState", []string{job.ID}, &a)
 	if errors.Is(err, ErrNoTools) {
 		a.Limits, err = []flink.Limit{flink.LimitOlderRun}, nil
@@ -32,7 +34,7 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		return err
 	}
 	job.Fence = flink.Fence{On: a.On, Limits: append([]flink.Limit(nil), a.Limits...), SinksChecked: a.Sinks != nil}
-	job.Files = a.Files.Known()
+	job.Files, job.Fence.Reprocessing, job.Layout = a.Files.Known(), a.Reprocessing.Known(), a.Layout.Known()
 	for _, s := range a.Sinks[:min(len(a.Sinks), flink.MaxRepeating)] {
 		job.Fence.Sinks = append(job.Fence.Sinks, flink.SinkLimit{Name: failure.OneLine(s.Name), Limit: s.Limit})
 	}

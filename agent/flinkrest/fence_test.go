@@ -32,12 +32,12 @@ func TestAFenceTellsOfItself(t *testing.T) {
 		return client().Observe(t.Context(), w.URL, q).Job
 	}
 	j := look(newWorld(t, "2.3.0").tool(`{"on":true,"limits":["KafkaPrefix"],"repeating":["a"]}`), flink.JobRunning, flink.RESTQuery{Fence: true})
-	if !j.Fence.Equal(flink.Fence{On: true, Limits: []flink.Limit{flink.LimitKafkaPrefix}, Repeating: []string{"a"}}) {
+	if !j.Fence.Equal(flink.Fence{On: true, Limits: []flink.Limit{flink.LimitKafkaPrefix}, Repeating: []string{"a"}, Reprocessing: flink.SwitchOlderRun}) {
 		t.Errorf("fence %+v", j.Fence)
 	}
 	for answer, want := range map[string]flink.Fence{
-		`{"on":true,"sinks":[]}`:                                {On: true, SinksChecked: true},
-		`{"on":true,"sinks":[{"name":"a","limit":"OpenFile"}]}`: {On: true, SinksChecked: true, Sinks: []flink.SinkLimit{{Name: "a", Limit: flink.LimitOpenFile}}},
+		`{"on":true,"sinks":[],"reprocessing":"AsyncIO"}`:                         {On: true, Reprocessing: "AsyncIO", SinksChecked: true},
+		`{"on":true,"sinks":[{"name":"a","limit":"OpenFile"}],"reprocessing":""}`: {On: true, SinksChecked: true, Sinks: []flink.SinkLimit{{Name: "a", Limit: flink.LimitOpenFile}}},
 	} {
 		if j = look(newWorld(t, "2.3.0").tool(answer), flink.JobRunning, flink.RESTQuery{Fence: true}); !j.Fence.Equal(want) {
 			t.Errorf("%s: fence %+v", answer, j.Fence)

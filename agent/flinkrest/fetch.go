@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // keyFiles is the option by which the launcher learns of flink.Program.Files.
@@ -34,11 +35,14 @@ func (c *Client) LastCheckpoint(ctx context.Context, endpoint, jobID, ask string
 // returns at once, with a digest for each sink of that job that commits. jobID names the job that is rescaled in place.
 func (c *Client) FetchAhead(ctx context.Context, endpoint, checkpoint, jobID string) (flink.Fetched, []string, error) {
 	var a struct {
-		Obstacle flink.SwitchObstacle `json:"obstacle"`
-		Bytes    int64                `json:"bytes"`
-		Missing  int64                `json:"missing"`
-		DiskFull bool                 `json:"diskFull"`
-		Commits  []string             `json:"commits"`
+		Obstacle   flink.SwitchObstacle `json:"obstacle"`
+		Bytes      int64                `json:"bytes"`
+		Missing    int64                `json:"missing"`
+		DiskFull   bool                 `json:"diskFull"`
+		Shortage   flink.DiskShortage   `json:"shortage"`
+		Failing    bool                 `json:"failing"`
+		Unreadable string               `json:"unreadable"`
+		Commits    []string             `json:"commits"`
 	}
 	args := []string{checkpoint}
 	if jobID != "" {
@@ -48,5 +52,11 @@ func (c *Client) FetchAhead(ctx context.Context, endpoint, checkpoint, jobID str
 	if errors.Is(err, ErrNoTools) {
 		return flink.Fetched{Obstacle: flink.SwitchOlderRun}, nil, nil
 	}
-	return flink.Fetched{Obstacle: a.Obstacle.Known(), Bytes: a.Bytes, Missing: a.Missing, DiskFull: a.DiskFull}, a.Commits, err
+	got := flink.Fetched{
+		Obstacle: a.Obstacle.Known(), Bytes: a.Bytes, Missing: a.Missing, DiskFull: a.DiskFull, Shortage: a.Shortage, Failing: a.Failing,
+	}
+	if a.Unreadable != "" {
+		got.Verified.Damage = flink.Damage{File: failure.OneLine(a.Unreadable), Kind: flink.DamageUnreadable, Files: 1}
+	}
+	return got, a.Commits, err
 }

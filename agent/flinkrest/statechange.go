@@ -81,7 +81,7 @@ func readStateRefusal(raw []byte) *flink.Refusal {
 	}
 	found := refusedStart.FindStringSubmatch(strings.Join(body.Errors, "\n"))
 	if found == nil {
-		return nil
+		return readFormatRefusal(raw)
 	}
 	reasons, operators, id, ways := found[1], found[2], found[3], found[4]
 	return &flink.Refusal{

@@ -22,11 +22,11 @@ var verbatim = fields{
 	"JobReport": "uid", "JobFigures": "uid", "Nack": "uid code class",
 	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state node",
 	"FlinkStatus": "job_id state version image image_digest", "Outdated": "image", "Snapshot": "path kind id", "Restored": "intended actual",
-	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id",
+	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id other_format",
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
 	"FailureGroup":  "origin process_id",
-	"RefusedChange": "id", "Fence": "limits", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
+	"RefusedChange": "id", "Fence": "limits reprocessing", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id", "ReplayProgress": "id",
 	"Finding": "kind cause vertex",
 }

@@ -79,6 +79,17 @@ func (r REST) ReadNewest(context.Context, string, string, string) (flink.Snapsho
 	return flink.Snapshot{}, errors.New("there is no such tool here")
 }
 
+// Verify answers for a snapshot, which is one file here.
+func (r REST) Verify(_ context.Context, endpoint, snapshot string, _ bool) (flink.Verified, error) {
+	err := r.call(endpoint, func(*cluster) error {
+		if _, exists := r.place.Storage.files[flink.NormalizePath(snapshot)]; !exists {
+			return errors.New("no such directory")
+		}
+		return nil
+	})
+	return flink.Verified{Whole: err == nil}, err
+}
+
 // Plan implements reconcile.Flink.
 func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot string) (g flink.Graph, err error) {
 	err = r.call(endpoint, func(c *cluster) error {

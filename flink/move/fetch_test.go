@@ -71,3 +71,20 @@ func TestNothingIsFetchedForAFailoverOrAnEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSourceOfAMoveWritesAFormatThatTheTargetReads(t *testing.T) {
+	for found, want := range map[flink.SwitchObstacle][2]string{
+		"":                       {"true", ""},
+		flink.SwitchUncompared:   {"", ""},
+		flink.SwitchTimersToHeap: {"", "TimersToHeap"},
+	} {
+		w := withLargeState()
+		w.Job.Spec.FlinkConfiguration = map[string]string{"state.backend.type": "rocksdb"}
+		annotationsAfter(t, &w, move.Depart{To: "b"}, "b")
+		reports(w, "b", flink.Status{Term: w.Job.Move.Arrival, Check: flink.Check{ID: w.Job.Move.ID, Done: true, Passed: true, OtherFormat: found}})
+		told := annotationsAfter(t, &w, move.Advance{}, "a")
+		if got := [2]string{told[flink.NativeSavepointAnnotation], told[flink.CanonicalSavepointAnnotation]}; got != want {
+			t.Errorf("the target has found %q: native and canonical are %q, want %q", found, got, want)
+		}
+	}
+}

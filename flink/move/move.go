@@ -177,11 +177,18 @@ func (m *plannedMove) keepWish(d *draft) {
 	}
 }
 
-// withSavepointFormat asks the source for a native savepoint, if the target can read one.
+// withSavepointFormat tells the source which snapshots the target is proven to read.
 func (m *plannedMove) withSavepointFormat(d *draft, job flink.Job) flink.Job {
 	agent, running := d.clusters[m.From].Agent, d.job.RunningSpec()
-	takesAnnotations := agent.Known && agent.Fallbacks
-	if takesAnnotations && flink.TakesNativeSavepoint(running, *cmp.Or(m.Spec, &running)) {
+	next, why := *cmp.Or(m.Spec, &running), d.said(m.To, m.Arrival).Status.Check.OtherFormat
+	if next.UpgradeMode = flink.UpgradeSavepoint; running.FlinkVersion != next.FlinkVersion {
+		why = flink.SwitchOtherFlink
+	}
+	switch takesAnnotations := agent.Known && agent.Fallbacks; {
+	case !takesAnnotations, why == flink.SwitchUncompared:
+	case why != "":
+		job.Annotations = withAnnotation(job.Annotations, flink.CanonicalSavepointAnnotation, string(why.Known()))
+	case flink.ForecastStop(running, next, flink.Status{}).Way == flink.StopWithNative:
 		job.Annotations = withAnnotation(job.Annotations, flink.NativeSavepointAnnotation, "true")
 	}
 	return job
@@ -193,7 +200,8 @@ func (m *plannedMove) switchesAtCheckpoint(d *draft) bool {
 	source, running := d.said(m.From, m.Term).Status, d.job.RunningSpec()
 	agent := d.clusters[m.To].Agent
 	keepsSpec := m.Spec == nil || flink.SpecEqual(d.job.Spec.At(*m.Spec), *m.Spec)
-	return agent.Known && agent.Fallbacks && keepsSpec && running.Stateful() && flink.ObstacleToSwitch(running, running, source.Files, source.Fence) == ""
+	canFetch := agent.Known && agent.Fallbacks && keepsSpec
+	return canFetch && running.Stateful() && flink.ForecastStop(running, running, source).Fetches
 }
 
 // annotateLastOrder adds to the order that was just written what the job itself does not keep.

@@ -13,28 +13,14 @@ func (w *world) act(a plan.Action) plan.Outcome {
 	if w.inMain(a) {
 		return plan.Outcome{AtWork: true}
 	}
+	w.checkStateIsKept(a)
 	switch a := a.(type) {
 	case plan.EnsureRun:
 		return w.ensure(a.Launch)
 	case plan.Preflight:
-		if f := w.fault.preflight; f != nil {
-			w.fault.preflight = nil
-			return plan.Outcome{Err: f.Error(), Refusal: f}
-		}
-		out := w.at(a.Run, func(*run) error { return nil })
-		if r := w.find(a.Run); out.Err == "" && len(w.vertices) > 0 {
-			out.Graph = &plan.Graph{Vertices: w.graph(r.launch.Spec, false)}
-		}
-		if out.Err == "" && w.fault.loses != "" && a.State != "" {
-			out.Graph = &plan.Graph{Lost: []flink.LostState{{Name: w.fault.loses, UID: "count", Bytes: 12 << 20}}}
-		}
-		if g := w.compare(a.Program, a.State); out.Err == "" && g != nil {
-			out.Graph = g
-		}
-		if out.Err == "" && out.Graph == nil && a.Program.EntryClass == flink.SQLRunner {
-			return w.checkSQL(a)
-		}
-		return out
+		return w.withOptions(a, w.preflight(a))
+	case plan.VerifySnapshot:
+		return w.verify(a)
 	case plan.Submit:
 		w.checkBorrow(a)
 		return w.submit(a)
@@ -66,6 +52,27 @@ func (w *world) act(a plan.Action) plan.Outcome {
 		return plan.Outcome{}
 	}
 	return w.actInPlace(a)
+}
+
+func (w *world) preflight(a plan.Preflight) plan.Outcome {
+	if f := w.fault.preflight; f != nil {
+		w.fault.preflight = nil
+		return plan.Outcome{Err: f.Error(), Refusal: f}
+	}
+	out := w.at(a.Run, func(*run) error { return nil })
+	if r := w.find(a.Run); out.Err == "" && len(w.vertices) > 0 {
+		out.Graph = &plan.Graph{Vertices: w.graph(r.launch.Spec, false)}
+	}
+	if out.Err == "" && w.fault.loses != "" && a.State != "" {
+		out.Graph = &plan.Graph{Lost: []flink.LostState{{Name: w.fault.loses, UID: "count", Bytes: 12 << 20}}}
+	}
+	if g := w.compare(a.Program, a.State); out.Err == "" && g != nil {
+		out.Graph = g
+	}
+	if out.Err == "" && out.Graph == nil && a.Program.EntryClass == flink.SQLRunner {
+		return w.checkSQL(a)
+	}
+	return out
 }
 
 // inMain reports whether an act waits for the program's main(), which takes a while each time that it runs.
@@ -201,7 +208,7 @@ func (w *world) refusalForState(s flink.Submission) *flink.Refusal {
 }
 
 func (w *world) submit(a plan.Submit) plan.Outcome {
-	if f := w.refusalForState(a.Submission); f != nil {
+	if f := cmp.Or(w.refusalForState(a.Submission), w.refusalForFormat(a)); f != nil {
 		return plan.Outcome{Err: f.Error(), Refusal: f}
 	}
 	if f := cmp.Or(w.fault.preflight, w.fault.submit); f != nil { // both run main()

@@ -98,6 +98,7 @@ type Outcome struct {
 	Fetching string
 	Graph    *Graph // of the job that a Preflight checked; nil: not known
 
-	Rescale *flink.RescaleCheck // the answer to a CheckRescale
-	Fetched *flink.Fetched      // the answer to a FetchAhead
+	Rescale  *flink.RescaleCheck // the answer to a CheckRescale
+	Fetched  *flink.Fetched      // the answer to a FetchAhead
+	Verified *flink.Verified     // the answer to a VerifySnapshot
 }

@@ -146,6 +146,9 @@ func (p *pass) coldSwitch(why string) *Plan {
 		return p.say(NoRoom, p.goingOn(), fmt.Sprintf(editWaitsForMemory, p.order.Generation, need, c.Run, left, c.Run),
 			said{requeue: slow, about: ownWords(editNeedsMemory, p.order.Generation, need, left)})
 	}
+	if pl := refuseUnproven(p, nil); pl != nil {
+		return pl
+	}
 	sit := SpecChanged
 	if c.Replaced {
 		sit = p.replacing(c)

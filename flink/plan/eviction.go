@@ -129,13 +129,16 @@ func (p *facts) whyNoNextRun(c *RunRecord, seen flink.Eviction) string {
 	return ""
 }
 
-// savepointTakes is how long it is likely to be until a run with a large state has stopped with a savepoint; 0: it needs none.
+// savepointTakes is how long it is likely to be until a run with a large state has stopped with a savepoint; 0: it needs none,
+// or its state would be lost without one.
 func (p *facts) savepointTakes(c *RunRecord) time.Duration {
-	why, until := p.obstacleToSwitch(c, c.Spec), flinkStartsIn
+	proof, until := flink.ProveStop(p.factsOfRun(c, c.Spec, flink.SuccessorPresumed)), flinkStartsIn
 	if n := p.m.Next; n != nil && n.Phase == PhaseChecked {
-		why, until = p.obstacleOf(c, n), 0
+		proof, until = p.proveStop(c), 0
 	}
-	if why == "" || why == flink.SwitchSmall || !p.saves() {
+	isOnlyWay := !proof.Damage.IsZero()
+	copiesMuch := p.needsProof(c) && proof.Way != flink.StopAtCheckpoint && p.stateFiles(c).Bytes > 0
+	if !copiesMuch || isOnlyWay {
 		return 0
 	}
 	perSecond := savepointBytesPerSecond * int64(c.Spec.TaskManagers())
@@ -164,7 +167,7 @@ func (p *facts) departureOf(c *RunRecord) flink.Departure {
 	}
 	blocksReplacements := seen.QuotaFull && p.now.Sub(e.WaySince) >= roomReturnsWithin
 	switch {
-	case e.Way != ByHandover:
+	case e.Way != ByHandover, !p.verifiedNewest(c).Damage.IsZero():
 		return flink.DepartStay
 	case blocksReplacements, seen.Deadline.Sub(p.now) < lastCall, p.look(c).Departure == flink.DepartNow:
 		return flink.DepartNow

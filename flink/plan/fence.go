@@ -12,7 +12,8 @@ type Fencing struct {
 	Fence flink.Fence `json:",omitzero"`
 	Ended int32       `json:",omitzero"` // the term that a failover has ended: no run of it can start any more
 
-	Files flink.SwitchObstacle `json:",omitzero"` // why no later run can borrow the files of Run
+	Files  flink.SwitchObstacle `json:",omitzero"` // why no later run can borrow the files of Run
+	Layout flink.StateLayout    `json:",omitzero"`
 }
 
 // askOfFence names the run to ask whether it has a fence, and the one whose fence may cancel it.
@@ -31,7 +32,7 @@ func (p *ledger) noteFence(c *RunRecord, j flink.JobObserved) {
 	// Until its first checkpoint, a run continues the open files of the run before it, whatever its own rolling policy is.
 	inheritsOpenFiles := j.Fence.On && j.Completed == 0 && slices.Contains(p.m.Fencing.Fence.Limits, flink.LimitOpenFile)
 	if j.Fence.Known() && !inheritsOpenFiles {
-		p.m.Fencing.Run, p.m.Fencing.Fence, p.m.Fencing.Files = c.Run, j.Fence, j.Files
+		p.m.Fencing.Run, p.m.Fencing.Fence, p.m.Fencing.Files, p.m.Fencing.Layout = c.Run, j.Fence, j.Files, j.Layout
 	}
 }
 

@@ -39,55 +39,24 @@ func (p *facts) filesToTell() flink.StateFiles {
 	return flink.StateFiles{Final: c.LastCheckpoint.Rounds > 0 && p.isFinalCheckpointOf(c, p.m.Snapshot.Path)}
 }
 
-// obstacleToSwitch is why a run that works cannot be stopped at a checkpoint for a run of a spec.
-func (p *facts) obstacleToSwitch(c *RunRecord, next flink.Spec) flink.SwitchObstacle {
-	next.UpgradeMode, next.Switch = p.order.Spec.UpgradeMode, p.order.Spec.Switch
-	why := flink.ObstacleToSwitch(c.Spec, next, p.stateFiles(c), p.m.Fencing.Fence)
-	if why == "" && (c.Elsewhere != "" || p.loses(c)) {
-		return flink.SwitchOtherStorage
-	}
-	return why
-}
-
-// obstacleOf adds what the successor's check and fetch have shown.
-func (p *facts) obstacleOf(c, n *RunRecord) flink.SwitchObstacle {
-	f, mayRepeat := n.Fetch, p.order.Spec.UpgradeMode == flink.UpgradeLastState
-	switch why := cmp.Or(p.obstacleToSwitch(c, n.Spec), f.Obstacle); {
-	case why != "":
-		return why
-	case n.Graph != nil && (len(n.Graph.Lost) > 0 || n.Graph.Replay.Accepted):
-		return flink.SwitchLosesState
-	case mayRepeat:
-		return ""
-	case f.OtherSinks:
-		return flink.SwitchOtherSinks
-	case f.PooledIDs && c.Spec.Parallelism != n.Spec.Parallelism:
-		return flink.SwitchPooledIDs
-	}
-	return ""
-}
-
-// passesStateOn reports whether the next run is to continue where a run that works now stops.
-func (p *facts) passesStateOn(c *RunRecord) bool {
-	j := p.look(c).REST.Job
-	keeps := p.order.Spec.Stateful() && !p.namesStart() && !p.goesUnsaved(c) && c.Run.Term == p.order.Term
-	return keeps && j != nil && j.AllRunning()
-}
-
-// switchAtCheckpoint fetches the state into a successor that is ready, and then stops the current run. nil: that run is to stop
-// as its upgrade mode says.
+// switchAtCheckpoint fetches the state into a successor that is ready, and then stops the current run. nil: the proof has another way.
 func (p *pass) switchAtCheckpoint(n *RunRecord) *Plan {
 	c := p.m.Current
-	if !p.passesStateOn(c) {
+	if !p.needsProof(c) || p.goesUnsaved(c) {
 		return nil
 	}
 	p.watchFetch(&n.Fetch, p.fetchDeadline(c))
-	if why := p.obstacleOf(c, n); why != "" {
-		p.declineSwitch(n, why)
+	switch proof := p.proveStop(c); {
+	case proof.Way == "":
+		return p.refuseStop(c, proof)
+	case !proof.Fetches:
+		p.declineSwitch(n, proof.Obstacle)
 		return nil
-	}
-	if n.Fetch.isDone(p.now) {
-		return p.cancel(c, cancelsAtCheckpoint, c.Run, n.Run, unfinishedWords(n.Fetch))
+	case proof.AwaitsFiles() && !n.Fetch.isUnderWay(p.now):
+		return p.verifyNewest(c, p.goingOn())
+	case n.Fetch.isDone(p.now):
+		p.stopsBy(c, proof)
+		return p.cancel(c, cancelsAtCheckpoint, c.Run, n.Run, proof.Basis, unfinishedWords(n.Fetch))
 	}
 	return p.sayFetch(&n.Fetch, p.goingOn(), FetchAhead{From: c.Run, Into: n.Run}, flink.FetchHold)
 }
@@ -119,14 +88,18 @@ func (p *facts) fetchDeadline(c *RunRecord) time.Time {
 	return seen.Deadline.Add(-reserveOf(*seen) - lastCheckpointTakes)
 }
 
-// fetchForRescale brings the state to the TaskManagers that will have it after a rescale in place. Without that, they download it
-// in the gap.
-func fetchForRescale(p *pass, c *RunRecord) *Plan {
-	f, files := &c.Rescales.Step.Fetch, p.stateFiles(c)
-	if files.Bytes == 0 || files.Obstacle != "" || p.order.Spec.Switch == flink.SwitchSavepoint {
-		return nil
-	}
-	if p.watchFetch(f, time.Time{}); f.Obstacle != "" || f.isDone(p.now) {
+// proveRescale lets the tasks restart only from a checkpoint that is proven. A large state first goes to the TaskManagers that will
+// have it: they would download it in the gap.
+func proveRescale(p *pass, c *RunRecord) *Plan {
+	f, known := &c.Rescales.Step.Fetch, p.factsOfRun(c, p.order.Spec, flink.SuccessorInPlace)
+	p.watchFetch(f, time.Time{})
+	known.Shortage, known.NoFetch = f.Shortage, f.Obstacle
+	switch proof := flink.ProveStop(known); {
+	case proof.Way != flink.StopAtCheckpoint:
+		return p.declineRescale(c, flink.RescaleObstacle(proof.Obstacle))
+	case proof.AwaitsFiles() && !(proof.Fetches && f.isUnderWay(p.now)):
+		return p.verifyNewest(c, p.goingOn())
+	case !proof.Fetches, f.isDone(p.now):
 		return nil
 	}
 	return p.sayFetch(f, p.goingOn(), FetchAhead{From: c.Run, Into: c.Run}, flink.FetchTake)
@@ -137,7 +110,8 @@ func (p *pass) fetchToStandBy(r *flink.Request, n *RunRecord) *Plan {
 	checkpoint, f := flink.AddressOf(r.Target), &n.Fetch
 	_, isCheckpoint := checkpoint.CheckpointID()
 	hasAnswered := p.m.Trial != nil && p.m.Trial.ID == r.ID && p.m.Trial.Done
-	if p.order.Annotations[flink.FetchAnnotation] == "" || !isCheckpoint || hasAnswered {
+	canRead := isCheckpoint && n.options().Obstacle() == ""
+	if p.order.Annotations[flink.FetchAnnotation] == "" || !canRead || hasAnswered {
 		return nil
 	}
 	if p.watchFetch(f, r.NotAfter.Add(-leftToMove)); f.Obstacle != "" || f.hasCaughtUp() {
@@ -149,19 +123,24 @@ func (p *pass) fetchToStandBy(r *flink.Request, n *RunRecord) *Plan {
 // tellFetched adds to the answer of a run that stands by whether it can start from a checkpoint without copying the state.
 func (p *ledger) tellFetched(n *RunRecord) {
 	p.m.Trial.Fetched = !n.Fetch.LeastAt.IsZero() && n.Fetch.Obstacle == ""
+	p.m.Trial.OtherFormat = n.options().Obstacle()
 }
 
-// leaveAtCheckpoint stops a run whose state another cluster has fetched. nil: it is to stop as its upgrade mode says.
+// leaveAtCheckpoint stops a run whose state another cluster has fetched. nil: the proof has another way.
 func (p *pass) leaveAtCheckpoint(c *RunRecord) *Plan {
-	if p.order.Annotations[flink.FetchAnnotation] == "" || !p.passesStateOn(c) || p.obstacleToSwitch(c, c.Spec) != "" {
+	if p.order.Annotations[flink.FetchAnnotation] == "" || !p.needsProof(c) || p.goesUnsaved(c) {
 		return nil
 	}
 	f := p.lastCheckpointOf(c)
-	switch p.watchFetch(f, time.Time{}); {
-	case f.Obstacle != "":
+	p.watchFetch(f, time.Time{})
+	switch proof := p.proveStop(c); {
+	case !proof.Fetches:
 		return nil
+	case proof.AwaitsFiles() && f.TakingSince.IsZero():
+		return p.verifyNewest(c, flink.Suspending)
 	case f.isDone(p.now):
-		return p.cancel(c, cancelsForMove, c.Run)
+		p.stopsBy(c, proof)
+		return p.cancel(c, cancelsForMove, c.Run, proof.Basis)
 	}
 	return p.sayFetch(f, flink.Suspending, FetchAhead{From: c.Run}, flink.FetchHold)
 }
@@ -175,6 +154,9 @@ func (p *ledger) lastCheckpointOf(c *RunRecord) *FetchRecord {
 }
 
 func (p *pass) sayFetch(f *FetchRecord, st flink.JobState, a FetchAhead, last string) *Plan {
+	if !a.From.IsZero() {
+		p.verificationOf(p.m.Current, false) // takes what the answer says of the files
+	}
 	how := said{requeue: fetchEvery - p.now.Sub(f.AnsweredAt), about: ownWords("%s", progressWords(*f))}
 	if a.Ask = f.nextAsk(p.now, last); a.Ask != "" {
 		how.action, how.requeue = a, quick
@@ -193,32 +175,33 @@ func progressWords(f FetchRecord) string {
 }
 
 func unfinishedWords(f FetchRecord) string {
-	why := map[FetchEnd]string{FetchDiskFull: fetchDiskFull, FetchLate: fetchLate, FetchStalled: fetchStalled}[f.Unfinished]
+	why := map[FetchEnd]string{FetchLate: fetchLate, FetchStalled: fetchStalled}[f.Unfinished]
 	if why == "" {
 		return ""
 	}
 	return fmt.Sprintf(fetchUnfinished, flink.Size(f.Missing), why)
 }
 
-// whySavepoint explains the savepoint of a large state; empty: the state is small, or no successor is ready.
-func (p *facts) whySavepoint(c *RunRecord) string {
-	n := p.m.Next
-	if n == nil || n.Fetch.Obstacle == "" {
-		return ""
+// whySavepoint explains a savepoint that a person would not expect; empty: there is nothing to say.
+func (p *facts) whySavepoint(c *RunRecord) flink.Explanation {
+	state := "the state"
+	if size := p.stateFiles(c).Bytes; size > 0 {
+		state = flink.Size(size) + " of state"
 	}
-	return fmt.Sprintf(savepointCopies, flink.Size(p.stateFiles(c).Bytes), n.Fetch.Obstacle.Reason())
+	return ofSlowerStop(fmt.Sprintf(savepointCopies, state)+"%s", c.StopProof)
 }
 
-// switchWords are what a run that has just started has to say about a switch that copied its state.
-func (p *facts) switchWords(c *RunRecord) string {
-	switch f := c.Fetch; {
+// ofSwitch is what a run that has just started has to say about a switch that copied its state. Its texts continue a sentence.
+func (p *facts) ofSwitch(c *RunRecord) flink.Explanation {
+	switch {
 	case !p.recent(c.PhaseSince):
-		return ""
-	case f.Obstacle != "":
-		return fmt.Sprintf(stateWasCopied, f.Obstacle.Reason())
-	default:
-		return unfinishedWords(f)
+		return flink.Explanation{}
+	case c.After.Way != "" && !c.After.Fetches:
+		return ofSlowerStop(stateWasCopied, c.After)
+	case c.Fetch.Obstacle != "":
+		return ownWords(stateWasCopied, c.Fetch.Obstacle.Reason())
 	}
+	return ownWords("%s", unfinishedWords(c.Fetch))
 }
 
 // mayBorrow reports whether a run may build on the files of the checkpoint that it starts from. It is called while the run before
@@ -261,12 +244,11 @@ const (
 	fetchBegins          = "the job keeps running while its state is fetched"
 	fetchProgress        = "%s of %s of state are fetched (%d %%), and the job keeps running meanwhile"
 	takingLastCheckpoint = "the job takes its last checkpoint before the switch"
-	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state%s"
-	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state"
+	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state (%s)%s"
+	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state (%s)"
 	fetchUnfinished      = ". %s of state were left to download in the gap, because %s"
-	fetchDiskFull        = "a TaskManager has too little free disk: raise spec.taskManager.disk"
 	fetchLate            = "the time for the fetch ran out"
 	fetchStalled         = "the state changed faster than it was fetched"
-	savepointCopies      = "the savepoint copies %s of state, because %s"
+	savepointCopies      = "the savepoint copies %s, because "
 	stateWasCopied       = ". Its state was copied in the gap, because %s"
 )

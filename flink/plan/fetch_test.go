@@ -29,7 +29,7 @@ type largeState struct {
 }
 
 // setLarge reads a size, "files OBSTACLE", or a trouble: "none", "disk-full", "stalls", "compacts", "other-sinks", "unreachable",
-// "checkpoint-fails", "checkpoint-hangs".
+// "checkpoint-fails", "checkpoint-hangs", "read-fails".
 func (s *script) setLarge(rest string) error {
 	l := &s.w.large
 	if obstacle, ok := strings.CutPrefix(rest, "files "); ok {
@@ -50,7 +50,11 @@ func (s *script) setLarge(rest string) error {
 // annotate gives the order one annotation of a move, or none.
 func (s *script) annotate(rest string) error {
 	key, value, _ := strings.Cut(rest, " ")
-	s.w.order.Annotations = map[string]string{map[string]string{"fetch": flink.FetchAnnotation, "borrow": flink.BorrowAnnotation}[key]: cmp.Or(value, "true")}
+	names := map[string]string{
+		"fetch": flink.FetchAnnotation, "borrow": flink.BorrowAnnotation,
+		"native": flink.NativeSavepointAnnotation, "canonical": flink.CanonicalSavepointAnnotation,
+	}
+	s.w.order.Annotations = map[string]string{names[key]: cmp.Or(value, "true")}
 	return nil
 }
 
@@ -59,6 +63,9 @@ func (w *world) seeLargeState(j *flink.JobObserved) {
 		j.LargeState = w.large.bytes
 	}
 	j.Files = w.large.files
+	if c := w.mem.Current; c != nil {
+		j.Layout = w.layoutOf(c.Spec)
+	}
 }
 
 func (w *world) fetchAhead(a plan.FetchAhead) plan.Outcome {
@@ -74,6 +81,7 @@ func (w *world) fetchAhead(a plan.FetchAhead) plan.Outcome {
 			got.Checkpoint = false
 		default:
 			w.checkpoint(r, r.job)
+			got.Verified = w.verified(r.job.latest.Path)
 			if l.trouble == "compacts" {
 				l.extra += l.bytes / 4
 			}
@@ -93,6 +101,15 @@ func (w *world) fetchAhead(a plan.FetchAhead) plan.Outcome {
 		}
 		got.Bytes, got.Missing = l.bytes, min(max(l.bytes+l.extra-fetched, 0), l.bytes)
 		got.DiskFull, got.OtherSinks = l.trouble == "disk-full", l.trouble == "other-sinks"
+		if got.DiskFull {
+			got.Shortage = flink.DiskShortage{Needs: l.bytes, Has: l.bytes / 2}
+		}
+		if got.Failing = l.trouble == "read-fails"; got.Failing {
+			got.Missing = max(got.Missing, 1<<20)
+		}
+		if got.Failing && w.now.Sub(l.since) > 5*time.Second {
+			got.Verified = flink.Verified{Damage: flink.Damage{File: "file:/s/0a1b", Kind: flink.DamageUnreadable, Files: 1}}
+		}
 	}
 	out.Fetched = &got
 	return out

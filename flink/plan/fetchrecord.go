@@ -36,7 +36,7 @@ type FetchEnd string
 
 // The reasons.
 const (
-	FetchDiskFull FetchEnd = "DiskFull"
+	FetchDiskFull FetchEnd = "DiskFull" // only an older agent has recorded it: a full disk is a Shortage
 	FetchLate     FetchEnd = "Late"
 	FetchStalled  FetchEnd = "Stalled"
 )
@@ -57,6 +57,9 @@ type FetchRecord struct {
 
 	OtherSinks bool `json:",omitzero"`
 	PooledIDs  bool `json:",omitzero"`
+
+	Failing  bool               `json:",omitzero"` // the last read of a file has failed
+	Shortage flink.DiskShortage `json:",omitzero"`
 
 	Unfinished FetchEnd             `json:",omitzero"`
 	Obstacle   flink.SwitchObstacle `json:",omitzero"`
@@ -86,8 +89,9 @@ func (f *FetchRecord) note(a FetchAhead, out Outcome, now time.Time) {
 		f.Least, f.LeastAt = got.Missing, now
 	}
 	f.Bytes, f.Missing, f.OtherSinks, f.PooledIDs = got.Bytes, got.Missing, got.OtherSinks, got.PooledIDs
-	if got.DiskFull {
-		f.Unfinished = FetchDiskFull
+	f.Failing, f.Shortage = got.Failing, got.Shortage
+	if !got.Verified.Damage.IsZero() {
+		f.Obstacle = flink.SwitchDamaged
 	}
 }
 
@@ -96,6 +100,8 @@ func (f *FetchRecord) watch(now, deadline time.Time) {
 	switch {
 	case f.Since.IsZero():
 		f.Since = now
+	case f.Failing && now.Sub(f.LeastAt) > fetchStallsFor:
+		f.Obstacle = flink.SwitchFetchFailed
 	case f.Unfinished != "" || f.lacksLittle():
 	case !deadline.IsZero() && now.After(deadline):
 		f.Unfinished = FetchLate
@@ -106,14 +112,17 @@ func (f *FetchRecord) watch(now, deadline time.Time) {
 
 func (f *FetchRecord) lacksLittle() bool { return f.Missing <= max(littleBytes, f.Bytes/littleShare) }
 
-// hasCaughtUp reports whether more fetching would not help.
+// hasCaughtUp reports whether more fetching would not help. A failed read is no progress, however small its file is.
 func (f *FetchRecord) hasCaughtUp() bool {
-	return !f.AnsweredAt.IsZero() && f.Failures == 0 && (f.lacksLittle() || f.Unfinished != "")
+	isAnswered := !f.AnsweredAt.IsZero() && f.Failures == 0 && !f.Failing
+	return isAnswered && (f.lacksLittle() || f.Unfinished != "")
 }
+
+func (f *FetchRecord) isUnderWay(now time.Time) bool { return !f.AnsweredAt.IsZero() && !f.isDone(now) }
 
 // isDone reports whether the job has just taken a checkpoint from which the next tasks can start.
 func (f *FetchRecord) isDone(now time.Time) bool {
-	if f.TakenAt.IsZero() {
+	if f.TakenAt.IsZero() || f.Failing {
 		return false
 	}
 	return f.Rounds >= mostFetchRounds || f.hasCaughtUp() && now.Sub(f.TakenAt) <= heldFor

@@ -232,7 +232,7 @@ func (p *facts) worksSince(c *RunRecord) string {
 	if !c.Recovered.IsZero() {
 		msg += fmt.Sprintf(recoveredAt, when(c.Recovered), brief(c.Restored))
 	}
-	msg += p.rescaleWords(c) + p.switchWords(c)
+	msg += p.rescaleWords(c) + p.ofSwitch(c).Detail
 	if p.m.Loss != nil {
 		msg += ". " + p.lossWords()
 	}

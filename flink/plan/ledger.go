@@ -75,6 +75,9 @@ func (p *ledger) stopAsked(c *RunRecord) {
 	c.Stops++
 }
 
+// stopsBy records the proof of a stop, before that is asked.
+func (p *ledger) stopsBy(c *RunRecord, proof flink.StopProof) { c.StopProof = proof }
+
 // cancelAsked records a cancel, before that is asked.
 func (p *ledger) cancelAsked(c *RunRecord) {
 	p.goesDown()
@@ -135,6 +138,9 @@ func (p *ledger) dropPrevious() { p.m.Previous = nil }
 func (p *ledger) intend(r *RunRecord, path, why string) {
 	r.Intended, r.StartReason = path, why
 	r.Borrows = p.mayBorrow(r)
+	if c := p.m.Current; c != nil && c.leaves() {
+		r.After = c.StopProof
+	}
 	r.Sources.GoesBack = p.goesBack(r)
 	p.m.Writer = p.writerOf(path, r)
 	r.Emptied = path == "" && p.emptied()

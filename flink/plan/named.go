@@ -37,13 +37,17 @@ func (p *ledger) startNamed(r *RunRecord) {
 	p.startedFrom(r.Intended)
 }
 
-// dropMissingNamed ends a restart that was refused for its missing snapshot, when an edit follows and the job knows its own
+// dropMissingNamed ends a restart that was refused for its missing or unusable snapshot, when an edit follows and the job knows its own
 // state. Otherwise that edit and all later ones would be refused for the same snapshot.
 func (p *ledger) dropMissingNamed() {
 	c, f, k := p.m.Current, p.m.Refused, p.seen.SnapshotCheck
 	missing := p.namesStart() && (k != nil && flink.SamePath(k.Path, p.order.RestartFrom) && k.Err == "" && !k.Exists || p.forbidsNamed())
 	knowsState := c != nil && c.Run.Term == p.order.Term && (c.End == nil || c.End.Listed && !p.m.Snapshot.IsZero())
-	if missing && knowsState && f != nil && f.Restart == p.order.Restart {
+	if f == nil || f.Restart != p.order.Restart {
+		return
+	}
+	unusable := p.namesStart() && (f.Reason == snapshotDamaged || f.Reason == formatRefused)
+	if knowsState && (missing || unusable) {
 		p.namedIsBehind()
 	}
 }

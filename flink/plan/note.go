@@ -431,6 +431,7 @@ func Note(m Memory, a Action, out Outcome, now time.Time) Memory {
 	}
 	if c := m.Current; c != nil {
 		c.Rescales.Step.note(a, out, now)
+		c.Verification.note(a, out, now)
 	}
 	r := m.of(a)
 	if r == nil {

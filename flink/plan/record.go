@@ -60,7 +60,8 @@ type Origin struct {
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 
-	Fetch FetchRecord `json:",omitzero"` // of that snapshot, ahead of the start
+	Fetch FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
+	After flink.StopProof `json:",omitzero"` // of the stop that left that snapshot
 }
 
 // Acts are what was tried to bring a run up. They begin anew with each phase.
@@ -108,7 +109,9 @@ type Stopping struct {
 	CancelSince time.Time
 	Replaced    bool // it works and is to be replaced, which was counted: run after run ever later
 
-	LastCheckpoint LastCheckpoint `json:",omitzero"`
+	LastCheckpoint LastCheckpoint  `json:",omitzero"`
+	Verification   Verification    `json:",omitzero"`
+	StopProof      flink.StopProof `json:",omitzero"` // of the stop that was asked last; zero: it needed none
 }
 
 // Recovery is what is known of how a run with high availability heals itself: a JobManager that starts again goes on from

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -333,7 +334,7 @@ func (p *pass) sayRescale(c *RunRecord, how said, doing string) *Plan {
 // seconds old.
 func (p *facts) tellWhyNewRun(sit Situation, msg string, s said) (string, said) {
 	c := p.m.Current
-	isOfEdit := sit == Warming || sit == Checking || sit == FetchingState || sit == TakingSavepoint || sit == Canceling
+	isOfEdit := slices.Contains([]Situation{Warming, Checking, CheckingSnapshot, FetchingState, TakingSavepoint, Canceling}, sit)
 	if !isOfEdit || !live(c) || p.suspend() || p.order.Deleted || !p.declinesRescale(c) || p.m.Fencing.Run != c.Run {
 		return msg, s
 	}

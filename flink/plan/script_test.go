@@ -182,6 +182,7 @@ var verbs = map[string]func(s *script, rest string) error{
 	"vertices":   (*script).setVertices,
 	"in-place":   (*script).setRescaler,
 	"large":      (*script).setLarge,
+	"storage":    (*script).setStorage,
 	"annotate":   (*script).annotate,
 	"program": func(s *script, rest string) error { // overrides its configuration, from the next hand-in on
 		if s.w.drops = rest == "drops"; !s.w.drops {
@@ -378,8 +379,13 @@ func (s *script) edited(rest string) (flink.Spec, error) {
 				return spec, err
 			}
 			spec.TaskManager.Slots = int32(n)
+		case "disk":
+			spec.TaskManager.Disk = value
 		default:
-			return spec, fmt.Errorf("no field %q", key)
+			if !strings.Contains(key, ".") {
+				return spec, fmt.Errorf("no field %q", key)
+			}
+			spec = withOption(spec, key, value)
 		}
 	}
 	return spec, nil
@@ -462,7 +468,12 @@ func target(a plan.Action) string {
 	case plan.FetchAhead:
 		return targetOfFetch(a)
 	case plan.StopJob:
+		if a.Native {
+			return a.Run.String() + " into " + a.Directory + ", native"
+		}
 		return a.Run.String() + " into " + a.Directory
+	case plan.VerifySnapshot:
+		return "in " + a.Run.String()
 	case plan.CancelJob:
 		return a.Run.String()
 	case plan.EndRun:

@@ -18,6 +18,9 @@ func (w *world) observe() flink.Observed {
 	}
 	q := plan.Ask(w.order, w.mem)
 	ob := flink.Observed{At: w.now.Add(-w.fault.late), Room: flink.Room{MemoryTotal: w.total, MemoryUsed: w.used(flink.Run{}), Limit: w.limit, Gives: w.gives, Place: w.place, Pods: w.podRoom}, Hold: w.hold}
+	if w.kubernetes {
+		ob.Room.Disks.Kind = flink.DiskOfNode
+	}
 	ob.Turn = w.turn
 	if w.registry.on {
 		ob.Room.Defaults = &flink.Defaults{Images: map[string]string{"2.3": defaultImage}}

@@ -7,7 +7,7 @@ type Situation string
 // The situations.
 const (
 	NoRoom           Situation = "NoRoom"           // waits for room
-	CheckingSnapshot Situation = "CheckingSnapshot" // asks whether the snapshot named by the spec exists
+	CheckingSnapshot Situation = "CheckingSnapshot" // asks whether a snapshot to start from exists, or is whole
 	Warming          Situation = "Warming"          // a run's Flink cluster comes up, empty
 	Checking         Situation = "Checking"         // preflight
 	PreflightRefused Situation = "PreflightRefused" // the new spec cannot start; the old run goes on

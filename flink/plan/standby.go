@@ -73,6 +73,9 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 		p.cannotTakeState(r, n)
 		return p.resting(ledBy(cannotTakeOver, naming(p.m.Trial.Message)))
 	}
+	if proof := p.proveArrival(n); proof.Way == "" {
+		return p.cannotStandBy(r, proof.Reason())
+	}
 	if pl := p.fetchToStandBy(r, n); pl != nil {
 		return pl
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -50,7 +51,7 @@ func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedCha
 // refuseStartForState ends a run whose start was refused because of the job's state. Another try would be refused too.
 func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	d, rest := c.Denied, p.look(c).REST
-	forState := d != nil && (d.Change.ID != "" || d.Kind == flink.RefusedInFlight)
+	forState := d != nil && isForState(*d)
 	wanted := !p.suspend() && !p.outdated(c)
 	if !forState || !wanted || rest.Job != nil || !rest.JobsListed {
 		return nil
@@ -58,6 +59,9 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	reason, why, about, change := stateRefused, d.Cause.Message, ofChange(c.Spec, d.Cause.Message, d.Change), d.Change
 	if d.Kind == flink.RefusedInFlight {
 		reason, why, about, change = inFlightRefused, rowsInFlight, ofRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, c.Spec)
+	}
+	if d.Kind == flink.RefusedFormat {
+		reason, about = formatRefused, ofOtherFormat(d.Format)
 	}
 	p.end(c, EndAbandoned, &flink.Cause{Message: why})
 	if p.differs(c) { // it was to run in place of a refused version
@@ -67,6 +71,10 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	p.refuse(c, reason, followedBy(about, p.postponeNamed(c)))
 	p.offer(change, c.Generation)
 	return p.impossible()
+}
+
+func isForState(d flink.Refusal) bool {
+	return d.Change.ID != "" || d.Kind == flink.RefusedInFlight || d.Kind == flink.RefusedFormat
 }
 
 // postponeNamed has a restart wait whose snapshot a run could not take, as it waits after a check. Until the change is allowed
@@ -125,6 +133,6 @@ func (p *ledger) notePredecessor(r *RunRecord) {
 // all the same: it would still run if a check had found the fault.
 func (p *facts) returnsToPredecessor(c *RunRecord) bool {
 	f, before := p.m.Refused, p.m.Predecessor
-	forState := f != nil && f.Run == c.Run && (f.Reason == stateRefused || f.Reason == inFlightRefused)
+	forState := f != nil && f.Run == c.Run && slices.Contains([]string{stateRefused, inFlightRefused, formatRefused}, f.Reason)
 	return forState && before != nil && flink.NeedsNewRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }

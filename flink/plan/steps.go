@@ -146,6 +146,7 @@ var running = []step{
 	stopHopeless,        // no restart helps, and each may do harm
 	replaceTaskManagers, // whatever else is wanted: what runs is healed first, so that it can be stopped with its state
 	stopToSuspend,
+	saveEvictedState,
 	rescaleInPlace,
 	edit,
 	replaceEvicted,
@@ -179,7 +180,7 @@ var rescaling = []step{
 	checkRescale,
 	addTaskManagers,
 	warmAddedSlots,
-	fetchForRescale,
+	proveRescale,
 	beginAsking,
 }
 
@@ -208,6 +209,7 @@ var beside = []step{
 	warm,
 	check,
 	refuseLostState,
+	refuseUnproven,
 	switchOver,
 }
 

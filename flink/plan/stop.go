@@ -9,8 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
-// stop ends the current run's job with its state kept as the order's upgrade
-// mode says: with a savepoint, or by cancel.
+// stop ends the current run's job with a savepoint, or by cancel. If the job works and its state is to be kept, the proof says which.
 func (p *pass) stop(sit Situation, st flink.JobState, why string) *Plan {
 	c := p.m.Current
 	j := p.look(c).REST.Job
@@ -19,6 +18,8 @@ func (p *pass) stop(sit Situation, st flink.JobState, why string) *Plan {
 		return p.wait(sit, st, quick, stopWaitsForJobManager, c.Run)
 	case p.refuseRowsInFlight(c):
 		return again
+	case p.needsProof(c):
+		return p.stopByProof(c, st, why)
 	case !p.saves():
 		return p.cancel(c, cancels, c.Run, why)
 	case !j.AllRunning() && p.waitsForTasks(c):
@@ -27,9 +28,29 @@ func (p *pass) stop(sit Situation, st flink.JobState, why string) *Plan {
 		return p.cancel(c, cancelsUnsaved, c.Run, why)
 	case !p.order.Deleted && p.namesStart() && p.m.Savepoint.Attempt > 0:
 		return p.unsaved(c)
-	case p.now.Before(p.m.Savepoint.RetryAt):
+	}
+	return p.stopWithSavepoint(c, p.proveWayBack(c), st, why)
+}
+
+func (p *pass) stopByProof(c *RunRecord, st flink.JobState, why string) *Plan {
+	proof := p.proveStop(c)
+	switch {
+	case proof.Way == "":
+		return p.refuseStop(c, proof)
+	case proof.AwaitsFiles():
+		return p.verifyNewest(c, st)
+	case proof.Way == flink.StopAtCheckpoint:
+		p.stopsBy(c, proof)
+		return p.cancel(c, cancels, c.Run, why)
+	}
+	return p.stopWithSavepoint(c, proof, st, why)
+}
+
+func (p *pass) stopWithSavepoint(c *RunRecord, proof flink.StopProof, st flink.JobState, why string) *Plan {
+	if p.now.Before(p.m.Savepoint.RetryAt) {
 		return p.savepointFailed(st)
 	}
+	p.stopsBy(c, proof)
 	p.stopAsked(c)
 	return p.act(TakingSavepoint, st, p.stopAction(c), stopsWithSavepoint, c.Run, why)
 }
@@ -83,8 +104,7 @@ func (p *pass) withoutCancel(c *RunRecord) *Plan {
 }
 
 func (p *facts) stopAction(c *RunRecord) Action {
-	native := flink.TakesNativeSavepoint(c.Spec, p.order.Spec) || p.order.Annotations[flink.NativeSavepointAnnotation] != ""
-	return StopJob{Run: c.Run, JobID: c.Run.JobID(), TriggerID: c.StopTrigger, Directory: c.StopDir, Native: native && !p.order.Deleted}
+	return StopJob{Run: c.Run, JobID: c.Run.JobID(), TriggerID: c.StopTrigger, Directory: c.StopDir, Native: c.StopProof.Way == flink.StopWithNative}
 }
 
 // waitForSavepoint waits for a stop with savepoint that is under way.
@@ -104,17 +124,31 @@ func waitForSavepoint(p *pass, c *RunRecord) *Plan {
 			withoutSavepoint())
 	case stuck:
 		return p.cancel(c, cancelsStuck, c.Run)
-	case p.goesUnsaved(c) && !p.loses(c) && !p.editNeedsSavepoint(c):
+	case p.goesUnsaved(c) && p.canGoUnsaved(c):
+		if p.needsProof(c) && p.proveStop(c).AwaitsFiles() {
+			return p.verifyNewest(c, st)
+		}
+		p.stopsBy(c, flink.StopProof{})
 		return p.cancel(c, cancelsSlowSavepoint, c.Run)
 	case took > stopLimit:
 		about := ownWords(savepointSlowWhy, age(stopLimit))
-		if !p.order.Deleted && !p.editNeedsSavepoint(c) {
+		if !p.order.Deleted && p.canGoUnsaved(c) {
 			about = advising(about, flink.RemedyRestartUnsaved)
 		}
 		return p.say(TakingSavepoint, st, fmt.Sprintf(stopSlow, c.Run, age(took)), said{stalled: "SavepointSlow", requeue: slow, about: about})
 	}
 	why := p.whySavepoint(c)
-	return p.say(TakingSavepoint, st, joinWords(fmt.Sprintf(stopping, c.Run, age(took)), ": ", why), said{requeue: quick, about: ownWords("%s", why)})
+	return p.say(TakingSavepoint, st, joinWords(fmt.Sprintf(stopping, c.Run, age(took)), ": ", why.Detail), said{requeue: quick, about: why})
+}
+
+// canGoUnsaved reports whether a restart without a savepoint would cancel a run: no loss of state is known to follow.
+func (p *facts) canGoUnsaved(c *RunRecord) bool {
+	if !p.needsProof(c) {
+		return !p.loses(c) && !p.editNeedsSavepoint(c)
+	}
+	f := p.factsOfStop(c)
+	f.Unsaved = true
+	return flink.ProveStop(f).Way == flink.StopAtCheckpoint
 }
 
 // stopStuck reports whether a stop with savepoint waits for tasks that are gone:
@@ -159,8 +193,10 @@ func (p *pass) savepointFailed(st flink.JobState) *Plan {
 		about = advising(about, flink.RemedyDeleteUnsaved)
 	case p.ofBatch():
 		msg += "; " + p.unsavable().Sentence
-	default:
+	case p.canGoUnsaved(p.m.Current):
 		about = advising(about, flink.RemedyRestartUnsaved)
+	default:
+		about = followedBy(about, ownWords("%s", ofSlowerStop(needsSavepoint, p.m.Current.StopProof).Why))
 	}
 	return p.say(SavepointFailed, st, msg, said{stalled: "SavepointFailed", requeue: sp.RetryAt.Sub(p.now), about: about})
 }

@@ -88,6 +88,9 @@ func (p *pass) passes(n *RunRecord) *Plan {
 		p.trial.Message += fmt.Sprintf(trialNotKnown, n.Graph.Unproven)
 	}
 	p.trial.Message += fromNowOnWords(n.Graph, p.order)
+	if c := p.m.Current; p.needsProof(c) && p.proveStop(c).Way != flink.StopAtCheckpoint {
+		p.trial.Message = joinWords(p.trial.Message, ". ", ofSlowerStop(needsSavepoint, p.proveStop(c)).Why)
+	}
 	return again
 }
 

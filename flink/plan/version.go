@@ -155,7 +155,8 @@ func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 // where a person has to say which state the job goes on from.
 func (f *RefusedRecord) ofPlace() bool {
 	switch f.Reason {
-	case "RestoredWrong", "SnapshotMissing", "MaxParallelism", stateRefused, inFlightRefused, rolledBack, cannotReturn, "SeveralJobs", flink.ReasonRecordLost, string(flink.RefusedNoRoom):
+	case "RestoredWrong", "SnapshotMissing", "MaxParallelism", stateRefused, inFlightRefused, formatRefused, snapshotDamaged,
+		rolledBack, cannotReturn, "SeveralJobs", flink.ReasonRecordLost, string(flink.RefusedNoRoom):
 		return false
 	}
 	return true

@@ -212,6 +212,10 @@ func check(p *pass, r *RunRecord) *Plan {
 func (p *facts) preflight(r *RunRecord, snapshot string) Preflight {
 	program := p.programOf(r, snapshot)
 	program.Unchecked = r.Spec.Check == flink.CheckNever || p.order.Spec.Check == flink.CheckNever
+	program.Follows = snapshot // of a job that works in another cluster
+	if c := p.m.Current; c != nil {
+		program.Follows = c.toldDir(p.order.Tenant)
+	}
 	return Preflight{Run: r.Run, Program: program, State: snapshot}
 }
 

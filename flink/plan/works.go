@@ -23,7 +23,8 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 	if !c.Recovered.IsZero() {
 		e.Why += fmt.Sprintf(recoveredAt, when(c.Recovered), kindOfSnapshot(c.Restored))
 	}
-	e.Why += p.rescaleWords(c) + p.switchWords(c) + p.sharing(c) + p.onNodes(c) + p.digestWords(c)
+	e.Why += p.rescaleWords(c) + p.ofSwitch(c).Why + p.sharing(c) + p.onNodes(c) + p.digestWords(c)
+	e.Quote = p.ofSwitch(c).Quote
 	if j := p.look(c).REST.Job; j != nil && j.Cause != nil && j.Restarts > 0 && p.recent(j.Cause.At) {
 		e.Why += fmt.Sprintf(restartedLately, times(int(j.Restarts)), clock(j.Cause.At))
 		e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)

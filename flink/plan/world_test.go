@@ -66,6 +66,7 @@ type world struct {
 	vertices   []*vertex     // of the program; none: nothing is told of them
 	rescaler   rescaler
 	large      largeState
+	storage    stateStorage
 }
 
 // faults are what goes wrong next; the counts go down as they strike.
@@ -189,7 +190,7 @@ type job struct {
 }
 
 func newWorld(start time.Time) *world {
-	return &world{now: start, disk: map[string]snapshot{}, hid: map[string]snapshot{}, shown: map[string]bool{}, told: map[string]bool{}}
+	return &world{storage: newStateStorage(), now: start, disk: map[string]snapshot{}, hid: map[string]snapshot{}, shown: map[string]bool{}, told: map[string]bool{}}
 }
 
 func (w *world) sin(format string, args ...any) {

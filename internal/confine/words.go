@@ -72,6 +72,7 @@ func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 			*id = withheld
 		}
 	}
+	st.Fence.Reprocessing, st.Check.OtherFormat = st.Fence.Reprocessing.Known(), st.Check.OtherFormat.Known()
 	st.Fence, st.Inventory.Sign = fence(st.Fence), sign(st.Inventory.Sign)
 	st.Findings = slices.Clone(st.Findings)
 	for i := range st.Findings {

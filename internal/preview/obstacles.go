@@ -92,6 +92,7 @@ func (o *Outcome) sayStop(j *Job, spec flink.Spec) {
 		o.say("Its state is given up.")
 	case spec.UpgradeMode == flink.UpgradeLastState:
 		o.say("It stops at its newest checkpoint.")
+		o.sayRepeats(spec)
 	case j.Status.State == flink.Running:
 		o.say("It stops with a savepoint.")
 	default:

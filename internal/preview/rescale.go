@@ -48,6 +48,7 @@ func (e Edit) sayRescale(o *Outcome) {
 		o.warn("Cluster %s has too little free memory for the added TaskManagers now.", c.Name)
 	}
 	o.say("The job is rescaled in place: its tasks restart right after a checkpoint, without a second Flink.")
+	o.say(rowsRepeat, "spec.rescale: new-run with spec.switch: savepoint")
 	e.sayFetchOfRescale(o)
 	if after.Rescale == flink.RescaleMayRepeat {
 		o.say("Sinks without transactions write the rows since that checkpoint again.")

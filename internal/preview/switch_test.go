@@ -26,6 +26,21 @@ func TestAnEditOfALargeStateSaysWhichWayItTakesAndWhatItCopies(t *testing.T) {
 			},
 			"stops at a checkpoint",
 		},
+		"rows repeat": {func(*preview.Job, *flink.Spec) {}, "processed again, so functions repeat their calls to other systems. spec.switch: savepoint"},
+		"async I/O":   {func(j *preview.Job, _ *flink.Spec) { j.Status.Fence.Reprocessing = "AsyncIO" }, "because its async I/O would repeat calls"},
+		"an option without a rule": {
+			func(_ *preview.Job, s *flink.Spec) {
+				s.FlinkConfiguration = map[string]string{"pipeline.force-avro": "true"}
+			},
+			"because pipeline.force-avro changes",
+		},
+		"a small disk": {
+			func(j *preview.Job, s *flink.Spec) {
+				s.FlinkConfiguration, s.TaskManager.Disk = map[string]string{"state.backend.type": "rocksdb"}, "1Gi"
+				j.Spec.FlinkConfiguration = s.FlinkConfiguration
+			},
+			"needs 2.2 GiB of disk for its share of the state, and would have 1.0 GiB",
+		},
 		"on the heap":   {func(j *preview.Job, _ *flink.Spec) { j.Status.Files.Obstacle = flink.SwitchOtherBackend }, "rocksdb"},
 		"another Flink": {func(j *preview.Job, _ *flink.Spec) { j.Spec.FlinkVersion = "2.2" }, "the version of Flink changes"},
 		"in place": {

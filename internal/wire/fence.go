@@ -14,7 +14,7 @@ func fenceToProto(f flink.Fence) *flinkv1.Fence {
 	if f.Equal(flink.Fence{}) {
 		return nil
 	}
-	p := flinkv1.Fence_builder{On: f.On, RepeatingSinks: list(f.Repeating), SinksChecked: f.SinksChecked}
+	p := flinkv1.Fence_builder{On: f.On, RepeatingSinks: list(f.Repeating), SinksChecked: f.SinksChecked, Reprocessing: string(f.Reprocessing)}
 	for _, s := range f.Sinks {
 		p.Sinks = append(p.Sinks, flinkv1.SinkLimit_builder{Name: s.Name, Limit: string(s.Limit)}.Build())
 	}
@@ -27,6 +27,7 @@ func fenceToProto(f flink.Fence) *flinkv1.Fence {
 func fenceFromProto(p *flinkv1.Fence) flink.Fence {
 	sinks, limits := p.GetRepeatingSinks(), p.GetLimits()
 	f := flink.Fence{On: p.GetOn(), Repeating: list(sinks[:min(len(sinks), flink.MaxRepeating)]), SinksChecked: p.GetSinksChecked()}
+	f.Reprocessing = flink.SwitchObstacle(p.GetReprocessing())
 	for _, s := range p.GetSinks()[:min(len(p.GetSinks()), flink.MaxRepeating)] {
 		f.Sinks = append(f.Sinks, flink.SinkLimit{Name: s.GetName(), Limit: flink.Limit(s.GetLimit())})
 	}

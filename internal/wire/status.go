@@ -112,6 +112,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
 			StateProven: p.GetCheck().GetStateProven(), NoRoom: p.GetCheck().GetNoRoom(), Fetched: p.GetCheck().GetFetched(),
+			OtherFormat: flink.SwitchObstacle(p.GetCheck().GetOtherFormat()),
 		},
 		Explanation: explanationFromProto(p.GetExplanation()),
 		Files: flink.StateFiles{

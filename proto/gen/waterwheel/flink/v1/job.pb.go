@@ -5547,6 +5547,7 @@ type Fence struct {
 	xxx_hidden_RepeatingSinks []string               `protobuf:"bytes,3,rep,name=repeating_sinks,json=repeatingSinks"`
 	xxx_hidden_Sinks          *[]*SinkLimit          `protobuf:"bytes,4,rep,name=sinks"`
 	xxx_hidden_SinksChecked   bool                   `protobuf:"varint,5,opt,name=sinks_checked,json=sinksChecked"`
+	xxx_hidden_Reprocessing   string                 `protobuf:"bytes,6,opt,name=reprocessing"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -5613,6 +5614,13 @@ func (x *Fence) GetSinksChecked() bool {
 	return false
 }
 
+func (x *Fence) GetReprocessing() string {
+	if x != nil {
+		return x.xxx_hidden_Reprocessing
+	}
+	return ""
+}
+
 func (x *Fence) SetOn(v bool) {
 	x.xxx_hidden_On = v
 }
@@ -5633,6 +5641,10 @@ func (x *Fence) SetSinksChecked(v bool) {
 	x.xxx_hidden_SinksChecked = v
 }
 
+func (x *Fence) SetReprocessing(v string) {
+	x.xxx_hidden_Reprocessing = v
+}
+
 type Fence_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -5646,6 +5658,8 @@ type Fence_builder struct {
 	Sinks []*SinkLimit
 	// Each sink without a limit is known to be exact. False: an older agent reported the fence or started the job's Flink.
 	SinksChecked bool
+	// Why rows that are processed again can do harm before the sinks: UnknownSource AsyncIO OlderRun.
+	Reprocessing string
 }
 
 func (b0 Fence_builder) Build() *Fence {
@@ -5657,6 +5671,7 @@ func (b0 Fence_builder) Build() *Fence {
 	x.xxx_hidden_RepeatingSinks = b.RepeatingSinks
 	x.xxx_hidden_Sinks = &b.Sinks
 	x.xxx_hidden_SinksChecked = b.SinksChecked
+	x.xxx_hidden_Reprocessing = b.Reprocessing
 	return m0
 }
 
@@ -7649,6 +7664,7 @@ type SpecCheck struct {
 	xxx_hidden_StateProven   bool                   `protobuf:"varint,7,opt,name=state_proven,json=stateProven"`
 	xxx_hidden_NoRoom        bool                   `protobuf:"varint,8,opt,name=no_room,json=noRoom"`
 	xxx_hidden_Fetched       bool                   `protobuf:"varint,9,opt,name=fetched"`
+	xxx_hidden_OtherFormat   string                 `protobuf:"bytes,10,opt,name=other_format,json=otherFormat"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -7741,6 +7757,13 @@ func (x *SpecCheck) GetFetched() bool {
 	return false
 }
 
+func (x *SpecCheck) GetOtherFormat() string {
+	if x != nil {
+		return x.xxx_hidden_OtherFormat
+	}
+	return ""
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -7777,6 +7800,10 @@ func (x *SpecCheck) SetFetched(v bool) {
 	x.xxx_hidden_Fetched = v
 }
 
+func (x *SpecCheck) SetOtherFormat(v string) {
+	x.xxx_hidden_OtherFormat = v
+}
+
 func (x *SpecCheck) HasRefusedChange() bool {
 	if x == nil {
 		return false
@@ -7806,6 +7833,8 @@ type SpecCheck_builder struct {
 	NoRoom bool
 	// The run that stands by for a move has fetched the job's state, and can start from a checkpoint.
 	Fetched bool
+	// Why that run is not proven to read a checkpoint or a native savepoint: BackendChanges TimersToHeap OtherOption Uncompared.
+	OtherFormat string
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -7821,6 +7850,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_StateProven = b.StateProven
 	x.xxx_hidden_NoRoom = b.NoRoom
 	x.xxx_hidden_Fetched = b.Fetched
+	x.xxx_hidden_OtherFormat = b.OtherFormat
 	return m0
 }
 
@@ -10133,13 +10163,14 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\toperators\x18\x05 \x01(\tR\toperators\x12\x16\n" +
 	"\x06replay\x18\x06 \x01(\bR\x06replay\x12!\n" +
 	"\freplay_notes\x18\a \x01(\tR\vreplayNotes\x12\x10\n" +
-	"\x03sql\x18\b \x01(\bR\x03sql\"\xb3\x01\n" +
+	"\x03sql\x18\b \x01(\bR\x03sql\"\xd7\x01\n" +
 	"\x05Fence\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12'\n" +
 	"\x0frepeating_sinks\x18\x03 \x03(\tR\x0erepeatingSinks\x124\n" +
 	"\x05sinks\x18\x04 \x03(\v2\x1e.waterwheel.flink.v1.SinkLimitR\x05sinks\x12#\n" +
-	"\rsinks_checked\x18\x05 \x01(\bR\fsinksChecked\"5\n" +
+	"\rsinks_checked\x18\x05 \x01(\bR\fsinksChecked\x12\"\n" +
+	"\freprocessing\x18\x06 \x01(\tR\freprocessing\"5\n" +
 	"\tSinkLimit\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\tR\x05limit\"Z\n" +
@@ -10252,7 +10283,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x9a\x02\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xbd\x02\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
@@ -10262,7 +10293,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12!\n" +
 	"\fstate_proven\x18\a \x01(\bR\vstateProven\x12\x17\n" +
 	"\ano_room\x18\b \x01(\bR\x06noRoom\x12\x18\n" +
-	"\afetched\x18\t \x01(\bR\afetched\"T\n" +
+	"\afetched\x18\t \x01(\bR\afetched\x12!\n" +
+	"\fother_format\x18\n" +
+	" \x01(\tR\votherFormat\"T\n" +
 	"\n" +
 	"StateFiles\x12\x14\n" +
 	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x1a\n" +

@@ -10,7 +10,7 @@ import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
  * which starts no job. The answer is the name of the job in that plan: Flink returns a name as it is.
  */
 public final class Answer {
-    static final ObjectMapper JSON = new ObjectMapper();
+    public static final ObjectMapper JSON = new ObjectMapper();
 
     private Answer() {}
 

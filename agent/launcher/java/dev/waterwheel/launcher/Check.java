@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.stop.CompareOptions;
+import dev.waterwheel.launcher.stop.StateOptions;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.flink.api.dag.Pipeline;
@@ -50,6 +52,7 @@ public final class Check {
             }
             String directory = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
             FenceSetup.noteChecked(graph, directory);
+            CompareOptions.noteChecked(directory, StateOptions.of(graph, config));
             FetchAhead.noteChecked(graph, config, directory);
             Preparation.noteChecked(graph);
             compileOperators(graph, program.getUserCodeClassLoader());

@@ -6,12 +6,12 @@ import java.security.NoSuchAlgorithmException;
 import org.apache.flink.util.StringUtils;
 
 /** Short names for texts, so that the state storage holds no constant, address or argument of a program. */
-final class Digest {
+public final class Digest {
     private static final int DIGITS = 24;
 
     private Digest() {}
 
-    static String of(Object... parts) {
+    public static String of(Object... parts) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             for (Object part : parts) {

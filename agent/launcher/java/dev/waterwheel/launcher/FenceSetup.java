@@ -1,6 +1,8 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.files.Backend;
+import dev.waterwheel.launcher.stop.Reprocessing;
+import dev.waterwheel.launcher.stop.StateOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,12 @@ final class FenceSetup {
     /** A digest for each sink that commits: of its state's id, and of where it commits. */
     public List<String> commits = new ArrayList<>();
 
+    /** See {@link Reprocessing}. */
+    public String reprocessing = "OlderRun";
+
+    /** As flink.StateLayout. */
+    public Map<String, Object> layout = Map.of();
+
     /** Gives a job its setup. If that fails, the job runs without a fence, and its status says so. */
     static void attach(Pipeline pipeline, Configuration given, String directory, ClassLoader classes) {
         if (!(pipeline instanceof StreamGraph)) {
@@ -70,6 +78,8 @@ final class FenceSetup {
             FileSinks.rollTablesAtCheckpoints(graph);
             OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
             setup.readCommits(graph, false);
+            setup.reprocessing = Reprocessing.harmIn(graph);
+            setup.layout = StateOptions.of(graph, given).layout();
             if (setup.readFiles(graph, config)) {
                 Backend.attach(graph.getJobConfiguration(), config, directory);
             }

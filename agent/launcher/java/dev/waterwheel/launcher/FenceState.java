@@ -22,24 +22,17 @@ public final class FenceState {
             limits.add("NoCheckpoints");
         }
         limits.addAll(fence.setup.limits);
-        Answer.give(Map.of(
-                "on",
-                on,
-                "files",
-                fence.setup.files,
-                "limits",
-                limits,
-                "repeating",
-                fence.setup.repeating,
-                "sinks",
-                fence.setup.sinks,
-                "takenOver",
-                fence.takenOver,
-                "savedAs",
-                Objects.toString(fence.savedAs, ""),
-                "gates",
-                fence.gateNanos.getCount(),
-                "gateNanos",
-                fence.gateNanos.getSum()));
+        Answer.give(Map.ofEntries(
+                Map.entry("on", on),
+                Map.entry("files", fence.setup.files),
+                Map.entry("layout", fence.setup.layout),
+                Map.entry("reprocessing", fence.setup.reprocessing),
+                Map.entry("limits", limits),
+                Map.entry("repeating", fence.setup.repeating),
+                Map.entry("sinks", fence.setup.sinks),
+                Map.entry("takenOver", fence.takenOver),
+                Map.entry("savedAs", Objects.toString(fence.savedAs, "")),
+                Map.entry("gates", fence.gateNanos.getCount()),
+                Map.entry("gateNanos", fence.gateNanos.getSum())));
     }
 }

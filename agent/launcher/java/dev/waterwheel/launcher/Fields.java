@@ -62,7 +62,7 @@ public final class Fields {
     }
 
     /** The wanted objects that can be reached from one, nearest first. The search does not look into a wanted one. */
-    static List<Object> find(Object root, Predicate<Object> wanted) {
+    public static List<Object> find(Object root, Predicate<Object> wanted) {
         List<Object> found = new ArrayList<>();
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> open = new ArrayDeque<>(root == null ? List.of() : List.of(root));

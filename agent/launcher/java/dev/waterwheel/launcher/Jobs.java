@@ -1,7 +1,7 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.DamagedSnapshot;
-import java.io.IOException;
+import dev.waterwheel.launcher.stop.OtherFormat;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -127,10 +127,7 @@ final class Jobs extends Submitter {
                 throw new IllegalStateException(
                         "The first job of the program has ended, and this JobManager was restarted since");
             }
-            if (ids.isEmpty()) {
-                guardState(pipeline, config, classes);
-            }
-            super.execute(pipeline, config, classes).get();
+            submitGuarded(pipeline, config, classes);
         }
         ids.add(id);
         begun.run();
@@ -139,10 +136,13 @@ final class Jobs extends Submitter {
     }
 
     /** The agent gets a refusal as it is, whatever main() or Python makes of the exception. */
-    private void guardState(Pipeline pipeline, Configuration config, ClassLoader classes) throws IOException {
+    private void submitGuarded(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
         try {
-            guard.start(pipeline, config, classes);
-        } catch (StateRefused | DamagedSnapshot e) {
+            if (ids.isEmpty()) {
+                guard.start(pipeline, config, classes);
+            }
+            super.execute(pipeline, config, classes).get();
+        } catch (StateRefused | DamagedSnapshot | OtherFormat e) {
             first.completeExceptionally(e);
             throw e;
         }

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.DamagedSnapshot;
 import dev.waterwheel.launcher.state.Metadata;
+import dev.waterwheel.launcher.stop.Format;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Arrays;
@@ -14,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the metadata of a snapshot. */
-final class State {
+public final class State {
     private static final Logger LOG = LoggerFactory.getLogger(State.class);
     private static final int TRIES = 3;
 
     private static volatile Map.Entry<String, Map<String, Integer>> lastRead = Map.entry("", Map.of());
+    private static volatile Map.Entry<String, Format> lastFormat;
 
     private State() {}
 
@@ -55,6 +57,7 @@ final class State {
         try {
             CheckpointMetadata metadata = Metadata.read(snapshot, classes);
             lastRead = Map.entry(snapshot, maxParallelismsIn(metadata));
+            lastFormat = Map.entry(snapshot, new Format(snapshot, metadata));
             return metadata;
         } catch (DamagedSnapshot e) {
             long before = soundBefore(new Path(snapshot), classes);
@@ -88,6 +91,13 @@ final class State {
     static Map<String, Integer> maxParallelisms(String snapshot, ClassLoader classes) throws IOException {
         Map.Entry<String, Map<String, Integer>> last = lastRead;
         return last.getKey().equals(snapshot) ? last.getValue() : maxParallelismsIn(readExactly(snapshot, classes));
+    }
+
+    /** As {@link #maxParallelisms}, it mostly needs no read. */
+    public static Format formatOf(String snapshot, ClassLoader classes) throws IOException {
+        Map.Entry<String, Format> last = lastFormat;
+        boolean isRead = last != null && last.getKey().equals(snapshot);
+        return isRead ? last.getValue() : new Format(snapshot, read(snapshot, classes));
     }
 
     private static Map<String, Integer> maxParallelismsIn(CheckpointMetadata metadata) {

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.stop.FormatGuard;
+import dev.waterwheel.launcher.stop.OptionsFile;
+import dev.waterwheel.launcher.stop.StateOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.flink.api.dag.Pipeline;
@@ -23,6 +26,11 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
 
     CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
         KeyGroups.choose(pipeline, config, classes);
+        if (pipeline instanceof StreamGraph && !Jobs.isLater(((StreamGraph) pipeline).getJobConfiguration())) {
+            StateOptions options = StateOptions.of((StreamGraph) pipeline, config);
+            FormatGuard.admit(options, config, classes);
+            OptionsFile.writeSoon(cluster.checkpoints, options);
+        }
         FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
         boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
         Outline.attach(pipeline);

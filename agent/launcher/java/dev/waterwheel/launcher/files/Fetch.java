@@ -63,7 +63,7 @@ public final class Fetch {
         for (CompletableFuture<Object> answer : answers) {
             all.add((FetchProgress) answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
-        return Map.of("bytes", all.bytes, "missing", all.missing, "diskFull", all.diskFull);
+        return all.answer();
     }
 
     /** In the order in which Flink gives their slots to a job. */

@@ -33,6 +33,7 @@ final class FileCache {
     private static final int DOWNLOADS = 4;
 
     private static final int BUFFER = 1 << 20;
+    private static final int READ_TRIES = 3;
 
     /** A fetch leaves so much of the disk free. */
     private static final long SPARE_BYTES = 256 << 20;
@@ -70,9 +71,17 @@ final class FileCache {
             Entry entry = entries.get(file.path);
             progress.bytes += file.bytes;
             progress.missing += entry == null || entry.hasFailed() ? file.bytes : file.bytes - entry.copied;
+            int failures = entry == null ? 0 : entry.failuresInARow();
+            progress.failing |= failures > 0;
+            if (failures >= READ_TRIES) {
+                progress.unreadable = file.path.toString();
+            }
         }
-        progress.diskFull = progress.missing > 0 && progress.missing + SPARE_BYTES > usableBytes();
+        long usable = usableBytes();
+        progress.diskFull = progress.missing > 0 && progress.missing + SPARE_BYTES > usable;
         if (progress.diskFull) {
+            progress.needs = progress.bytes + SPARE_BYTES;
+            progress.has = progress.bytes - progress.missing + usable;
             keepOnly(Set.of());
         } else {
             files.forEach(this::download);
@@ -110,6 +119,7 @@ final class FileCache {
             return known;
         }
         Entry entry = new Entry(newFile());
+        entry.failuresBefore = known == null ? 0 : known.failuresInARow();
         entries.put(file.path, entry);
         downloads.execute(() -> entry.copy(file));
         return entry;
@@ -157,6 +167,7 @@ final class FileCache {
         private final Path file;
         private final CompletableFuture<Path> done = new CompletableFuture<>();
         private volatile long copied;
+        private int failuresBefore;
 
         private Entry(Path file) {
             this.file = file;
@@ -172,6 +183,14 @@ final class FileCache {
 
         private boolean hasFailed() {
             return done.isCompletedExceptionally();
+        }
+
+        /** A failure counts until the file is here. */
+        private int failuresInARow() {
+            if (!done.isDone()) {
+                return failuresBefore;
+            }
+            return hasFailed() ? failuresBefore + 1 : 0;
         }
 
         private boolean link(Path existing, long bytes) {

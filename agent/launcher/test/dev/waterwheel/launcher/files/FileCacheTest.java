@@ -60,6 +60,20 @@ class FileCacheTest {
     }
 
     @Test
+    void aFailedReadCountsUntilTheFileIsHere() throws Exception {
+        StateFile file = named("a", 5);
+        cache.want(List.of());
+        for (int tries = 0; tries < 3; tries++) {
+            assertThrows(IOException.class, () -> cache.download(file).await());
+        }
+        stored("a", "whole");
+        FetchProgress progress = cache.want(List.of(file));
+        assertEquals(List.of(true, file.path.toString()), List.of(progress.failing, progress.unreadable));
+        cache.download(file).await();
+        assertFalse(cache.want(List.of(file)).failing);
+    }
+
+    @Test
     void withoutRoomItKeepsNothing() throws Exception {
         StateFile small = stored("a", "small");
         cache.want(List.of(small));
