@@ -138,7 +138,7 @@ FENCE := Fence
 NODES := Nodes
 FLEET := Fleet
 STRICT := Strict
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion|Tutorials)'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion|Tutorials|Blind)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
@@ -147,6 +147,7 @@ scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
 scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
 scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
 scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
+scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h -seed $(or $(SEED),1)
 scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQLCases)$$'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(Tutorial|Try)?$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
@@ -160,7 +161,7 @@ scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
 scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
-PARTS := packages console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict
+PARTS := packages console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials host-blind kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict
 PART ?= $(PARTS)
 
 .PHONY: test-long
