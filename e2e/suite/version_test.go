@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/javajar"
+	"github.com/waterwheel-io/waterwheel/internal/launchersource"
 )
 
 // TestFlinkVersion is what a Flink version must pass to be supported.
@@ -29,9 +30,11 @@ func TestFlinkVersion(t *testing.T) {
 func testLauncherCompiles(t *testing.T) {
 	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Compiler, nil)
 	framework.Must(t, err)
-	for _, sources := range []string{"../../agent/launcher/java", "../../agent/launcher/sql/java"} {
+	all, err := launchersource.Read("../../agent/launcher")
+	framework.Must(t, err)
+	for _, sources := range all {
 		options := javajar.Options{Javac: jdk.Javac, ClassPath: filepath.Join(flinkLib, "*")}
-		framework.Must(t, javajar.Build(t.Context(), options, os.DirFS(sources), filepath.Join(t.TempDir(), "out.jar")))
+		framework.Must(t, javajar.Build(t.Context(), options, sources, filepath.Join(t.TempDir(), "out.jar")))
 	}
 }
 

@@ -11,10 +11,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/waterwheel-io/waterwheel/agent/launcher"
-	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/javajar"
+	"github.com/waterwheel-io/waterwheel/internal/launchersource"
 )
 
 // Keys in the manifests of the jars.
@@ -32,27 +31,30 @@ func launcherJars(ctx context.Context, jdk flinkdist.JDK) (map[string][]byte, er
 	}
 	defer os.RemoveAll(work)
 	jars, versions := map[string][]byte{}, flinkdist.Versions()
-	for dir, name := range map[string]string{"agent/launcher": launcher.FileName, "agent/launcher/sql": sql.FileName} {
+	sources, err := launchersource.Read("agent/launcher")
+	if err != nil {
+		return nil, err
+	}
+	for name, java := range sources {
 		fresh := filepath.Join(work, name)
 		// The oldest comes last: its jar stays.
 		for _, version := range []string{versions[len(versions)-1], versions[0]} {
-			if err := build(ctx, jdk, version, filepath.Join(dir, "java"), fresh); err != nil {
+			if err := build(ctx, jdk, version, java, fresh); err != nil {
 				return nil, fmt.Errorf("build %s for Flink %s: %w", name, version, err)
 			}
 		}
-		if jars[filepath.Join(dir, name)], err = os.ReadFile(fresh); err != nil {
+		if jars[filepath.Join("agent/launcher", name)], err = os.ReadFile(fresh); err != nil {
 			return nil, err
 		}
 	}
 	return jars, nil
 }
 
-func build(ctx context.Context, jdk flinkdist.JDK, version, java, out string) error {
+func build(ctx context.Context, jdk flinkdist.JDK, version string, sources fs.FS, out string) error {
 	dist, err := fetch(ctx, version)
 	if err != nil {
 		return err
 	}
-	sources := os.DirFS(java)
 	sum, err := javajar.Sum(sources)
 	if err != nil {
 		return err

@@ -1,9 +1,9 @@
 package dev.waterwheel.launcher;
 
-import java.net.URL;
-import java.util.List;
+import static dev.waterwheel.internals.FlinkMembers.CLASS_PATH;
+import static dev.waterwheel.internals.FlinkMembers.JAR_KEYS;
+
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.runtime.blob.PermanentBlobKey;
 import org.slf4j.LoggerFactory;
 
 /** What the TaskManagers that a rescale adds can load before they get tasks of the running job. */
@@ -16,15 +16,10 @@ final class AddedTaskManagers {
     private AddedTaskManagers() {}
 
     /** Takes the JobGraph or ExecutionPlan of a job that starts or comes back. */
-    @SuppressWarnings("unchecked")
     static void noteJob(JobID job, Object graph) {
         try {
-            List<PermanentBlobKey> jars = (List<PermanentBlobKey>)
-                    graph.getClass().getMethod("getUserJarBlobKeys").invoke(graph);
-            List<URL> classPath =
-                    (List<URL>) graph.getClass().getMethod("getClasspaths").invoke(graph);
-            running = new TaskManagerWarmUp(job, jars, classPath, new NeededCode());
-        } catch (ReflectiveOperationException e) {
+            running = new TaskManagerWarmUp(job, JAR_KEYS.call(graph), CLASS_PATH.call(graph), new NeededCode());
+        } catch (RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(AddedTaskManagers.class)
                     .info("Added TaskManagers will load the job only at its restart", e);
         }

@@ -1,7 +1,15 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.APPLICATION_ID;
+import static dev.waterwheel.internals.FlinkMembers.APPLICATION_OF_JOB;
+import static dev.waterwheel.internals.FlinkMembers.APPLICATION_STATE;
+import static dev.waterwheel.internals.FlinkMembers.NEW_APPLICATION_RESULT;
+import static dev.waterwheel.internals.FlinkMembers.RESULT_END;
+import static dev.waterwheel.internals.FlinkMembers.RESULT_NAME;
+import static dev.waterwheel.internals.FlinkMembers.RESULT_START;
+import static dev.waterwheel.internals.FlinkMembers.RESULT_STATUS;
+
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,8 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a JobManager of Flink 2.3 start after it ended between two writes. At the end of a job, Flink saves a dirty result for
- * the job, and then one for its application. It refuses to start with the first alone, for ever. Older versions have no
- * applications: hence the reflection.
+ * the job, and then one for its application. It refuses to start with the first alone, for ever.
  */
 final class ApplicationResults {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationResults.class);
@@ -28,17 +35,17 @@ final class ApplicationResults {
         try {
             Map<Object, Object> byApplication = new HashMap<>();
             for (Object result : saved) {
-                byApplication.put(callGetter(result, "getApplicationId"), result);
+                byApplication.put(APPLICATION_ID.call(result), result);
             }
             for (JobResult job : jobs.getDirtyResults()) {
-                Object application = ((Optional<?>) callGetter(job, "getApplicationId")).orElse(null);
+                Object application = APPLICATION_OF_JOB.<Optional<?>>call(job).orElse(null);
                 if (isOnlyJobOf(application, job) && !byApplication.containsKey(application)) {
                     LOG.info("Job {} has ended, but the result of its application was not saved", job.getJobId());
                     byApplication.put(application, resultOf(application, job));
                 }
             }
             return new HashSet<>(byApplication.values());
-        } catch (ReflectiveOperationException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.warn("This build of Flink has other results of applications. They stay as they are", e);
             return saved;
         }
@@ -49,23 +56,15 @@ final class ApplicationResults {
         return job.getJobId().toHexString().equals(String.valueOf(application));
     }
 
-    private static Object resultOf(Object application, JobResult job) throws ReflectiveOperationException {
-        Class<?> states = Class.forName("org.apache.flink.api.common.ApplicationState");
-        Object status = ((Optional<?>) callGetter(job, "getJobStatus"))
-                .map(JobStatus.class::cast)
-                .orElse(JobStatus.FAILED);
-        Constructor<?> result = Class.forName("org.apache.flink.runtime.highavailability.ApplicationResult")
-                .getDeclaredConstructor(application.getClass(), states, String.class, long.class, long.class);
-        result.setAccessible(true);
-        return result.newInstance(
+    private static Object resultOf(Object application, JobResult job) {
+        ClassLoader flink = JobResult.class.getClassLoader();
+        JobStatus status = RESULT_STATUS.<Optional<JobStatus>>call(job).orElse(JobStatus.FAILED);
+        return NEW_APPLICATION_RESULT.call(
+                NEW_APPLICATION_RESULT.ownerIn(flink),
                 application,
-                states.getMethod("fromJobStatus", JobStatus.class).invoke(null, status),
-                callGetter(job, "getJobName"),
-                callGetter(job, "getStartTime"),
-                callGetter(job, "getEndTime"));
-    }
-
-    private static Object callGetter(Object owner, String name) throws ReflectiveOperationException {
-        return owner.getClass().getMethod(name).invoke(owner);
+                APPLICATION_STATE.call(APPLICATION_STATE.ownerIn(flink), status),
+                RESULT_NAME.call(job),
+                RESULT_START.call(job),
+                RESULT_END.call(job));
     }
 }

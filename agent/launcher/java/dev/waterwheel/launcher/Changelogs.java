@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.UPSERT_MODE;
+import static dev.waterwheel.internals.GraphMembers.IS_INSERT_ONLY;
+
+import dev.waterwheel.internals.Fields;
 import java.util.regex.Pattern;
 
 /** Tells whether an operator of the Table API may update or delete rows that it has sent. In doubt, it may. */
@@ -21,7 +25,7 @@ final class Changelogs {
 
     /** Takes the first word of the operator's description, and the operator. */
     static boolean operatorChangesRows(String kind, Object code) {
-        Object insertOnly = Fields.get(code, "isInsertOnly"); // of a DataStream that becomes a table
+        Object insertOnly = IS_INSERT_ONLY.ofAny(code); // of a DataStream that becomes a table
         return insertOnly != null
                 ? insertOnly.equals(false)
                 : !APPENDING.matcher(kind).matches();
@@ -29,6 +33,6 @@ final class Changelogs {
 
     private static boolean readsChanges(Object part) {
         return CHANGELOG_FORMAT.matcher(part.getClass().getName()).matches()
-                || Boolean.TRUE.equals(Fields.get(part, "upsertMode"));
+                || Boolean.TRUE.equals(UPSERT_MODE.ofAny(part));
     }
 }

@@ -3,6 +3,7 @@ package dev.waterwheel.launcher;
 import dev.waterwheel.launcher.stop.CompareOptions;
 import dev.waterwheel.launcher.stop.StateOptions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.program.PackagedProgram;
@@ -37,6 +38,7 @@ public final class Check {
         config.setString(OPTION, "true");
         // Stays open: Flink makes the plan from its classes when this main() has ended.
         PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length));
+        List<String> featuresOff = ProgramFit.check(config, program.getUserCodeClassLoader());
         Pipeline[] pipeline = new Pipeline[1];
         Exit.guard(() -> pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, true));
         if (pipeline[0] == null) {
@@ -49,6 +51,10 @@ public final class Check {
             if (snapshot != null && guard.applies()) {
                 graph.setJobName(
                         Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
+            }
+            boolean nameIsAnswer = snapshot != null || !guard.applies();
+            if (nameIsAnswer) {
+                graph.setJobName(ProgramFit.withReport(graph.getJobName(), featuresOff));
             }
             String directory = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
             FenceSetup.noteChecked(graph, directory);

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import java.util.List;
 import java.util.Map;
 import org.apache.flink.client.program.PackagedProgram;
 import org.apache.flink.configuration.Configuration;
@@ -16,9 +17,11 @@ public final class CheckSetup {
         Configuration config = new Configuration((Configuration) StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration());
         Storage.tryWriting(config);
         String unreadable;
+        List<String> featuresOff;
         try (PackagedProgram program = UserCode.program(config, args[1], new String[0])) {
+            featuresOff = ProgramFit.check(config, program.getUserCodeClassLoader());
             unreadable = args[0].isEmpty() ? "" : State.whyUnreadable(args[0], program.getUserCodeClassLoader());
         }
-        Answer.give(Map.of("unknown", unreadable));
+        Answer.give(Map.of("unknown", unreadable, "statements", featuresOff));
     }
 }

@@ -1,12 +1,23 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import static dev.waterwheel.internals.FlinkMembers.ACTOR;
+import static dev.waterwheel.internals.FlinkMembers.ACTOR_CELL;
+import static dev.waterwheel.internals.FlinkMembers.ADDRESS_OF_GATEWAY;
+import static dev.waterwheel.internals.FlinkMembers.CANCEL_JOB;
+import static dev.waterwheel.internals.FlinkMembers.ENDPOINT_OF_ACTOR;
+import static dev.waterwheel.internals.FlinkMembers.EXECUTORS;
+import static dev.waterwheel.internals.FlinkMembers.GATEWAY;
+import static dev.waterwheel.internals.FlinkMembers.NEW_JOB_CLIENT;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_GRAPH_INFO;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_RESULT;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_STATUS;
+import static dev.waterwheel.internals.FlinkMembers.SUBMITTED_JOBS;
+
+import dev.waterwheel.internals.DeclaredMethod;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -29,10 +40,7 @@ import org.apache.flink.util.ExceptionUtils;
 import org.apache.flink.util.concurrent.ScheduledExecutor;
 import org.apache.flink.util.concurrent.ScheduledExecutorServiceAdapter;
 
-/**
- * The JobManager's own parts, taken from the environment that Flink made for the call. Flink has no other way to them, and
- * its versions differ in the type of a timeout: hence the reflection.
- */
+/** The JobManager's own parts, taken from the environment that Flink made for the call. Flink has no other way to them. */
 final class Cluster {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final ScheduledExecutor TIMER = new ScheduledExecutorServiceAdapter(
@@ -45,11 +53,10 @@ final class Cluster {
     final String checkpoints;
     final DispatcherGateway gateway;
 
-    @SuppressWarnings("unchecked")
-    Cluster(StreamExecutionEnvironment env) throws ReflectiveOperationException {
-        loader = (PipelineExecutorServiceLoader) field(StreamExecutionEnvironment.class, PipelineExecutorServiceLoader.class).get(env);
-        submitted = (Collection<JobID>) field(loader.getClass(), Collection.class).get(loader);
-        gateway = (DispatcherGateway) field(loader.getClass(), DispatcherGateway.class).get(loader);
+    Cluster(StreamExecutionEnvironment env) {
+        loader = EXECUTORS.get(env);
+        submitted = SUBMITTED_JOBS.get(loader);
+        gateway = GATEWAY.get(loader);
         checkpoints = env.getConfiguration().get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
     }
 
@@ -71,45 +78,19 @@ final class Cluster {
         return thread;
     }
 
-    /** The first field of a type: names of fields change more often. */
-    static Field field(Class<?> owner, Class<?> type) throws NoSuchFieldException {
-        for (Field field : owner.getDeclaredFields()) {
-            if (field.getType() == type) {
-                field.setAccessible(true);
-                return field;
-            }
-        }
-        throw new NoSuchFieldException(owner.getName() + " has no " + type.getName());
-    }
-
     /** Calls a method of the dispatcher that takes a job id and a timeout. */
-    @SuppressWarnings("unchecked")
-    static <T> CompletableFuture<T> ask(DispatcherGateway gateway, String name, JobID job) {
-        for (Method method : DispatcherGateway.class.getMethods()) {
-            Class<?>[] types = method.getParameterTypes();
-            if (!method.getName().equals(name) || types.length != 2 || types[0] != JobID.class) {
-                continue;
-            }
-            try {
-                return (CompletableFuture<T>) method.invoke(gateway, job, timeout(types[1], TIMEOUT));
-            } catch (InvocationTargetException e) {
-                return CompletableFuture.failedFuture(e.getCause());
-            } catch (ReflectiveOperationException e) {
-                return CompletableFuture.failedFuture(e);
-            }
+    static <T> CompletableFuture<T> ask(DispatcherGateway gateway, DeclaredMethod method, JobID job) {
+        try {
+            return method.invoke(gateway, job, TIMEOUT);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
         }
-        return CompletableFuture.failedFuture(new NoSuchMethodException(name));
-    }
-
-    /** A duration as the type that this version of Flink has for timeouts. */
-    static Object timeout(Class<?> type, Duration duration) throws ReflectiveOperationException {
-        return type == Duration.class ? duration : type.getMethod("fromDuration", Duration.class).invoke(null, duration);
     }
 
     /** Whether the JobManager has, or had, a job of this id. */
     boolean knows(JobID job) throws Exception {
         try {
-            Cluster.<JobStatus>ask(gateway, "requestJobStatus", job).get();
+            Cluster.<JobStatus>ask(gateway, REQUEST_STATUS, job).get();
             return true;
         } catch (ExecutionException e) {
             if (ExceptionUtils.findThrowable(e, FlinkJobNotFoundException.class).isPresent()) {
@@ -126,14 +107,13 @@ final class Cluster {
 
     /** The object behind the gateway, which has the JobManager's jars and class loaders. */
     Object dispatcher() {
-        Object address = Fields.get(Proxy.getInvocationHandler(gateway), "rpcEndpoint");
-        Object actor = Fields.get(Fields.get(address, "actorCell"), "_actor");
-        return Objects.requireNonNull(Fields.get(actor, "rpcEndpoint"), "This version of Flink has another dispatcher");
+        Object address = ADDRESS_OF_GATEWAY.get(Proxy.getInvocationHandler(gateway));
+        return ENDPOINT_OF_ACTOR.get(ACTOR.get(ACTOR_CELL.get(address)));
     }
 
     /** Throws if the job has ended. */
     boolean allTasksRun(JobID job) throws Exception {
-        AccessExecutionGraph graph = Cluster.<AccessExecutionGraph>ask(gateway, "requestJob", job).get();
+        AccessExecutionGraph graph = Cluster.<AccessExecutionGraph>ask(gateway, REQUEST_JOB, job).get();
         if (graph.getState().isTerminalState()) {
             throw new IllegalStateException("The job is " + graph.getState());
         }
@@ -146,16 +126,16 @@ final class Cluster {
 
     /** Completes as soon as a job has ended, in whichever way. Flink's client would ask ever more rarely. */
     CompletableFuture<?> awaitEnd(JobID job) {
-        return ask(gateway, "requestJobResult", job);
+        return ask(gateway, REQUEST_RESULT, job);
     }
 
     void cancel(JobID job) {
-        ask(gateway, "cancelJob", job);
+        ask(gateway, CANCEL_JOB, job);
     }
 
     /** Whether a job that finished did so since it was stopped with a savepoint. */
     CompletableFuture<Boolean> stopped(JobID job) {
-        return Cluster.<ExecutionGraphInfo>ask(gateway, "requestExecutionGraphInfo", job).thenApply(info -> {
+        return Cluster.<ExecutionGraphInfo>ask(gateway, REQUEST_GRAPH_INFO, job).thenApply(info -> {
             CheckpointStatsSnapshot stats = info.getArchivedExecutionGraph().getCheckpointStatsSnapshot();
             if (stats == null) {
                 return false;
@@ -169,12 +149,6 @@ final class Cluster {
 
     /** A client that can wait for a job, as programs have it in application mode. */
     JobClient client(JobID job, ClassLoader classes) {
-        try {
-            Object constructor = EmbeddedJobClient.class.getConstructors()[0];
-            java.lang.reflect.Constructor<?> make = (java.lang.reflect.Constructor<?>) constructor;
-            return (JobClient) make.newInstance(job, gateway, TIMER, timeout(make.getParameterTypes()[3], TIMEOUT), classes);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("This version of Flink has another job client", e);
-        }
+        return NEW_JOB_CLIENT.call(EmbeddedJobClient.class, job, gateway, TIMER, TIMEOUT, classes);
     }
 }

@@ -1,6 +1,18 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Method;
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTABLE_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.ENUMERATOR_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.INPUT_PATHS;
+import static dev.waterwheel.internals.ConnectorMembers.NUMBER_SOURCE;
+import static dev.waterwheel.internals.ConnectorMembers.SEQUENCE_FROM;
+import static dev.waterwheel.internals.ConnectorMembers.SEQUENCE_TO;
+import static dev.waterwheel.internals.ConnectorMembers.SPLIT_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.SUBSCRIBER;
+import static dev.waterwheel.internals.ConnectorMembers.WRITER_SERIALIZER;
+
+import dev.waterwheel.internals.DeclaredMethod;
+import dev.waterwheel.internals.Fields;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +27,8 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 
 /** What the sources and sinks of Flink's own connectors show of their state. */
 final class Connectors {
-    private static final List<String> SERIALIZERS = List.of(
-            "getSplitSerializer",
-            "getEnumeratorCheckpointSerializer",
-            "getWriterStateSerializer",
-            "getCommittableSerializer");
+    private static final List<DeclaredMethod> SERIALIZERS =
+            List.of(SPLIT_SERIALIZER, ENUMERATOR_SERIALIZER, WRITER_SERIALIZER, COMMITTABLE_SERIALIZER);
 
     private Connectors() {}
 
@@ -27,13 +36,13 @@ final class Connectors {
     static String origin(Object source) {
         switch (source.getClass().getSimpleName()) {
             case "FileSource":
-                return paths(Fields.get(source, "inputPaths"));
+                return paths(INPUT_PATHS.ofAny(source));
             case "KafkaSource":
                 return topics(source);
             case "DataGeneratorSource":
-                return origin(Objects.requireNonNullElse(Fields.get(source, "numberSource"), ""));
+                return origin(Objects.requireNonNullElse(NUMBER_SOURCE.<Object>ofAny(source), ""));
             case "NumberSequenceSource":
-                return Digest.of(Fields.get(source, "from"), Fields.get(source, "to"));
+                return Digest.of(SEQUENCE_FROM.ofAny(source), SEQUENCE_TO.ofAny(source));
             default:
                 return "";
         }
@@ -45,12 +54,13 @@ final class Connectors {
             return ""; // a check calls none of its methods
         }
         Map<String, Integer> versions = new TreeMap<>();
-        for (Method getter : connector.getClass().getMethods()) {
-            if (SERIALIZERS.contains(getter.getName()) && getter.trySetAccessible()) {
+        for (DeclaredMethod getter : SERIALIZERS) {
+            if (getter.isOfferedBy(connector)) {
                 try {
                     versions.put(
-                            getter.getName(), ((SimpleVersionedSerializer<?>) getter.invoke(connector)).getVersion());
-                } catch (ReflectiveOperationException | RuntimeException e) {
+                            getter.name,
+                            getter.<SimpleVersionedSerializer<?>>call(connector).getVersion());
+                } catch (RuntimeException | LinkageError e) {
                     return "";
                 }
             }
@@ -71,9 +81,9 @@ final class Connectors {
     }
 
     private static String topics(Object source) {
-        Object properties = Fields.get(source, "props");
+        Object properties = CONSUMER_SETTINGS.ofAny(source);
         Set<String> topics = new TreeSet<>();
-        Fields.find(Fields.get(source, "subscriber"), part -> part instanceof String || part instanceof Pattern)
+        Fields.find(SUBSCRIBER.ofAny(source), part -> part instanceof String || part instanceof Pattern)
                 .forEach(topic -> topics.add(topic.toString()));
         if (topics.isEmpty() || !(properties instanceof Properties)) {
             return "";

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
+import dev.waterwheel.internals.Misfit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,6 +66,7 @@ final class Departures implements DeparturePort.Listener {
     static void start(Configuration config, HighAvailabilityServices services, RpcService rpc) {
         Termination.ofPod().ifPresent(termination -> {
             try {
+                Fit.require(Feature.HANDOVER);
                 boolean isHighlyAvailable = HighAvailabilityMode.isHighAvailabilityModeActivated(config);
                 Departures departures =
                         new Departures(new Endpoints(rpc), isHighlyAvailable ? new RunConfigMaps(config) : null);
@@ -74,7 +78,7 @@ final class Departures implements DeparturePort.Listener {
                             .start();
                 }
                 termination.putOff(departures::stay);
-            } catch (IOException | ReflectiveOperationException | LinkageError e) {
+            } catch (IOException | Misfit | LinkageError e) {
                 LOG.warn("This JobManager will leave at once when it is evicted", e);
             }
         });

@@ -1,10 +1,20 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
+import static dev.waterwheel.internals.FlinkMembers.ACTORS;
+import static dev.waterwheel.internals.FlinkMembers.ACTORS_LOCK;
+import static dev.waterwheel.internals.FlinkMembers.CHECKPOINT_OF_TYPE;
+import static dev.waterwheel.internals.FlinkMembers.COORDINATOR_HANDLER;
+import static dev.waterwheel.internals.FlinkMembers.EXECUTING_GRAPH;
+import static dev.waterwheel.internals.FlinkMembers.FAILURES;
+import static dev.waterwheel.internals.FlinkMembers.GO_TO_RESTARTING;
+import static dev.waterwheel.internals.FlinkMembers.GRAPH_HANDLER;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_TASK_MANAGERS;
+import static dev.waterwheel.internals.FlinkMembers.RUN_IN_MAIN_THREAD;
+import static dev.waterwheel.internals.FlinkMembers.SCHEDULER;
+import static dev.waterwheel.internals.FlinkMembers.SCHEDULER_STATE;
+
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +30,13 @@ import org.apache.flink.runtime.jobmaster.JobMasterGateway;
 import org.apache.flink.runtime.resourcemanager.ResourceManager;
 import org.apache.flink.runtime.resourcemanager.ResourceManagerGateway;
 import org.apache.flink.runtime.rest.messages.taskmanager.TaskManagerInfo;
-import org.apache.flink.runtime.rpc.RpcEndpoint;
 import org.apache.flink.runtime.rpc.RpcService;
-import org.apache.flink.runtime.scheduler.SchedulerNG;
 import org.apache.flink.runtime.scheduler.adaptive.AdaptiveScheduler;
 import org.apache.flink.runtime.taskmanager.TaskManagerLocation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The jobs and slots of this JobManager, reached through its RPC service. They are Flink's internals: hence the reflection. */
+/** The jobs and slots of this JobManager, reached through its RPC service. */
 final class Endpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
@@ -38,9 +46,9 @@ final class Endpoints {
 
     private final Object lock;
 
-    Endpoints(RpcService service) throws ReflectiveOperationException {
-        actors = (Map<?, ?>) Cluster.field(service.getClass(), Map.class).get(service);
-        lock = Cluster.field(service.getClass(), Object.class).get(service);
+    Endpoints(RpcService service) {
+        actors = ACTORS.get(service);
+        lock = ACTORS_LOCK.get(service);
     }
 
     private <T> List<T> running(Class<T> type) {
@@ -67,7 +75,7 @@ final class Endpoints {
             for (ResourceManager<?> manager : running(ResourceManager.class)) {
                 ResourceManagerGateway gateway = manager.getSelfGateway(ResourceManagerGateway.class);
                 CompletableFuture<Collection<TaskManagerInfo>> all =
-                        call(ResourceManagerGateway.class, gateway, "requestTaskManagerInfo", ANSWERS_WITHIN);
+                        REQUEST_TASK_MANAGERS.call(gateway, ANSWERS_WITHIN);
                 for (TaskManagerInfo info : all.get(ANSWERS_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
                     spare += info.getNumberAvailableSlots()
                             - (leaving.contains(info.getResourceId().toString()) ? info.getNumberSlots() : 0);
@@ -84,16 +92,10 @@ final class Endpoints {
     CompletableFuture<Void> checkpoint(Duration limit) {
         List<CompletableFuture<?>> taken = new ArrayList<>();
         for (JobMaster job : running(JobMaster.class)) {
-            taken.add(call(
-                            JobMasterGateway.class,
-                            job.getSelfGateway(JobMasterGateway.class),
-                            "triggerCheckpoint",
-                            limit,
-                            CheckpointType.CONFIGURED)
-                    .exceptionally(e -> {
-                        LOG.info("No checkpoint was taken for the leaving pods: {}", e.toString());
-                        return null;
-                    }));
+            taken.add(checkpoint(job, limit).exceptionally(e -> {
+                LOG.info("No checkpoint was taken for the leaving pods: {}", e.toString());
+                return null;
+            }));
         }
         return CompletableFuture.allOf(taken.toArray(new CompletableFuture<?>[0]));
     }
@@ -109,7 +111,7 @@ final class Endpoints {
             Runnable restart = () -> {
                 try {
                     restartInMainThread(job, taskManagers, pause);
-                } catch (ReflectiveOperationException | RuntimeException e) {
+                } catch (RuntimeException | LinkageError e) {
                     LOG.warn(
                             "Cannot restart the tasks of this build of Flink. It will count the leaving pods as a failure",
                             e);
@@ -117,44 +119,35 @@ final class Endpoints {
                 done.complete(null);
             };
             try {
-                method(RpcEndpoint.class, "runAsync").invoke(job, restart);
+                RUN_IN_MAIN_THREAD.call(job, restart);
                 begun.add(done);
-            } catch (ReflectiveOperationException e) {
+            } catch (RuntimeException e) {
                 LOG.warn("Cannot reach the scheduler of this build of Flink", e);
             }
         }
         return CompletableFuture.allOf(begun.toArray(new CompletableFuture<?>[0]));
     }
 
-    private static void restartInMainThread(JobMaster job, Set<String> taskManagers, Duration pause)
-            throws ReflectiveOperationException {
-        Object scheduler = Cluster.field(JobMaster.class, SchedulerNG.class).get(job);
+    private static void restartInMainThread(JobMaster job, Set<String> taskManagers, Duration pause) {
+        Object scheduler = SCHEDULER.get(job);
         if (!(scheduler instanceof AdaptiveScheduler)) {
             return; // a batch job repeats only the tasks that it loses
         }
-        Field stateField = AdaptiveScheduler.class.getDeclaredField("state");
-        stateField.setAccessible(true);
-        Object state = stateField.get(scheduler);
-        if (!state.getClass().getSimpleName().equals("Executing")) {
+        Object state = SCHEDULER_STATE.get(scheduler);
+        if (!EXECUTING_GRAPH.isExpectedIn(state)) {
             return;
         }
-        Class<?> withGraph = state.getClass().getSuperclass();
-        ExecutionGraph graph =
-                (ExecutionGraph) method(withGraph, "getExecutionGraph").invoke(state);
+        ExecutionGraph graph = EXECUTING_GRAPH.call(state);
         if (taskManagers != null && !usesAny(graph, taskManagers)) {
             return;
         }
-        List<Object> args = new ArrayList<>(List.of(
-                graph,
-                method(withGraph, "getExecutionGraphHandler").invoke(state),
-                method(withGraph, "getOperatorCoordinatorHandler").invoke(state),
-                pause));
-        Method goToRestarting = method(AdaptiveScheduler.class, "goToRestarting");
-        if (goToRestarting.getParameterCount() > args.size() + 1) {
+        List<Object> args =
+                new ArrayList<>(List.of(graph, GRAPH_HANDLER.call(state), COORDINATOR_HANDLER.call(state), pause));
+        if (GO_TO_RESTARTING.parameterTypes(scheduler).length > args.size() + 1) {
             args.add(null); // Flink 2 can be told the next parallelism
         }
-        args.add(method(withGraph, "getFailures").invoke(state));
-        goToRestarting.invoke(scheduler, args.toArray());
+        args.add(FAILURES.call(state));
+        GO_TO_RESTARTING.call(scheduler, args.toArray());
     }
 
     private static boolean usesAny(ExecutionGraph graph, Set<String> taskManagers) {
@@ -168,31 +161,12 @@ final class Endpoints {
         return false;
     }
 
-    /** Calls a method of a gateway whose last parameter is a timeout. */
-    @SuppressWarnings("unchecked")
-    private static <T> CompletableFuture<T> call(
-            Class<?> type, Object gateway, String name, Duration timeout, Object... args) {
+    private static CompletableFuture<Object> checkpoint(JobMaster job, Duration limit) {
         try {
-            for (Method method : type.getMethods()) {
-                if (method.getName().equals(name) && method.getParameterCount() == args.length + 1) {
-                    Object[] all = Arrays.copyOf(args, args.length + 1);
-                    all[args.length] = Cluster.timeout(method.getParameterTypes()[args.length], timeout);
-                    return (CompletableFuture<T>) method.invoke(gateway, all);
-                }
-            }
-            throw new NoSuchMethodException(name);
-        } catch (ReflectiveOperationException e) {
+            return CHECKPOINT_OF_TYPE.call(
+                    job.getSelfGateway(JobMasterGateway.class), CheckpointType.CONFIGURED, limit);
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private static Method method(Class<?> owner, String name) throws NoSuchMethodException {
-        for (Method method : owner.getDeclaredMethods()) {
-            if (method.getName().equals(name)) {
-                method.setAccessible(true);
-                return method;
-            }
-        }
-        throw new NoSuchMethodException(owner.getName() + "." + name);
     }
 }

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Field;
+import static dev.waterwheel.internals.FlinkMembers.CONTEXT_ENVIRONMENT;
+
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
@@ -11,19 +12,13 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 final class Environment implements Runnable {
     private static final int PAUSE_MS = 20;
 
-    private final Field field;
-    private final Object own;
+    private final Object own = inForce();
 
-    private Environment(Field field, Object own) {
-        this.field = field;
-        this.own = own;
-    }
+    private Environment() {}
 
     /** Keeps the environment that is in force now, until the returned thread is interrupted. */
-    static Thread keep() throws ReflectiveOperationException {
-        Field field = StreamExecutionEnvironment.class.getDeclaredField("contextEnvironmentFactory");
-        field.setAccessible(true);
-        Thread keeper = Cluster.daemon(new Environment(field, field.get(null)), "waterwheel-environment");
+    static Thread keep() {
+        Thread keeper = Cluster.daemon(new Environment(), "waterwheel-environment");
         keeper.start();
         return keeper;
     }
@@ -32,25 +27,21 @@ final class Environment implements Runnable {
     public void run() {
         try {
             while (true) {
-                if (field.get(null) == null) {
-                    field.set(null, own);
-                }
+                replace(null, own);
                 Thread.sleep(PAUSE_MS);
             }
         } catch (InterruptedException e) {
-            clear();
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
+            replace(own, null);
         }
     }
 
-    private void clear() {
-        try {
-            if (field.get(null) == own) {
-                field.set(null, null);
-            }
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
+    private static Object inForce() {
+        return CONTEXT_ENVIRONMENT.get(StreamExecutionEnvironment.class);
+    }
+
+    private static void replace(Object expected, Object next) {
+        if (inForce() == expected) {
+            CONTEXT_ENVIRONMENT.set(StreamExecutionEnvironment.class, next);
         }
     }
 }

@@ -1,20 +1,30 @@
 package dev.waterwheel.launcher;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.JobID;
 
-/** Answers whether a job has a fence, what that cannot prevent, and whether it has stopped the job. Takes the job's id. */
+/**
+ * Answers whether a job has a fence, what that cannot prevent, whether it has stopped the job, and which features are off on this
+ * Flink. Takes the job's id.
+ */
 public final class FenceState {
     private FenceState() {}
 
     public static void main(String[] args) throws Exception {
-        Fence fence = Fence.of(JobID.fromHexString(args[0]));
+        JobID job = JobID.fromHexString(args[0]);
+        List<String> featuresOff = ProgramFit.featuresOff(job);
+        Map<String, Object> answer = new HashMap<>(describe(Fence.of(job)));
+        answer.put("featuresOff", featuresOff);
+        Answer.give(answer);
+    }
+
+    private static Map<String, Object> describe(Fence fence) {
         if (fence == null) {
-            Answer.give(Map.of("limits", List.of(JobManager.unfenced != null ? JobManager.unfenced : "FlinkBuild")));
-            return;
+            return Map.of("limits", List.of(JobManager.unfenced != null ? JobManager.unfenced : "FlinkBuild"));
         }
         boolean on = fence.nextNumber != null; // Flink has asked for the job's counter
         List<String> limits = new ArrayList<>(fence.setup.unfit);
@@ -22,7 +32,7 @@ public final class FenceState {
             limits.add("NoCheckpoints");
         }
         limits.addAll(fence.setup.limits);
-        Answer.give(Map.ofEntries(
+        return Map.ofEntries(
                 Map.entry("on", on),
                 Map.entry("files", fence.setup.files),
                 Map.entry("layout", fence.setup.layout),
@@ -33,6 +43,6 @@ public final class FenceState {
                 Map.entry("takenOver", fence.takenOver),
                 Map.entry("savedAs", Objects.toString(fence.savedAs, "")),
                 Map.entry("gates", fence.gateNanos.getCount()),
-                Map.entry("gateNanos", fence.gateNanos.getSum())));
+                Map.entry("gateNanos", fence.gateNanos.getSum()));
     }
 }

@@ -1,17 +1,29 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.CANCEL_JOB;
+import static dev.waterwheel.internals.FlinkMembers.CLUSTER_COMPONENT;
+import static dev.waterwheel.internals.FlinkMembers.JOB_CONFIGURATION;
+import static dev.waterwheel.internals.FlinkMembers.JOB_ID;
+import static dev.waterwheel.internals.FlinkMembers.LEADING_RESOURCE_MANAGER;
+import static dev.waterwheel.internals.FlinkMembers.PUT_GRAPH;
+import static dev.waterwheel.internals.FlinkMembers.RECOVER_GRAPH;
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
+import static dev.waterwheel.internals.FlinkMembers.RESOURCE_MANAGER_SERVICE;
+import static dev.waterwheel.internals.FlinkMembers.RESTORE_SETTINGS;
+import static dev.waterwheel.internals.FlinkMembers.RPC_SERVICE;
 import static dev.waterwheel.launcher.Proxies.wrap;
 
+import dev.waterwheel.internals.DeclaredMethod;
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.files.JobCheckpoints;
 import dev.waterwheel.launcher.files.Placement;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.configuration.Configuration;
@@ -22,7 +34,6 @@ import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
 import org.apache.flink.runtime.dispatcher.DispatcherGateway;
 import org.apache.flink.runtime.dispatcher.DispatcherId;
-import org.apache.flink.runtime.entrypoint.ClusterEntrypoint;
 import org.apache.flink.runtime.entrypoint.ClusterEntrypointUtils;
 import org.apache.flink.runtime.entrypoint.EntrypointClusterConfiguration;
 import org.apache.flink.runtime.entrypoint.EntrypointClusterConfigurationParserFactory;
@@ -42,7 +53,7 @@ import org.apache.flink.runtime.util.SignalHandler;
 
 /**
  * Flink's session cluster, with a {@link Fence} around the checkpoint store and counter of each job. These are internal
- * interfaces that differ between versions: hence the proxies, and {@link #checkFlink}.
+ * interfaces that differ between versions: hence the proxies. FlinkMembers declares each method that they wait for.
  */
 final class FencedSession extends StandaloneSessionClusterEntrypoint {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -53,39 +64,6 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     private FencedSession(Configuration config) {
         super(config);
-    }
-
-    /** Fails if this build of Flink lacks a place where the fence stands. A gate that is never called would protect nothing. */
-    static void checkFlink() throws ReflectiveOperationException {
-        ClusterEntrypoint.class.getDeclaredMethod(
-                "createHaServices", Configuration.class, Executor.class, RpcSystemUtils.class);
-        rpcField();
-        require(
-                HighAvailabilityServices.class,
-                "getCheckpointRecoveryFactory",
-                "getJobGraphStore|getExecutionPlanStore");
-        require(
-                CheckpointRecoveryFactory.class,
-                "createRecoveredCompletedCheckpointStore",
-                "createCheckpointIDCounter");
-        require(CompletedCheckpointStore.class, "addCheckpointAndSubsumeOldestOne", "getLatestCheckpoint", "shutdown");
-        require(CheckpointIDCounter.class, "getAndIncrement", "get");
-        require(CheckpointCoordinator.class, "restoreLatestCheckpointedStateInternal");
-        require(LeaderRetrievalUtils.class, "retrieveLeaderInformation");
-        require(ClusterEntrypointUtils.class, "parseParametersOrExit");
-    }
-
-    private static void require(Class<?> type, String... names) throws NoSuchMethodException {
-        for (String name : names) {
-            if (Stream.of(type.getDeclaredMethods())
-                    .noneMatch(method -> method.getName().matches(name))) {
-                throw new NoSuchMethodException(type.getName() + "." + name);
-            }
-        }
-    }
-
-    private static Field rpcField() throws NoSuchFieldException {
-        return Cluster.field(ClusterEntrypoint.class, RpcService.class);
     }
 
     static void start(String[] args) {
@@ -103,7 +81,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
             throws Exception {
         services = super.createHaServices(config, io, rpc);
         StandbyWarmUp.start(config, services);
-        Departures.start(config, services, (RpcService) rpcField().get(this));
+        Fit.noteRpc(RPC_SERVICE.get(this));
+        Departures.start(config, services, RPC_SERVICE.get(this));
         return wrap(HighAvailabilityServices.class, services, (method, args, flink) -> {
             switch (method.getName()) {
                 case "getCheckpointRecoveryFactory":
@@ -112,7 +91,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                 case "getExecutionPlanStore":
                     return wrap(method.getReturnType(), flink.call(), FencedSession::noteJob);
                 case "getResourceManagerLeaderRetriever":
-                    return Placement.around((LeaderRetrievalService) flink.call());
+                    return Fit.has(Feature.QUICK_RESTORE)
+                            ? Placement.around((LeaderRetrievalService) flink.call())
+                            : flink.call();
                 case "getApplicationResultStore":
                     return wrap(method.getReturnType(), flink.call(), this::addMissingResults);
                 default:
@@ -131,16 +112,11 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     /** Each job passes Flink's store of graphs before it starts, also one that high availability brings back. */
     private static Object noteJob(Method method, Object[] args, Callable<Object> flink) throws Exception {
         Object result = flink.call();
-        String name = method.getName();
-        Object graph = name.matches("put(JobGraph|ExecutionPlan)")
-                ? args[0]
-                : name.matches("recover(JobGraph|ExecutionPlan)") ? result : null;
+        Object graph = PUT_GRAPH.is(method) ? args[0] : RECOVER_GRAPH.is(method) ? result : null;
         if (graph != null) {
-            JobID job = (JobID) graph.getClass().getMethod("getJobID").invoke(graph);
-            Configuration config = (Configuration)
-                    graph.getClass().getMethod("getJobConfiguration").invoke(graph);
-            SavepointRestoreSettings start = (SavepointRestoreSettings)
-                    graph.getClass().getMethod("getSavepointRestoreSettings").invoke(graph);
+            JobID job = JOB_ID.call(graph);
+            Configuration config = JOB_CONFIGURATION.call(graph);
+            SavepointRestoreSettings start = RESTORE_SETTINGS.call(graph);
             Outline.register(job, config);
             JobCheckpoints.register(job, config);
             if (Outline.of(job) != null) {
@@ -200,7 +176,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
 
     private Object store(Fence fence, JobID job, Object store) {
         Heartbeat heartbeat =
-                new Heartbeat(fence, () -> askDispatcher("cancelJob", job), () -> askDispatcher("requestJob", job));
+                new Heartbeat(fence, () -> askDispatcher(CANCEL_JOB, job), () -> askDispatcher(REQUEST_JOB, job));
         return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
             switch (method.getName()) {
                 case "addCheckpointAndSubsumeOldestOne":
@@ -236,7 +212,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                         f.getClassName().equals(caller) && f.getMethodName().startsWith("restore")));
     }
 
-    static <T> T askDispatcher(String method, JobID job) throws Exception {
+    static <T> T askDispatcher(DeclaredMethod method, JobID job) throws Exception {
         return Cluster.<T>ask(dispatcher(), method, job).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -244,7 +220,8 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     static DispatcherGateway dispatcher() throws Exception {
         LeaderInformation leader = LeaderRetrievalUtils.retrieveLeaderInformation(
                 running.services.getDispatcherLeaderRetriever(), TIMEOUT);
-        return ((RpcService) rpcField().get(running))
+        return RPC_SERVICE
+                .<RpcService>get(running)
                 .connect(
                         leader.getLeaderAddress(),
                         DispatcherId.fromUuid(leader.getLeaderSessionID()),
@@ -252,9 +229,9 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Null: another JobManager leads, or this Flink differs. */
+    /** Null: another JobManager leads. */
     static RpcEndpoint resourceManager() {
-        Object service = Fields.get(Fields.get(running, "clusterComponent"), "resourceManagerService");
-        return (RpcEndpoint) Fields.get(service, "leaderResourceManager");
+        Object service = RESOURCE_MANAGER_SERVICE.get(CLUSTER_COMPONENT.get(running));
+        return LEADING_RESOURCE_MANAGER.get(service);
     }
 }

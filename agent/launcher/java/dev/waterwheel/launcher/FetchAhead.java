@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
+
+import dev.waterwheel.internals.Misfit;
 import dev.waterwheel.launcher.files.Fetch;
 import dev.waterwheel.launcher.files.Layout;
 import dev.waterwheel.launcher.files.OwnFiles;
@@ -66,7 +69,7 @@ public final class FetchAhead {
         Map<String, Object> answer = new HashMap<>(Map.of("commits", job.setup.commits));
         try {
             answer.putAll(job.fetch(args[0], args.length > 1 ? tasksOf(args[1]) : Map.of()));
-        } catch (ReflectiveOperationException | NullPointerException | ClassCastException | LinkageError e) {
+        } catch (Misfit | NullPointerException | ClassCastException | LinkageError e) {
             LOG.warn("No state can be fetched with this build of Flink", e);
             answer.put("obstacle", "FlinkBuild");
         } catch (Exception e) {
@@ -92,7 +95,7 @@ public final class FetchAhead {
     }
 
     private static Map<String, List<String>> tasksOf(String job) throws Exception {
-        AccessExecutionGraph graph = FencedSession.askDispatcher("requestJob", JobID.fromHexString(job));
+        AccessExecutionGraph graph = FencedSession.askDispatcher(REQUEST_JOB, JobID.fromHexString(job));
         Map<String, List<String>> taskManagers = new HashMap<>();
         graph.getAllVertices().forEach((id, vertex) -> {
             List<String> ofTasks = new ArrayList<>();

@@ -1,7 +1,17 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.BASE_PATH;
+import static dev.waterwheel.internals.ConnectorMembers.BUCKETS_BUILDER;
+import static dev.waterwheel.internals.ConnectorMembers.COMPACT_STRATEGY;
+import static dev.waterwheel.internals.ConnectorMembers.NUMBER_OF_ROWS;
+import static dev.waterwheel.internals.ConnectorMembers.ROLLING_POLICY;
+import static dev.waterwheel.internals.ConnectorMembers.ROLLOVER_INTERVAL;
+import static dev.waterwheel.internals.ConnectorMembers.ROLLS_ON_CHECKPOINT;
+import static dev.waterwheel.internals.ConnectorMembers.SHOULD_ROLL_ON_CHECKPOINT;
+
+import dev.waterwheel.internals.Fields;
+import dev.waterwheel.internals.Misfit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +48,18 @@ final class FileSinks {
      */
     static void rollTablesAtCheckpoints(StreamGraph graph) {
         for (StreamNode node : graph.getStreamNodes()) {
-            Object policy = isPartOfTable(node) ? Fields.get(builderOf(node), "rollingPolicy") : null;
-            Object rollover = classOf(policy).equals(TABLE_POLICY) ? Fields.get(policy, "rollingTimeInterval") : null;
-            if (rollover instanceof Long
-                    && (Long) rollover <= graph.getCheckpointConfig().getCheckpointInterval()) {
-                Fields.set(policy, "rollOnCheckpoint", true);
+            try {
+                rollAtCheckpoints(node, graph.getCheckpointConfig().getCheckpointInterval());
+            } catch (Misfit | LinkageError e) {
+                // The table rolls as Flink has it, and is judged by that.
             }
+        }
+    }
+
+    private static void rollAtCheckpoints(StreamNode node, long interval) {
+        Object policy = isPartOfTable(node) ? ROLLING_POLICY.ofAny(builderOf(node)) : null;
+        if (classOf(policy).equals(TABLE_POLICY) && ROLLOVER_INTERVAL.<Long>get(policy) <= interval) {
+            ROLLS_ON_CHECKPOINT.set(policy, true);
         }
     }
 
@@ -53,9 +69,9 @@ final class FileSinks {
     }
 
     static List<String> limitsOf(Object sink) {
-        Object builder = Fields.get(sink, "bucketsBuilder");
+        Object builder = BUCKETS_BUILDER.ofAny(sink);
         List<String> limits = limitsOfRolling(builder);
-        if (!classOf(sink).equals(FILE_SINK) || Fields.get(builder, "compactStrategy") != null) {
+        if (!classOf(sink).equals(FILE_SINK) || COMPACT_STRATEGY.get(builder) != null) {
             limits.add(Sinks.UNKNOWN);
         }
         return limits;
@@ -77,12 +93,12 @@ final class FileSinks {
 
     /** The operators do not know the table's name, so this is that of its directory. */
     static String nameOfTable(StreamNode writer) {
-        Object path = Fields.get(builderOf(writer), "basePath");
+        Object path = BASE_PATH.get(builderOf(writer));
         return path instanceof Path ? "files in " + ((Path) path).getName() : writer.getOperatorName();
     }
 
     static String directoryOfTable(StreamNode writer) {
-        return String.valueOf(Fields.get(builderOf(writer), "basePath"));
+        return String.valueOf(BASE_PATH.<Object>get(builderOf(writer)));
     }
 
     static List<String> limitsOfTable(StreamGraph graph, StreamNode writer, StreamNode last) {
@@ -100,14 +116,14 @@ final class FileSinks {
     }
 
     private static Object builderOf(StreamNode writer) {
-        return Fields.get(Sinks.codeOf(writer), "bucketsBuilder");
+        return BUCKETS_BUILDER.ofAny(Sinks.codeOf(writer));
     }
 
     private static List<String> limitsOfRolling(Object builder) {
-        Object policy = Fields.get(builder, "rollingPolicy");
+        Object policy = ROLLING_POLICY.ofAny(builder);
         List<String> limits = new ArrayList<>();
         if (classOf(policy).equals(TABLE_POLICY)) {
-            if (!Boolean.TRUE.equals(Fields.get(policy, "rollOnCheckpoint"))) {
+            if (!Boolean.TRUE.equals(ROLLS_ON_CHECKPOINT.get(policy))) {
                 limits.add(OPEN_FILE);
             }
         } else if (policy instanceof DefaultRollingPolicy) {
@@ -121,9 +137,7 @@ final class FileSinks {
     /** A subclass can override the answer of CheckpointRollingPolicy. */
     private static boolean alwaysRolls(Object policy) {
         return policy instanceof CheckpointRollingPolicy
-                && Arrays.stream(policy.getClass().getMethods())
-                        .filter(method -> method.getName().equals("shouldRollOnCheckpoint"))
-                        .allMatch(method -> method.getDeclaringClass() == CheckpointRollingPolicy.class);
+                && SHOULD_ROLL_ON_CHECKPOINT.implementerIn(policy) == CheckpointRollingPolicy.class;
     }
 
     /** An operator's input ends when all of its sources have ended. */
@@ -145,7 +159,7 @@ final class FileSinks {
             return ((SourceOperatorFactory<?>) source).getBoundedness() == Boundedness.CONTINUOUS_UNBOUNDED;
         }
         return classOf(source).equals(DATAGEN + "DataGeneratorSource")
-                && Fields.get(source, "numberOfRows") == null
+                && NUMBER_OF_ROWS.get(source) == null
                 && Fields.find(source, part -> classOf(part).startsWith(DATAGEN + "SequenceGenerator"))
                         .isEmpty();
     }

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.TRIGGER_CHECKPOINT;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,7 +113,7 @@ final class FirstCheckpoints {
 
             @Override
             public void takeCheckpoint() throws Exception {
-                Cluster.ask(cluster.gateway, "triggerCheckpoint", id).get();
+                Cluster.ask(cluster.gateway, TRIGGER_CHECKPOINT, id).get();
             }
 
             @Override

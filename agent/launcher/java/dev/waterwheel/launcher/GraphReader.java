@@ -1,10 +1,22 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.ACCUMULATOR_TYPES;
+import static dev.waterwheel.internals.GraphMembers.EVICTING_WINDOW_STATE;
+import static dev.waterwheel.internals.GraphMembers.REDUCE_SERIALIZER;
+import static dev.waterwheel.internals.GraphMembers.ROW_TYPES;
+import static dev.waterwheel.internals.GraphMembers.SINK;
+import static dev.waterwheel.internals.GraphMembers.SOURCE;
+import static dev.waterwheel.internals.GraphMembers.USER_FUNCTION;
+import static dev.waterwheel.internals.GraphMembers.WINDOW_ASSIGNER;
+import static dev.waterwheel.internals.GraphMembers.WINDOW_STATE;
+
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fields;
+import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.ProgramGraph.Operator;
 import dev.waterwheel.launcher.ProgramGraph.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -70,6 +82,7 @@ final class GraphReader {
     }
 
     static ProgramGraph read(StreamGraph graph, String program) {
+        Fit.require(Feature.STATE_CHECK);
         GraphReader reader = new GraphReader(graph);
         graph.getStreamNodes().forEach(reader::operator);
         ProgramGraph described = new ProgramGraph();
@@ -152,11 +165,11 @@ final class GraphReader {
 
     /** The types of the rows that an operator sends, and their names if its description has none. */
     private static String columns(StreamNode node) {
-        Object source = isPlanned(node) ? null : Fields.get(code(node), "source");
+        Object source = isPlanned(node) ? null : SOURCE.ofAny(code(node));
         if (source instanceof ResultTypeQueryable && !isUsers(source.getClass())) {
             return String.valueOf(((ResultTypeQueryable<?>) source).getProducedType());
         }
-        return typeNames(Fields.get(node.getTypeSerializerOut(), "types"));
+        return typeNames(ROW_TYPES.ofAny(node.getTypeSerializerOut()));
     }
 
     private static String label(StreamNode node, boolean table) {
@@ -171,9 +184,9 @@ final class GraphReader {
         if (code == null) {
             return; // the head or tail of an iteration
         }
-        Object function = Fields.get(code, "userFunction");
-        Object sink = Fields.get(code, "sink");
-        Object connector = node.getInEdges().isEmpty() ? Fields.get(code, "source") : sink;
+        Object function = USER_FUNCTION.ofAny(code);
+        Object sink = SINK.ofAny(code);
+        Object connector = node.getInEdges().isEmpty() ? SOURCE.ofAny(code) : sink;
         if (node.getInEdges().isEmpty()) {
             operator.role = Role.SOURCE;
             operator.origin = connector == null ? "" : Connectors.origin(connector);
@@ -203,7 +216,7 @@ final class GraphReader {
             return;
         }
         if (operator.table) {
-            String types = typeNames(Fields.get(function, "accTypes"));
+            String types = typeNames(ACCUMULATOR_TYPES.ofAny(function));
             operator.layout = types.isEmpty() ? "" : Digest.of(types);
         } else {
             readDeclared(code, operator);
@@ -258,14 +271,14 @@ final class GraphReader {
 
     /** Windows and reduce() declare their state when the graph is built. */
     private static void readDeclared(Object code, Operator operator) {
-        Object contents = Fields.get(code, "windowStateDescriptor");
-        contents = contents != null ? contents : Fields.get(code, "evictingWindowStateDescriptor");
+        Object contents = WINDOW_STATE.ofAny(code);
+        contents = contents != null ? contents : EVICTING_WINDOW_STATE.ofAny(code);
         if (contents instanceof StateDescriptor && ((StateDescriptor<?, ?>) contents).isSerializerInitialized()) {
             StateDescriptor<?, ?> descriptor = (StateDescriptor<?, ?>) contents;
             operator.declared = Map.of(descriptor.getName(), descriptor.getSerializer());
-            operator.work = Digest.of(descriptor.getType(), values(Fields.get(code, "windowAssigner")));
+            operator.work = Digest.of(descriptor.getType(), values(WINDOW_ASSIGNER.get(code)));
         } else if (code.getClass().getSimpleName().equals("StreamGroupedReduceOperator")) {
-            operator.declared = Map.of("_op_state", (TypeSerializer<?>) Fields.get(code, "serializer"));
+            operator.declared = Map.of("_op_state", (TypeSerializer<?>) REDUCE_SERIALIZER.get(code));
         }
     }
 
@@ -289,11 +302,7 @@ final class GraphReader {
     /** The class of an assigner of windows, and its sizes. */
     private static List<Object> values(Object assigner) {
         List<Object> values = new ArrayList<>(List.of(className(assigner)));
-        for (Field field : Fields.of(assigner.getClass())) {
-            if (field.getType().isPrimitive()) {
-                values.add(Fields.get(assigner, field.getName()));
-            }
-        }
+        values.addAll(Fields.primitivesOf(assigner));
         return values;
     }
 

@@ -1,8 +1,10 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.DEFINE_CLASS;
+
+import dev.waterwheel.internals.Classes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Method;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +21,14 @@ final class Hadoop {
     static void connect(ClassLoader program) {
         ClassLoader flink = Hadoop.class.getClassLoader();
         try (InputStream in = flink.getResourceAsStream(UTILS.replace('.', '/') + ".class")) {
-            ClassLoader owner = program.loadClass("org.apache.hadoop.conf.Configuration").getClassLoader();
+            ClassLoader owner = Classes.named("org.apache.hadoop.conf.Configuration", program).getClassLoader();
             if (in != null && owner != flink) {
                 byte[] code = in.readAllBytes();
-                Method define = ClassLoader.class.getDeclaredMethod("defineClass", String.class, byte[].class, int.class, int.class);
-                define.setAccessible(true);
-                define.invoke(owner, UTILS, code, 0, code.length);
+                DEFINE_CLASS.call(owner, UTILS, code, 0, code.length);
             }
         } catch (ClassNotFoundException e) {
             // the program has no Hadoop
-        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             LOG.warn("Flink's own classes cannot use the Hadoop of the program", e);
         }
     }

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.OPERATOR_NAME;
+import static dev.waterwheel.internals.GraphMembers.OPERATOR_UID;
+
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 
@@ -47,8 +50,8 @@ final class Held {
     }
 
     private static String label(OperatorState state) {
-        Object name = Fields.get(state, "operatorName");
-        Object uid = Fields.get(state, "operatorUid");
+        Object name = OPERATOR_NAME.ofAny(state);
+        Object uid = OPERATOR_UID.ofAny(state);
         if (name == null) {
             return "operator " + state.getOperatorID().toHexString();
         }

@@ -1,6 +1,8 @@
 package dev.waterwheel.launcher;
 
-import java.lang.reflect.Field;
+import static dev.waterwheel.internals.ConnectorMembers.LAST_COMMITTED;
+import static dev.waterwheel.internals.GraphMembers.OPERATOR_FACTORY;
+
 import java.util.List;
 import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
@@ -44,13 +46,13 @@ final class IcebergCommitters<T> extends AbstractStreamOperatorFactory<T> {
             for (StreamNode node : ((StreamGraph) pipeline).getStreamNodes()) {
                 StreamOperatorFactory<?> factory = node.getOperatorFactory();
                 if (makesCommitter(factory)) {
-                    lastCommitted(factory.getStreamOperatorClass(classes)); // fails here, not in the job, if it is gone
+                    // Fails here, and not in the job.
+                    LAST_COMMITTED.requireIn(factory.getStreamOperatorClass(classes));
                     KafkaSinks.addThisJar(config);
-                    Cluster.field(StreamNode.class, StreamOperatorFactory.class)
-                            .set(node, new IcebergCommitters<>(factory));
+                    OPERATOR_FACTORY.set(node, new IcebergCommitters<>(factory));
                 }
             }
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LoggerFactory.getLogger(IcebergCommitters.class)
                     .warn("After a start from an older snapshot, Iceberg may commit late", e);
         }
@@ -88,14 +90,7 @@ final class IcebergCommitters<T> extends AbstractStreamOperatorFactory<T> {
         return committer;
     }
 
-    private static void lower(Object committer, long restored) throws ReflectiveOperationException {
-        Field last = lastCommitted(committer.getClass());
-        last.setLong(committer, Math.min(last.getLong(committer), restored));
-    }
-
-    private static Field lastCommitted(Class<?> committer) throws NoSuchFieldException {
-        Field field = committer.getDeclaredField("maxCommittedCheckpointId");
-        field.setAccessible(true);
-        return field;
+    private static void lower(Object committer, long restored) {
+        LAST_COMMITTED.set(committer, Math.min(LAST_COMMITTED.<Long>get(committer), restored));
     }
 }

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +17,8 @@ public final class JobManager {
             unfenced = "SwitchedOff";
         } else {
             try {
-                FencedSession.checkFlink();
-            } catch (ReflectiveOperationException | LinkageError e) {
+                Fit.require(Feature.FENCE);
+            } catch (RuntimeException | LinkageError e) {
                 LoggerFactory.getLogger(JobManager.class).warn("The fence does not fit this build of Flink. Jobs run without it", e);
                 unfenced = "FlinkBuild";
             }

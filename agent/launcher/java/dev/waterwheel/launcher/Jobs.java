@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.REQUEST_STATUS;
+import static dev.waterwheel.internals.FlinkMembers.SET_JOB_ID;
+
 import dev.waterwheel.launcher.state.DamagedSnapshot;
 import dev.waterwheel.launcher.stop.OtherFormat;
 import java.lang.reflect.InvocationTargetException;
@@ -79,7 +82,7 @@ final class Jobs extends Submitter {
 
     /** Whether the JobManager has lost its lease since it took the jobs. They have not ended: the next leader continues them. */
     boolean areSuspended() {
-        return ids.stream().anyMatch(id -> isSuspended(Cluster.ask(cluster.gateway, "requestJobStatus", id)));
+        return ids.stream().anyMatch(id -> isSuspended(Cluster.ask(cluster.gateway, REQUEST_STATUS, id)));
     }
 
     /** Takes what the dispatcher says of a job. One that has lost its lease soon stops answering. */
@@ -149,11 +152,9 @@ final class Jobs extends Submitter {
     }
 
     /** Since Flink 2 the graph has an id of its own, which comes before the configured one. */
-    static void name(Pipeline pipeline, JobID id) throws ReflectiveOperationException {
-        try {
-            pipeline.getClass().getMethod("setJobId", JobID.class).invoke(pipeline, id);
-        } catch (NoSuchMethodException e) {
-            // an older Flink
+    static void name(Pipeline pipeline, JobID id) {
+        if (SET_JOB_ID.isExpectedIn(pipeline)) {
+            SET_JOB_ID.call(pipeline, id);
         }
     }
 

@@ -1,6 +1,16 @@
 package dev.waterwheel.launcher;
 
-import java.io.IOException;
+import static dev.waterwheel.internals.KafkaMembers.ASSIGN;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_CONSUMER;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_PRODUCER;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.NEW_CONSUMER;
+import static dev.waterwheel.internals.KafkaMembers.NEW_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.NEW_PRODUCER;
+import static dev.waterwheel.internals.KafkaMembers.POLL;
+
+import dev.waterwheel.internals.Classes;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -15,7 +25,9 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaClients {
     /** Connectors for SQL have the library in another package. */
-    private static final String CLIENTS = "org.apache.kafka.clients.";
+    private static final String KAFKA = "org.apache.kafka.";
+
+    private static final String CLIENTS = KAFKA + "clients.";
 
     /** Only an answer of a broker would load these, and some hundred classes with them. */
     private static final List<String> FOR_ANSWERS =
@@ -38,53 +50,46 @@ final class KafkaClients {
         if (used == null) {
             return;
         }
-        String kafka = used.substring(0, used.indexOf(CLIENTS)) + "org.apache.kafka.";
+        String shading = used.substring(0, used.indexOf(CLIENTS));
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(loader);
         try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
             for (Kind kind : kinds) {
-                openAndClose(kind, kafka, loader, "127.0.0.1:" + silent.getLocalPort());
+                openAndClose(kind, shading, loader, "127.0.0.1:" + silent.getLocalPort());
             }
             for (String name : FOR_ANSWERS) {
-                Class.forName(kafka + name, true, loader);
+                Classes.initialize(shading + KAFKA + name, loader);
             }
-        } catch (IOException | ReflectiveOperationException | LinkageError e) {
+        } catch (Exception | LinkageError e) {
             LoggerFactory.getLogger(KafkaClients.class).info("Kafka's clients are loaded only at the job's start", e);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
     }
 
-    private static void openAndClose(Kind kind, String kafka, ClassLoader loader, String address)
-            throws ReflectiveOperationException {
+    private static void openAndClose(Kind kind, String shading, ClassLoader loader, String address) {
+        String kafka = shading + KAFKA;
         Properties settings = new Properties();
         settings.setProperty("bootstrap.servers", address);
         settings.setProperty("client.id", "waterwheel-warm-up");
         settings.setProperty("request.timeout.ms", "200"); // a client that closes may wait so long
-        Class<?> type;
-        Object client;
         if (kind == Kind.ADMIN) {
-            type = loader.loadClass(kafka + "clients.admin.AdminClient");
-            client = type.getMethod("create", Properties.class).invoke(null, settings);
+            CLOSE_ADMIN.call(CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(loader, shading), settings), Duration.ZERO);
         } else if (kind == Kind.CONSUMER) {
             settings.setProperty("group.id", "waterwheel-warm-up");
             settings.setProperty("enable.auto.commit", "false");
             settings.setProperty("key.deserializer", kafka + "common.serialization.ByteArrayDeserializer");
             settings.setProperty("value.deserializer", kafka + "common.serialization.ByteArrayDeserializer");
-            type = loader.loadClass(kafka + "clients.consumer.KafkaConsumer");
-            client = type.getConstructor(Properties.class).newInstance(settings);
-            Object partition = loader.loadClass(kafka + "common.TopicPartition")
-                    .getConstructor(String.class, int.class)
-                    .newInstance("waterwheel-warm-up", 0);
-            type.getMethod("assign", Collection.class).invoke(client, List.of(partition));
-            type.getMethod("poll", Duration.class).invoke(client, Duration.ofMillis(100));
+            Object consumer = NEW_CONSUMER.call(NEW_CONSUMER.ownerIn(loader, shading), settings);
+            Object partition = NEW_PARTITION.call(NEW_PARTITION.ownerIn(loader, shading), "waterwheel-warm-up", 0);
+            ASSIGN.call(consumer, List.of(partition));
+            POLL.call(consumer, Duration.ofMillis(100));
+            CLOSE_CONSUMER.call(consumer, Duration.ZERO);
         } else {
             settings.setProperty("enable.idempotence", "false"); // else it waits for an id
             settings.setProperty("key.serializer", kafka + "common.serialization.ByteArraySerializer");
             settings.setProperty("value.serializer", kafka + "common.serialization.ByteArraySerializer");
-            type = loader.loadClass(kafka + "clients.producer.KafkaProducer");
-            client = type.getConstructor(Properties.class).newInstance(settings);
+            CLOSE_PRODUCER.call(NEW_PRODUCER.call(NEW_PRODUCER.ownerIn(loader, shading), settings), Duration.ZERO);
         }
-        type.getMethod("close", Duration.class).invoke(client, Duration.ZERO);
     }
 }

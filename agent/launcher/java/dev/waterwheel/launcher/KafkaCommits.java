@@ -1,14 +1,24 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTABLE_EPOCH;
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTABLE_ID;
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTABLE_PRODUCER;
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTER_SETTINGS;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBED_TRANSACTIONS;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_TRANSACTIONS;
+import static dev.waterwheel.internals.KafkaMembers.PRODUCER_EPOCH;
+import static dev.waterwheel.internals.KafkaMembers.PRODUCER_ID;
+import static dev.waterwheel.internals.KafkaMembers.TRANSACTION_STATE;
+
+import dev.waterwheel.internals.Classes;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.connector.sink2.Committer;
@@ -49,11 +59,11 @@ final class KafkaCommits<T> implements Committer<T> {
     /** False unless the broker proves it. A higher epoch belongs to a later transaction with the same id. */
     private boolean wasCommitted(T committable, Class<?> fenced) {
         try {
-            Object transaction = describe(get(committable, "getTransactionalId"), fenced);
-            String state = ((Enum<?>) get(transaction, "state")).name();
+            Object transaction = describe(COMMITTABLE_ID.call(committable), fenced);
+            String state = ((Enum<?>) TRANSACTION_STATE.call(transaction)).name();
             boolean committed = (state.equals("COMPLETE_COMMIT") || state.equals("PREPARE_COMMIT"))
-                    && get(transaction, "producerId").equals(get(committable, "getProducerId"))
-                    && (int) get(transaction, "producerEpoch") == (short) get(committable, "getEpoch") + 1;
+                    && PRODUCER_ID.call(transaction).equals(COMMITTABLE_PRODUCER.call(committable))
+                    && (int) PRODUCER_EPOCH.call(transaction) == (short) COMMITTABLE_EPOCH.call(committable) + 1;
             LOG.warn("{}: {}. The broker has {}", committed ? "Already committed, nothing is lost" : "Possibly lost", committable, transaction);
             return committed;
         } catch (InterruptedException e) {
@@ -66,22 +76,14 @@ final class KafkaCommits<T> implements Committer<T> {
 
     /** Asks with the sink's own login and client library, which may be shaded: the exception shows where it is. */
     private Object describe(Object id, Class<?> fenced) throws Exception {
-        Field config = committer.getClass().getDeclaredField("kafkaProducerConfig");
-        config.setAccessible(true);
-        Class<?> type = Class.forName(fenced.getName().replace(FENCED, ".clients.admin.Admin"), true, fenced.getClassLoader());
-        Object admin = type.getMethod("create", Properties.class).invoke(null, config.get(committer));
+        Class<?> type = Classes.named(fenced.getName().replace(FENCED, ".clients.admin.Admin"), fenced.getClassLoader());
+        Object admin = CREATE_ADMIN.call(type, COMMITTER_SETTINGS.<Object>get(committer));
         try {
-            Object result = type.getMethod("describeTransactions", Collection.class).invoke(admin, List.of(id));
-            return ((Map<?, ?>) ((Future<?>) get(result, "all")).get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).get(id);
+            Object result = DESCRIBE_TRANSACTIONS.call(admin, List.of(id));
+            return DESCRIBED_TRANSACTIONS.<Future<Map<?, ?>>>call(result).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).get(id);
         } finally {
-            type.getMethod("close", Duration.class).invoke(admin, Duration.ZERO);
+            CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
-    }
-
-    private static Object get(Object target, String getter) throws ReflectiveOperationException {
-        Method method = target.getClass().getMethod(getter);
-        method.setAccessible(true); // the committable of older connectors is not public
-        return method.invoke(target);
     }
 
     private final class Request implements CommitRequest<T> {

@@ -1,7 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.COMMITTED_SINK;
+
 import java.io.Serializable;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -38,19 +39,17 @@ final class KafkaSinks implements InvocationHandler, Serializable {
             return;
         }
         try {
-            Field field = CommitterOperatorFactory.class.getDeclaredField("sink");
-            field.setAccessible(true);
             for (StreamNode node : ((StreamGraph) pipeline).getStreamNodes()) {
                 Object factory = node.getOperatorFactory();
-                Object sink = factory instanceof CommitterOperatorFactory ? field.get(factory) : null;
+                Object sink = factory instanceof CommitterOperatorFactory ? COMMITTED_SINK.get(factory) : null;
                 if (sink != null && sink.getClass().getName().toLowerCase(Locale.ROOT).contains("kafka")) {
                     addThisJar(config);
                     Class<?>[] types = Stream.of(SupportsCommitter.class, SupportsPostCommitTopology.class)
                             .filter(type -> type.isInstance(sink)).toArray(Class<?>[]::new);
-                    field.set(factory, Proxy.newProxyInstance(KafkaSinks.class.getClassLoader(), types, new KafkaSinks(sink)));
+                    COMMITTED_SINK.set(factory, Proxy.newProxyInstance(KafkaSinks.class.getClassLoader(), types, new KafkaSinks(sink)));
                 }
             }
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LoggerFactory.getLogger(KafkaSinks.class).warn("Failed commits of Kafka sinks will not be checked at the broker", e);
         }
     }

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.MAX_PARALLELISM;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +81,7 @@ final class KeyGroups {
     }
 
     private static int maxOf(StreamNode node) {
-        return (Integer) Fields.get(node, "maxParallelism");
+        return MAX_PARALLELISM.get(node);
     }
 
     /** Such an operator has the state of its sources in its own task, which {@link #chains} does not show. */

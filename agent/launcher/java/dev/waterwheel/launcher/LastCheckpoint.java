@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.TRIGGER_CHECKPOINT;
+
 import dev.waterwheel.launcher.files.JobCheckpoints;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +30,7 @@ public final class LastCheckpoint {
         boolean takes = !args[1].equals("newest");
         String path = takes
                 ? checkpoints.take(
-                        args[1].equals("hold"), () -> Cluster.ask(dispatcher, "triggerCheckpoint", job), PATIENCE)
+                        args[1].equals("hold"), () -> Cluster.ask(dispatcher, TRIGGER_CHECKPOINT, job), PATIENCE)
                 : checkpoints.release();
         Answer.give(Map.of(
                 "path",

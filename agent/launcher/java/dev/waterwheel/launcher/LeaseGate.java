@@ -1,11 +1,14 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.ELECTION;
+import static dev.waterwheel.internals.FlinkMembers.ELECTION_DRIVER;
+
+import dev.waterwheel.internals.Misfit;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.runtime.highavailability.AbstractHaServices;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
-import org.apache.flink.runtime.leaderelection.DefaultLeaderElectionService;
 import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
 import org.slf4j.LoggerFactory;
@@ -30,12 +33,9 @@ final class LeaseGate {
             return null;
         }
         try {
-            Object election = Cluster.field(AbstractHaServices.class, DefaultLeaderElectionService.class)
-                    .get(services);
-            Object driver = Cluster.field(DefaultLeaderElectionService.class, LeaderElectionDriver.class)
-                    .get(election);
-            return new LeaseGate(((LeaderElectionDriver) driver)::hasLeadership);
-        } catch (ReflectiveOperationException | LinkageError e) {
+            LeaderElectionDriver driver = ELECTION_DRIVER.get(ELECTION.get(services));
+            return new LeaseGate(driver::hasLeadership);
+        } catch (Misfit | ClassCastException | LinkageError e) {
             LoggerFactory.getLogger(LeaseGate.class)
                     .warn("This build of Flink takes checkpoints without a look at its lease", e);
             return null;

@@ -1,5 +1,16 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.DATABASE_NAME;
+import static dev.waterwheel.internals.ConnectorMembers.DEBEZIUM_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.FUNCTION_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.HOSTNAME;
+import static dev.waterwheel.internals.ConnectorMembers.JDBC_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.PASSWORD;
+import static dev.waterwheel.internals.ConnectorMembers.PORT;
+import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
+import static dev.waterwheel.internals.ConnectorMembers.USERNAME;
+
+import dev.waterwheel.internals.Classes;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
@@ -55,24 +66,14 @@ final class LogSource extends AskedSource {
         Properties settings = new Properties();
         String connector = part.getClass().getName();
         if (connector.endsWith(FUNCTION)) {
-            settings.putAll((Properties) Fields.get(part, "properties"));
+            settings.putAll((Properties) FUNCTION_SETTINGS.get(part));
             connector = settings.getProperty("connector.class", "");
         } else {
-            Map.of(
-                            "hostname",
-                            "hostname",
-                            "port",
-                            "port",
-                            "username",
-                            "user",
-                            "password",
-                            "password",
-                            "database",
-                            "dbname")
-                    .forEach((field, name) -> copy(Fields.get(part, field), DATABASE + name, settings));
-            copy(Fields.get(part, "slotName"), SLOT, settings);
-            copyAll(Fields.get(part, "jdbcProperties"), DATABASE, settings);
-            copyAll(Fields.get(part, "dbzProperties"), "", settings);
+            Map.of(HOSTNAME, "hostname", PORT, "port", USERNAME, "user", PASSWORD, "password", DATABASE_NAME, "dbname")
+                    .forEach((field, name) -> copy(field.ofAny(part), DATABASE + name, settings));
+            copy(SLOT_NAME.ofAny(part), SLOT, settings);
+            copyAll(JDBC_SETTINGS.ofAny(part), DATABASE, settings);
+            copyAll(DEBEZIUM_SETTINGS.ofAny(part), "", settings);
         }
         boolean isPostgres = connector.contains("Postgres");
         return isPostgres || connector.contains("MySql") ? new LogSource(settings, isPostgres) : null;
@@ -150,8 +151,8 @@ final class LogSource extends AskedSource {
                 + (isPostgres ? URLEncoder.encode((String) login.remove("dbname"), StandardCharsets.UTF_8) : "");
         String patience = Long.toString(isPostgres ? PATIENCE.toSeconds() : PATIENCE.toMillis());
         login.putAll(Map.of("connectTimeout", patience, "socketTimeout", patience));
-        Class<?> driver = classes.loadClass(isPostgres ? "org.postgresql.Driver" : "com.mysql.cj.jdbc.Driver");
-        return ((Driver) driver.getConstructor().newInstance())
+        String driver = isPostgres ? "org.postgresql.Driver" : "com.mysql.cj.jdbc.Driver";
+        return ((Driver) Classes.instantiate(driver, classes))
                 .connect((isPostgres ? "jdbc:postgresql:" : "jdbc:mysql:") + url, login);
     }
 

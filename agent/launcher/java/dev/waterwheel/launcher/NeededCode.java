@@ -1,5 +1,11 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.COMPILE;
+import static dev.waterwheel.internals.GraphMembers.GENERATED_NAME;
+import static dev.waterwheel.internals.GraphMembers.GENERATED_SPLIT_CODE;
+
+import dev.waterwheel.internals.Classes;
+import dev.waterwheel.internals.Fields;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -31,7 +37,6 @@ final class NeededCode implements Serializable {
     private static final int MOST_FOR_JOB_MANAGER = 600;
 
     private static final int CONSTANT_CLASS = 7;
-    private static final String GENERATED = "org.apache.flink.table.runtime.generated.";
 
     /** Java and the core of Flink, of which the warm-up job has loaded what a job needs. */
     private static final Pattern NOT_FOLLOWED =
@@ -69,9 +74,9 @@ final class NeededCode implements Serializable {
         if (!part.getClass().isSynthetic() && !NOT_FOLLOWED.matcher(name).matches()) {
             classes.add(name);
         }
-        Object source = name.startsWith(GENERATED) ? Fields.get(part, "splitCode") : null;
+        Object source = GENERATED_SPLIT_CODE.isExpectedIn(part) ? GENERATED_SPLIT_CODE.get(part) : null;
         if (source != null && !source.equals("")) {
-            generated.put((String) source, (String) Fields.get(part, "className"));
+            generated.put((String) source, GENERATED_NAME.get(part));
         }
     }
 
@@ -138,10 +143,8 @@ final class NeededCode implements Serializable {
     /** Flink keeps the result for some minutes, and does not initialize it. */
     private static void compile(ClassLoader loader, String name, String source) {
         try {
-            Class.forName(GENERATED + "CompileUtils", true, loader)
-                    .getMethod("compile", ClassLoader.class, String.class, String.class)
-                    .invoke(null, loader, name, source);
-        } catch (ReflectiveOperationException | LinkageError e) {
+            COMPILE.call(COMPILE.ownerIn(loader), loader, name, source);
+        } catch (RuntimeException | LinkageError e) {
             LOG.debug("{} is compiled only at the start", name, e);
         }
     }
@@ -159,7 +162,7 @@ final class NeededCode implements Serializable {
             }
             linked++;
             try {
-                Class.forName(name, false, loader).getDeclaredConstructors(); // which verifies its code
+                Classes.link(name, loader);
             } catch (ClassNotFoundException | LinkageError | SecurityException e) {
                 LOG.debug("The class {} cannot be loaded", name, e);
             }

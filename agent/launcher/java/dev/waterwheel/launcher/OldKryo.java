@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.KRYO_DATA;
+import static dev.waterwheel.internals.GraphMembers.KRYO_TYPE;
+
+import dev.waterwheel.internals.Fields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -39,7 +43,7 @@ final class OldKryo {
     /** A type that the serializers wrote with Kryo, and that is not known to be read rightly. */
     static Optional<Class<?>> unsafeType(List<TypeSerializerSnapshot<?>> serializers) {
         return Fields.find(serializers, KryoSerializerSnapshot.class::isInstance).stream()
-                .<Class<?>>map(kryo -> (Class<?>) Fields.get(Fields.get(kryo, "snapshotData"), "typeClass"))
+                .<Class<?>>map(kryo -> KRYO_TYPE.get(KRYO_DATA.get(kryo)))
                 .filter(type -> !isFlat(type))
                 .max(Comparator.comparing(OldKryo::hasOwnSerializerNow));
     }

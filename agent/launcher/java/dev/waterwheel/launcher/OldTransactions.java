@@ -1,5 +1,17 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.KafkaMembers.ALL_FENCED;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.FENCE_PRODUCERS;
+import static dev.waterwheel.internals.KafkaMembers.FILTER_STATES;
+import static dev.waterwheel.internals.KafkaMembers.LISTED_TRANSACTIONS;
+import static dev.waterwheel.internals.KafkaMembers.LIST_TRANSACTIONS;
+import static dev.waterwheel.internals.KafkaMembers.NEW_LIST_OPTIONS;
+import static dev.waterwheel.internals.KafkaMembers.ONGOING;
+import static dev.waterwheel.internals.KafkaMembers.TRANSACTIONAL_ID;
+
+import dev.waterwheel.internals.DeclaredMethod;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -96,30 +108,27 @@ final class OldTransactions {
     }
 
     private static void abort(ClassLoader classes, Properties client, Map<String, Long> spared) throws Exception {
-        String shaded = "org.apache.flink.kafka.shaded.org.apache.kafka.clients.admin.Admin";
-        Class<?> type = classes.loadClass(classes.getResource(shaded.replace('.', '/') + ".class") != null ? shaded : "org.apache.kafka.clients.admin.Admin");
-        Object admin = type.getMethod("create", Properties.class).invoke(null, client);
+        Object admin = CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), client);
         try {
-            Class<?> listing = classes.loadClass(type.getPackageName() + ".ListTransactionsOptions");
-            Object ongoing = classes.loadClass(type.getPackageName() + ".TransactionState").getField("ONGOING").get(null);
-            Object options = listing.getMethod("filterStates", Collection.class).invoke(listing.getConstructor().newInstance(), List.of(ongoing));
+            Object ongoing = ONGOING.get(ONGOING.ownerIn(classes));
+            Object options = FILTER_STATES.call(NEW_LIST_OPTIONS.call(NEW_LIST_OPTIONS.ownerIn(classes)), List.of(ongoing));
             List<String> open = new ArrayList<>();
-            for (Object transaction : (Collection<?>) await(type.getMethod("listTransactions", listing).invoke(admin, options))) {
-                Matcher id = ID.matcher((String) transaction.getClass().getMethod("transactionalId").invoke(transaction));
+            for (Object transaction : (Collection<?>) await(LISTED_TRANSACTIONS, LIST_TRANSACTIONS.call(admin, options))) {
+                Matcher id = ID.matcher(TRANSACTIONAL_ID.<String>call(transaction));
                 if (id.matches() && Long.parseLong(id.group(2)) > spared.getOrDefault(id.group(1), Long.MAX_VALUE)) {
                     open.add(id.group());
                 }
             }
             if (!open.isEmpty()) {
                 LOG.info("Aborting open transactions of earlier terms: {}", open);
-                await(type.getMethod("fenceProducers", Collection.class).invoke(admin, open));
+                await(ALL_FENCED, FENCE_PRODUCERS.call(admin, open));
             }
         } finally {
-            type.getMethod("close", Duration.class).invoke(admin, Duration.ZERO);
+            CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
     }
 
-    private static Object await(Object result) throws Exception {
-        return ((Future<?>) result.getClass().getMethod("all").invoke(result)).get(TIMEOUT_S, TimeUnit.SECONDS);
+    private static Object await(DeclaredMethod future, Object result) throws Exception {
+        return future.<Future<?>>call(result).get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 }

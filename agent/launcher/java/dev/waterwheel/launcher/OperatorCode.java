@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.GENERATED_CODE;
+import static dev.waterwheel.internals.GraphMembers.GENERATED_REFERENCES;
+
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -46,10 +49,10 @@ final class OperatorCode extends ObjectOutputStream {
 
     @Override
     protected Object replaceObject(Object object) {
-        Object code = object.getClass().getName().startsWith(GENERATED) ? Fields.get(object, "code") : null;
+        Object code = object.getClass().getName().startsWith(GENERATED) ? GENERATED_CODE.ofAny(object) : null;
         if (code instanceof String) {
             String unnumbered = NUMBER_IN_NAME.matcher((String) code).replaceAll("");
-            return Arrays.asList(unnumbered, Fields.get(object, "references"));
+            return Arrays.asList(unnumbered, GENERATED_REFERENCES.<Object>get(object));
         }
         // A stream writes an object once, so equal texts must be one object in both graphs.
         return object instanceof String ? ((String) object).intern() : object;

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.LIBRARIES;
+import static dev.waterwheel.internals.FlinkMembers.SHARED_SERVICES;
+
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -84,7 +87,7 @@ final class Preparation {
         Object dispatcher = cluster.dispatcher();
         UploadedJars jars = UploadedJars.upload(dispatcher, job, config);
         List<URL> classPath = ConfigUtils.decodeListFromConfig(config, PipelineOptions.CLASSPATHS, URL::new);
-        Object libraries = Fields.get(Fields.get(dispatcher, "jobManagerSharedServices"), "libraryCacheManager");
+        Object libraries = LIBRARIES.get(SHARED_SERVICES.get(dispatcher));
         PreparedClassLoader.prepare(libraries, job, jars.keys, classPath, code::loadForJobManager);
         return new Preparation(
                 inputs, jars, new TaskManagerWarmUp(job, jars.keys, classPath, code), isSql ? program : null);

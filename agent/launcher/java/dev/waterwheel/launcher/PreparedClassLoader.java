@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.LIBRARY_BLOBS;
+import static dev.waterwheel.internals.FlinkMembers.LOADER_FACTORY;
+
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * when it asks for the very same files; the names of uploaded jars are unique.
  */
 final class PreparedClassLoader implements ClassLoaderFactory {
-    private static final String FACTORY = "classLoaderFactory";
-
     private final ClassLoaderFactory flink;
     private final String files;
     private final AtomicReference<URLClassLoader> unused;
@@ -36,14 +37,14 @@ final class PreparedClassLoader implements ClassLoaderFactory {
     static synchronized void prepare(
             Object libraries, JobID job, List<PermanentBlobKey> jars, List<URL> classPath, Consumer<ClassLoader> load)
             throws IOException {
-        PermanentBlobService blobs = (PermanentBlobService) Fields.get(libraries, "blobService");
+        PermanentBlobService blobs = LIBRARY_BLOBS.get(libraries);
         List<URL> all = new ArrayList<>();
         for (PermanentBlobKey key : jars) {
             all.add(blobs.getFile(job, key).toURI().toURL());
         }
         all.addAll(classPath);
         URL[] files = all.toArray(new URL[0]);
-        ClassLoaderFactory factory = (ClassLoaderFactory) Fields.get(libraries, FACTORY);
+        ClassLoaderFactory factory = LOADER_FACTORY.get(libraries);
         if (factory instanceof PreparedClassLoader) {
             PreparedClassLoader earlier = (PreparedClassLoader) factory;
             if (earlier.isFor(files)) {
@@ -54,7 +55,7 @@ final class PreparedClassLoader implements ClassLoaderFactory {
         }
         URLClassLoader prepared = factory.createClassLoader(files);
         load.accept(prepared);
-        Fields.set(libraries, FACTORY, new PreparedClassLoader(factory, files, prepared));
+        LOADER_FACTORY.set(libraries, new PreparedClassLoader(factory, files, prepared));
     }
 
     private boolean isFor(URL[] wanted) {

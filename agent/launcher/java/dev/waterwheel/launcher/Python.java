@@ -1,7 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.RUN_PYTHON;
+
 import java.io.InputStream;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import org.apache.flink.util.ExceptionUtils;
  * run.py, which says where it fails. The arguments are the program's.
  */
 public final class Python {
-    private static final String DRIVER = "org.apache.flink.client.python.PythonDriver";
     private static final String RUNNER = "run.py";
 
     /** The name of the program among the job's files. */
@@ -45,11 +45,9 @@ public final class Python {
         List<String> all = new ArrayList<>(List.of("-py", runner.toString(), failure.toString(), check, files().resolve(PROGRAM).toString()));
         all.addAll(Arrays.asList(args));
         try {
-            Class.forName(DRIVER, true, Thread.currentThread().getContextClassLoader())
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) all.toArray(new String[0]));
-        } catch (InvocationTargetException e) {
-            throw told(failure, e.getCause());
+            RUN_PYTHON.invoke(RUN_PYTHON.ownerIn(Thread.currentThread().getContextClassLoader()), (Object) all.toArray(new String[0]));
+        } catch (Throwable e) { // Flink ends a check with an Error
+            throw told(failure, e);
         } finally {
             for (Path file : List.of(runner, failure, work)) {
                 Files.deleteIfExists(file);

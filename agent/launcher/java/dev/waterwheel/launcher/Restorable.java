@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.OPERATOR_NAME;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +38,7 @@ public final class Restorable {
 
     /** Whether this is Flink 2, and Flink 1 wrote the state: only Flink 2 writes the names of operators. */
     static boolean isFromFlink1(OperatorState state) {
-        return !flink().startsWith("1.") && Fields.get(state, "operatorName") == null;
+        return !flink().startsWith("1.") && OPERATOR_NAME.ofAny(state) == null;
     }
 
     /** The version of this Flink, such as 2.3. */

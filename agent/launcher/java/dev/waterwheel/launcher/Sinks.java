@@ -1,5 +1,14 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.DELIVERY_GUARANTEE;
+import static dev.waterwheel.internals.ConnectorMembers.PRODUCER_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.SEMANTIC;
+import static dev.waterwheel.internals.ConnectorMembers.TRANSACTION_NAMING;
+import static dev.waterwheel.internals.ConnectorMembers.TRANSACTION_PREFIX;
+import static dev.waterwheel.internals.ConnectorMembers.WRAPPED_SINK;
+
+import dev.waterwheel.internals.DeclaredField;
+import dev.waterwheel.internals.Misfit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +67,14 @@ final class Sinks {
     }
 
     private void judgeNode(StreamNode node) {
+        try {
+            judgeCode(node);
+        } catch (Misfit | LinkageError e) {
+            addLimit(UNKNOWN, nameOf(node));
+        }
+    }
+
+    private void judgeCode(StreamNode node) {
         Object code = codeOf(node);
         boolean isSink = node.getOperatorFactory() instanceof SinkWriterOperatorFactory
                 || graph.getSinkIDs().contains(node.getId());
@@ -95,7 +112,7 @@ final class Sinks {
     }
 
     private void judgeSink(StreamNode node, Object outer) {
-        Object wrapped = Fields.get(outer, "wrappedSink"); // upsert-kafka with a buffer
+        Object wrapped = WRAPPED_SINK.ofAny(outer); // upsert-kafka with a buffer
         Object sink = wrapped instanceof Sink ? wrapped : outer;
         String name = nameOf(node);
         if (!commits(sink)) {
@@ -116,19 +133,19 @@ final class Sinks {
 
     /** The state of a file sink has the whole path of each file. */
     private static String destinationOf(Object sink) {
-        Object client = Fields.get(sink, "kafkaProducerConfig");
+        Object client = PRODUCER_SETTINGS.ofAny(sink);
         Object brokers = client instanceof Properties ? ((Properties) client).get("bootstrap.servers") : "";
-        return sink.getClass().getName() + " " + brokers + " " + Fields.get(sink, "transactionalIdPrefix");
+        return sink.getClass().getName() + " " + brokers + " " + TRANSACTION_PREFIX.ofAny(sink);
     }
 
     private void noteKafkaPrefix(Object sink) {
-        Object prefix = Fields.get(sink, "transactionalIdPrefix");
-        Object client = Fields.get(sink, "kafkaProducerConfig");
+        Object prefix = TRANSACTION_PREFIX.ofAny(sink);
+        Object client = PRODUCER_SETTINGS.ofAny(sink);
         if (prefix instanceof String && client instanceof Properties) {
             setup.prefixes.add((String) prefix);
             kafkaClients.add((Properties) client);
-            boolean pooled = String.valueOf(Fields.get(sink, "transactionNamingStrategy"))
-                    .equals("POOLING");
+            boolean pooled =
+                    String.valueOf(TRANSACTION_NAMING.<Object>ofAny(sink)).equals("POOLING");
             setup.pooled |= pooled;
             if (!hasTerm((String) prefix, setup.term(), pooled)) {
                 addOnce(setup.limits, "KafkaPrefix");
@@ -158,8 +175,8 @@ final class Sinks {
     }
 
     private static boolean commits(Object sink) {
-        for (String name : List.of("deliveryGuarantee", "semantic")) {
-            Object promise = Fields.get(sink, name);
+        for (DeclaredField field : List.of(DELIVERY_GUARANTEE, SEMANTIC)) {
+            Object promise = field.ofAny(sink);
             if (promise instanceof Enum && !((Enum<?>) promise).name().equals("EXACTLY_ONCE")) {
                 return false;
             }

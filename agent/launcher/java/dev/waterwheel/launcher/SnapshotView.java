@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
+
+import dev.waterwheel.launcher.state.Metadata;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -8,7 +11,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.apache.flink.runtime.jobgraph.OperatorID;
@@ -33,7 +35,7 @@ final class SnapshotView {
             String id = state.getOperatorID().toHexString();
             if (ids.containsKey(id)) {
                 // Its constructor differs between versions of Flink.
-                Fields.set(state, "operatorID", new OperatorID(StringUtils.hexStringToByte(ids.get(id))));
+                OPERATOR_ID.set(state, new OperatorID(StringUtils.hexStringToByte(ids.get(id))));
                 states.add(state);
             } else if (!Held.hasState(state) && !state.isFullyFinished() && !ids.containsValue(id)) {
                 states.add(state);
@@ -43,7 +45,7 @@ final class SnapshotView {
                 .getExternalPointer());
         Path file = new Path(directory, Snapshots.COMPLETE + "-" + Digest.of(new TreeMap<>(ids)));
         try (OutputStream out = file.getFileSystem().create(file, FileSystem.WriteMode.OVERWRITE)) {
-            Checkpoints.storeCheckpointMetadata(
+            Metadata.write(
                     new CheckpointMetadata(
                             metadata.getCheckpointId(),
                             states,

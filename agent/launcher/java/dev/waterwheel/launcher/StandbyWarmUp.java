@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.internals.Classes;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -77,11 +78,7 @@ final class StandbyWarmUp {
         int linked = 0;
         for (String file : files) {
             try {
-                Class.forName(
-                                file.substring(0, file.lastIndexOf('.')).replace('/', '.'),
-                                false,
-                                ofFlink.getClassLoader())
-                        .getDeclaredConstructors();
+                Classes.link(file.substring(0, file.lastIndexOf('.')).replace('/', '.'), ofFlink.getClassLoader());
                 linked++;
             } catch (ClassNotFoundException | LinkageError e) {
                 LOG.debug("{} cannot be loaded", file, e);

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.stop.FormatGuard;
 import dev.waterwheel.launcher.stop.OptionsFile;
 import dev.waterwheel.launcher.stop.StateOptions;
@@ -35,8 +37,11 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
         boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
         Outline.attach(pipeline);
         Sources.expect(pipeline, config, classes);
-        KafkaSinks.wrap(pipeline, config);
-        IcebergCommitters.wrap(pipeline, config, classes);
+        ProgramFit.noteStart(Jobs.idOf(config), classes);
+        if (Fit.has(Feature.COMMIT_CHECK)) {
+            KafkaSinks.wrap(pipeline, config);
+            IcebergCommitters.wrap(pipeline, config, classes);
+        }
         CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)
                 ? uploaded.submit(cluster, pipeline, config, classes)
                 : cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);

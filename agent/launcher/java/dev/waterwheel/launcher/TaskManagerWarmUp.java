@@ -1,5 +1,10 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.LIBRARIES;
+import static dev.waterwheel.internals.FlinkMembers.LOADED_JOBS;
+import static dev.waterwheel.internals.FlinkMembers.TASK_ENVIRONMENT;
+import static dev.waterwheel.internals.FlinkMembers.TASK_EXECUTOR;
+
 import dev.waterwheel.launcher.files.CacheEndpoint;
 import java.io.IOException;
 import java.net.URL;
@@ -45,11 +50,10 @@ final class TaskManagerWarmUp extends RichMapFunction<Long, Long> {
             return;
         }
         try {
-            Environment task = (Environment) Fields.get(getRuntimeContext(), "taskEnvironment");
-            Object taskExecutor = Fields.get(task.getTaskManagerActions(), "this$0");
-            Object libraries = Fields.get(taskExecutor, "libraryCacheManager");
-            Object loaded = Fields.get(libraries, "cacheEntries");
-            boolean runsJobAlready = loaded instanceof Map && ((Map<?, ?>) loaded).containsKey(job);
+            Environment task = TASK_ENVIRONMENT.get(getRuntimeContext());
+            Object taskExecutor = TASK_EXECUTOR.get(task.getTaskManagerActions());
+            Object libraries = LIBRARIES.get(taskExecutor);
+            boolean runsJobAlready = LOADED_JOBS.<Map<?, ?>>get(libraries).containsKey(job);
             if (!runsJobAlready) {
                 PreparedClassLoader.prepare(libraries, job, jars, classPath, code::loadForTaskManager);
             }

@@ -1,8 +1,31 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.SUBSCRIBER;
+import static dev.waterwheel.internals.ConnectorMembers.TOPICS;
+import static dev.waterwheel.internals.KafkaMembers.ALL_CONFIGS;
+import static dev.waterwheel.internals.KafkaMembers.ALL_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.ALL_TOPICS;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_CONFIGS;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_TOPICS;
+import static dev.waterwheel.internals.KafkaMembers.EARLIEST;
+import static dev.waterwheel.internals.KafkaMembers.LATEST;
+import static dev.waterwheel.internals.KafkaMembers.LIST_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.NEW_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.NEW_RESOURCE;
+import static dev.waterwheel.internals.KafkaMembers.OFFSET;
+import static dev.waterwheel.internals.KafkaMembers.OF_TOPIC;
+import static dev.waterwheel.internals.KafkaMembers.PARTITIONS;
+import static dev.waterwheel.internals.KafkaMembers.PARTITION_NUMBER;
+import static dev.waterwheel.internals.KafkaMembers.RESOURCE_NAME;
+import static dev.waterwheel.internals.KafkaMembers.SETTING;
+import static dev.waterwheel.internals.KafkaMembers.SETTING_VALUE;
+import static dev.waterwheel.internals.KafkaMembers.TOPIC_NAME;
+
+import dev.waterwheel.internals.DeclaredMethod;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,28 +47,25 @@ import org.apache.flink.runtime.checkpoint.OperatorState;
 
 /** Flink's source for Kafka. It asks with the source's own login and client library, and reads only metadata. */
 final class TopicSource extends AskedSource {
-    private static final String PLAIN = "org.apache.kafka.";
-    private static final String SHADED = "org.apache.flink.kafka.shaded." + PLAIN;
+
     /** Keeps the loading of Kafka's classes out of the job's outage. */
     private static final Duration AFTER_THE_START = Duration.ofSeconds(3);
 
     private final Properties client = new Properties();
     private final Set<String> topics = new ConcurrentSkipListSet<>();
-    private final String library;
+
     /** Without its position, the source continues at the end of a partition. */
     private final boolean jumpsToEnd;
 
     TopicSource(Object source) {
-        client.putAll((Properties) Fields.get(source, "props"));
+        client.putAll((Properties) CONSUMER_SETTINGS.get(source));
         client.put("request.timeout.ms", Long.toString(PATIENCE.toMillis()));
         client.put("default.api.timeout.ms", Long.toString(PATIENCE.toMillis()));
         jumpsToEnd = "latest".equalsIgnoreCase(client.getProperty("auto.offset.reset", "latest"));
-        Object named = Fields.get(Fields.get(source, "subscriber"), "topics");
+        Object named = TOPICS.ofAny(SUBSCRIBER.get(source));
         if (named instanceof Collection) {
             ((Collection<?>) named).forEach(topic -> topics.add(topic.toString()));
         }
-        String shadedAdmin = SHADED.replace('.', '/') + "clients/admin/Admin.class";
-        library = source.getClass().getClassLoader().getResource(shadedAdmin) != null ? SHADED : PLAIN;
     }
 
     static boolean fits(Object part) {
@@ -69,8 +89,8 @@ final class TopicSource extends AskedSource {
             Gap gap = new Gap();
             for (Map.Entry<String, Map<Integer, Long>> topic : positions.entrySet()) {
                 Set<Integer> partitions = topic.getValue().keySet();
-                Map<Integer, Long> first = offsets(admin, topic.getKey(), partitions, "earliest", classes);
-                Map<Integer, Long> end = offsets(admin, topic.getKey(), partitions, "latest", classes);
+                Map<Integer, Long> first = offsets(admin, topic.getKey(), partitions, EARLIEST, classes);
+                Map<Integer, Long> end = offsets(admin, topic.getKey(), partitions, LATEST, classes);
                 topic.getValue()
                         .forEach((part, at) -> gap.add(topic.getKey(), part, at, first.get(part), end.get(part)));
             }
@@ -80,7 +100,7 @@ final class TopicSource extends AskedSource {
             }
             askRetention(admin, classes);
         } finally {
-            call(admin, "close", Duration.ZERO);
+            CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
     }
 
@@ -89,23 +109,23 @@ final class TopicSource extends AskedSource {
         Object admin = connect(classes);
         try {
             long sum = 0;
-            Object described = call(call(admin, "describeTopics", new ArrayList<>(topics)), "allTopicNames");
-            for (Object topic : awaitFuture(described).values()) {
-                int count = ((List<?>) call(topic, "partitions")).size();
+            Object described = ALL_TOPICS.call(DESCRIBE_TOPICS.call(admin, new ArrayList<>(topics)));
+            for (Object topic : await(described).values()) {
+                int count = ((List<?>) PARTITIONS.call(topic)).size();
                 Set<Integer> partitions = IntStream.range(0, count).boxed().collect(Collectors.toSet());
-                for (long end : offsets(admin, (String) call(topic, "name"), partitions, "latest", classes)
+                for (long end : offsets(admin, TOPIC_NAME.call(topic), partitions, LATEST, classes)
                         .values()) {
                     sum += end;
                 }
             }
             return sum;
         } finally {
-            call(admin, "close", Duration.ZERO);
+            CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
     }
 
-    private Object connect(ClassLoader classes) throws ReflectiveOperationException {
-        return call(classes.loadClass(library + "clients.admin.Admin"), "create", client);
+    private Object connect(ClassLoader classes) {
+        return CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), client);
     }
 
     /** What the partitions lack in which a saved position no longer exists. */
@@ -145,62 +165,46 @@ final class TopicSource extends AskedSource {
     }
 
     private Map<Integer, Long> offsets(
-            Object admin, String topic, Set<Integer> partitions, String which, ClassLoader classes) throws Exception {
-        Constructor<?> partition =
-                classes.loadClass(library + "common.TopicPartition").getConstructor(String.class, int.class);
-        Object spec = call(classes.loadClass(library + "clients.admin.OffsetSpec"), which);
+            Object admin, String topic, Set<Integer> partitions, DeclaredMethod which, ClassLoader classes)
+            throws Exception {
+        Class<?> partition = NEW_PARTITION.ownerIn(classes);
+        Object spec = which.call(which.ownerIn(classes));
         Map<Object, Object> asked = new HashMap<>();
         for (int number : partitions) {
-            asked.put(partition.newInstance(topic, number), spec);
+            asked.put(NEW_PARTITION.call(partition, topic, number), spec);
         }
         Map<Integer, Long> all = new HashMap<>();
-        for (Map.Entry<?, ?> one : await(call(admin, "listOffsets", asked)).entrySet()) {
-            all.put((Integer) call(one.getKey(), "partition"), (Long) call(one.getValue(), "offset"));
+        for (Map.Entry<?, ?> one :
+                await(ALL_OFFSETS.call(LIST_OFFSETS.call(admin, asked))).entrySet()) {
+            all.put(PARTITION_NUMBER.call(one.getKey()), OFFSET.call(one.getValue()));
         }
         return all;
     }
 
     /** Tells the topic that keeps its records for the shortest time. */
     private void askRetention(Object admin, ClassLoader classes) throws Exception {
-        Class<?> kind = classes.loadClass(library + "common.config.ConfigResource$Type");
-        Constructor<?> resource =
-                classes.loadClass(library + "common.config.ConfigResource").getConstructor(kind, String.class);
+        Object kind = OF_TOPIC.get(OF_TOPIC.ownerIn(classes));
         List<Object> asked = new ArrayList<>();
         for (String topic : topics) {
-            asked.add(resource.newInstance(kind.getField("TOPIC").get(null), topic));
+            asked.add(NEW_RESOURCE.call(NEW_RESOURCE.ownerIn(classes), kind, topic));
         }
         long shortest = Long.MAX_VALUE;
         for (Map.Entry<?, ?> topic :
-                await(call(admin, "describeConfigs", asked)).entrySet()) {
+                await(ALL_CONFIGS.call(DESCRIBE_CONFIGS.call(admin, asked))).entrySet()) {
             long retention = Long.parseLong(setting(topic.getValue(), "retention.ms"));
             boolean deletes = setting(topic.getValue(), "cleanup.policy").contains("delete") && retention > 0;
             if (deletes && retention < shortest) {
                 shortest = retention;
-                tell("retention", Map.of("topic", call(topic.getKey(), "name"), "millis", retention));
+                tell("retention", Map.of("topic", RESOURCE_NAME.call(topic.getKey()), "millis", retention));
             }
         }
     }
 
-    private static String setting(Object settings, String name) throws ReflectiveOperationException {
-        return (String) call(call(settings, "get", name), "value");
+    private static String setting(Object settings, String name) {
+        return SETTING_VALUE.call(SETTING.call(settings, name));
     }
 
-    private static Map<?, ?> await(Object result) throws Exception {
-        return awaitFuture(call(result, "all"));
-    }
-
-    private static Map<?, ?> awaitFuture(Object future) throws Exception {
+    private static Map<?, ?> await(Object future) throws Exception {
         return (Map<?, ?>) ((Future<?>) future).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    /** Calls a public method of an object, or a static one of a class. It has no argument or one. */
-    private static Object call(Object owner, String name, Object... argument) throws ReflectiveOperationException {
-        for (Method method : (owner instanceof Class ? (Class<?>) owner : owner.getClass()).getMethods()) {
-            boolean fits = method.getName().equals(name) && method.getParameterCount() == argument.length;
-            if (fits && (argument.length == 0 || method.getParameterTypes()[0].isInstance(argument[0]))) {
-                return method.invoke(owner, argument);
-            }
-        }
-        throw new NoSuchMethodException(name);
     }
 }

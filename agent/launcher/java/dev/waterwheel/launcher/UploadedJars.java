@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.ADD_JAR_KEY;
+import static dev.waterwheel.internals.FlinkMembers.BLOB_SERVER;
+import static dev.waterwheel.internals.FlinkMembers.SUBMIT_JOB;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -33,7 +37,7 @@ final class UploadedJars {
     }
 
     static UploadedJars upload(Object dispatcher, JobID job, Configuration config) throws IOException {
-        BlobServer blobs = (BlobServer) Fields.get(dispatcher, "blobServer");
+        BlobServer blobs = BLOB_SERVER.get(dispatcher);
         UploadedJars jars = new UploadedJars(job, addressesOf(config));
         for (String address : jars.addresses) {
             try (InputStream content = new URL(address).openStream()) {
@@ -60,12 +64,9 @@ final class UploadedJars {
             throws Exception {
         Configuration config = new Configuration(given).set(PipelineOptions.JARS, List.of());
         DispatcherGateway gateway = cluster.gateway;
-        try {
-            var addKey = pipeline.getClass().getMethod("addUserJarBlobKey", PermanentBlobKey.class);
-            for (PermanentBlobKey key : keys) {
-                addKey.invoke(pipeline, key);
-            }
-        } catch (NoSuchMethodException e) {
+        if (ADD_JAR_KEY.isExpectedIn(pipeline)) {
+            keys.forEach(key -> ADD_JAR_KEY.call(pipeline, key));
+        } else {
             gateway = addingKeysToJobGraph(gateway);
         }
         return new WebSubmissionExecutorFactory(cluster.submitted, gateway)
@@ -76,7 +77,7 @@ final class UploadedJars {
     /** In Flink 1 only the graph that the executor makes has keys. */
     private DispatcherGateway addingKeysToJobGraph(DispatcherGateway gateway) {
         InvocationHandler handler = (proxy, method, args) -> {
-            if (method.getName().equals("submitJob")) {
+            if (SUBMIT_JOB.is(method)) {
                 keys.forEach(((JobGraph) args[0])::addUserJarBlobKey);
             }
             try {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.state.Metadata;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -26,7 +26,7 @@ class DamagedSnapshotTest {
     @TestFactory
     Stream<DynamicTest> theMessageNamesTheFileAndTheSoundCheckpointBeforeIt() throws IOException {
         ByteArrayOutputStream sound = new ByteArrayOutputStream();
-        Checkpoints.storeCheckpointMetadata(new CheckpointMetadata(1, List.of(), List.of()), sound);
+        Metadata.write(new CheckpointMetadata(1, List.of(), List.of()), sound);
         return SharedCases.of("damaged.json", "cases")
                 .map(c -> dynamicTest(c.toString(), () -> {
                     Path directory = Files.createTempDirectory(storage, "job");

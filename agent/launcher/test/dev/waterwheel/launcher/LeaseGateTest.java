@@ -2,10 +2,11 @@ package dev.waterwheel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -19,9 +20,6 @@ import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.runtime.checkpoint.CheckpointIDCounter;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
-import org.apache.flink.runtime.highavailability.AbstractHaServices;
-import org.apache.flink.runtime.leaderelection.DefaultLeaderElectionService;
-import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
 import org.apache.flink.runtime.messages.FlinkJobNotFoundException;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
 import org.junit.jupiter.api.Test;
@@ -94,7 +92,6 @@ class LeaseGateTest {
 
     @Test
     void thisFlinkHasItsLeaseWhereTheGateLooks() throws Exception {
-        assertNotNull(Cluster.field(AbstractHaServices.class, DefaultLeaderElectionService.class));
-        assertNotNull(Cluster.field(DefaultLeaderElectionService.class, LeaderElectionDriver.class));
+        assertTrue(Fit.has(Feature.TAKEOVER));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.launcher.state.Metadata;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,7 +23,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.core.fs.Path;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
@@ -400,7 +400,7 @@ class RetentionTest {
                         .build());
         File metadata = new File(job, put(part + "/checkpoints/" + ID + "/chk-" + number + "/_metadata", 0));
         try (OutputStream out = Files.newOutputStream(metadata.toPath())) {
-            Checkpoints.storeCheckpointMetadata(new CheckpointMetadata(number, List.of(state), List.of()), out);
+            Metadata.write(new CheckpointMetadata(number, List.of(state), List.of()), out);
         }
         named.put(metadata.getParentFile(), List.copyOf(files));
         return metadata.getParentFile();

@@ -2,8 +2,10 @@ package dev.waterwheel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.waterwheel.internals.Renaming;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,6 +85,21 @@ class SinksTest {
         assertEquals("", judgeFiles(rows().withRollingPolicy(new AlsoBySize()).build()));
         assertEquals(
                 "", judgeFiles(FileSink.<String>forBulkFormat(OUT, out -> null).build()));
+    }
+
+    @Test
+    void aSinkThatLacksAFieldIsNotKnown() throws Exception {
+        assertEquals("", new RollingFiles().call());
+        assertEquals(
+                "UnknownSink files", new Renaming("connector.file.sink.", "compactStrategy").run(RollingFiles.class));
+    }
+
+    public static final class RollingFiles implements Callable<String> {
+        @Override
+        public String call() {
+            return judgeFiles(
+                    rows().withRollingPolicy(OnCheckpointRollingPolicy.build()).build());
+        }
     }
 
     @Test

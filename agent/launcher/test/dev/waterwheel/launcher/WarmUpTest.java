@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.LIBRARIES;
+import static dev.waterwheel.internals.FlinkMembers.LOADER_FACTORY;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.internals.Fields;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -172,8 +175,12 @@ class WarmUpTest {
     }
 
     private Object unusedLoader(int taskManager) {
-        Object executor = ((List<?>) Fields.get(flink, "taskManagers")).get(taskManager);
-        Object factory = Fields.get(Fields.get(executor, "libraryCacheManager"), "classLoaderFactory");
-        return ((AtomicReference<?>) Fields.get(factory, "unused")).get();
+        Object executor = ((List<?>) fieldOf(flink, "taskManagers")).get(taskManager);
+        Object factory = LOADER_FACTORY.get(LIBRARIES.get(executor));
+        return ((AtomicReference<?>) fieldOf(factory, "unused")).get();
+    }
+
+    private static Object fieldOf(Object owner, String name) {
+        return Fields.byName(owner, field -> field.getName().equals(name)).get(name);
     }
 }

@@ -1,6 +1,10 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.LOCAL_DIRECTORIES;
+
+import dev.waterwheel.internals.Classes;
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.Proxies;
 import java.io.File;
 import java.io.IOException;
@@ -15,7 +19,6 @@ import org.apache.flink.runtime.execution.Environment;
 import org.apache.flink.runtime.state.StateBackend;
 import org.apache.flink.runtime.state.StateBackendFactory;
 import org.apache.flink.runtime.state.StateBackendLoader;
-import org.apache.flink.runtime.state.filesystem.FsCheckpointStorageAccess;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.util.DynamicCodeLoadingException;
 import org.slf4j.Logger;
@@ -53,14 +56,7 @@ public final class Backend implements StateBackendFactory<StateBackend> {
         if (hasEntropy || !directory.equals(config.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY))) {
             return "OtherStorage";
         }
-        try {
-            FsCheckpointStorageAccess.class.getDeclaredField(OwnFiles.SHARED_DIRECTORY);
-            Borrowing.checkFlink();
-            return "";
-        } catch (ReflectiveOperationException | LinkageError e) {
-            LOG.warn("No run can borrow files with this build of Flink", e);
-            return "FlinkBuild";
-        }
+        return Fit.has(Feature.SWITCH) ? "" : "FlinkBuild";
     }
 
     /** Gives this backend to a job that has no obstacle to it. */
@@ -80,9 +76,9 @@ public final class Backend implements StateBackendFactory<StateBackend> {
     public StateBackend createFromConfig(ReadableConfig given, ClassLoader classes) throws IOException {
         try {
             // A job may bring this jar along. Only the classes of the process have its FileCache.
-            Class<?> ofProcess = Class.forName(Backend.class.getName(), true, StateBackend.class.getClassLoader());
-            if (ofProcess != Backend.class) {
-                return ((StateBackendFactory<?>) ofProcess.getConstructor().newInstance())
+            ClassLoader process = StateBackend.class.getClassLoader();
+            if (Classes.named(Backend.class.getName(), process) != Backend.class) {
+                return ((StateBackendFactory<?>) Classes.instantiate(Backend.class.getName(), process))
                         .createFromConfig(given, classes);
             }
             Configuration config = new Configuration((Configuration) given);
@@ -124,7 +120,7 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             task.getTaskStateManager()
                     .createLocalRecoveryConfig()
                     .getLocalStateDirectoryProvider()
-                    .map(local -> Fields.get(local, "allocationBaseDirs"))
+                    .map(LOCAL_DIRECTORIES::get)
                     .ifPresent(directories -> cache.local.noteAllocations((File[]) directories));
             return cache;
         } catch (RuntimeException | LinkageError e) {

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.TASK_EXECUTOR;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class CacheEndpoint extends RpcEndpoint implements CacheGateway {
     }
 
     static synchronized FileCache startIn(Environment task) {
-        RpcEndpoint taskManager = (RpcEndpoint) Fields.get(task.getTaskManagerActions(), "this$0");
+        RpcEndpoint taskManager = TASK_EXECUTOR.get(task.getTaskManagerActions());
         return OF_TASK_MANAGERS.computeIfAbsent(taskManager, owner -> {
             FileCache cache = new FileCache(
                     task.getTaskManagerInfo().getTmpWorkingDirectory().toPath().resolve("fetched"));

@@ -1,6 +1,10 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.REGISTERED_TASK_MANAGERS;
+import static dev.waterwheel.internals.FlinkMembers.RPC_SERVER;
+import static dev.waterwheel.internals.FlinkMembers.SLOT_MANAGER;
+import static dev.waterwheel.internals.FlinkMembers.TASK_MANAGER_TRACKER;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,14 +71,11 @@ public final class Fetch {
     }
 
     /** In the order in which Flink gives their slots to a job. */
-    @SuppressWarnings("unchecked")
     private static List<TaskManagerInfo> taskManagersOf(RpcEndpoint resourceManager) throws Exception {
-        Object tracker = Fields.get(Fields.get(resourceManager, "slotManager"), "taskManagerTracker");
-        return ((MainThreadExecutable) Fields.get(resourceManager, "rpcServer"))
+        Object tracker = TASK_MANAGER_TRACKER.get(SLOT_MANAGER.get(resourceManager));
+        return ((MainThreadExecutable) RPC_SERVER.get(resourceManager))
                 .callAsync(
-                        () -> new ArrayList<>((Collection<TaskManagerInfo>) tracker.getClass()
-                                .getMethod("getRegisteredTaskManagers")
-                                .invoke(tracker)),
+                        () -> new ArrayList<>(REGISTERED_TASK_MANAGERS.<Collection<TaskManagerInfo>>call(tracker)),
                         TIMEOUT)
                 .get();
     }

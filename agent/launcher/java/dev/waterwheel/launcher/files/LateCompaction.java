@@ -1,13 +1,18 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.CANCEL_REGISTRY;
+import static dev.waterwheel.internals.FlinkMembers.COLUMN_FAMILY;
+import static dev.waterwheel.internals.FlinkMembers.KEY_GROUP_BYTES;
+import static dev.waterwheel.internals.FlinkMembers.RANGE_COMPACTION;
+import static dev.waterwheel.internals.FlinkMembers.ROCKSDB;
+import static dev.waterwheel.internals.FlinkMembers.ROCKSDB_GUARD;
+import static dev.waterwheel.internals.FlinkMembers.ROCKSDB_STATES;
+
 import dev.waterwheel.launcher.Storage;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.flink.runtime.state.KeyGroupRange;
 import org.apache.flink.util.function.RunnableWithException;
 import org.slf4j.Logger;
@@ -27,29 +32,25 @@ final class LateCompaction {
 
     /** Flink 1.20 has no such compaction. */
     static void start(Object backend, KeyGroupRange range) {
+        if (!RANGE_COMPACTION.isExpected()) {
+            return;
+        }
         try {
-            String utilities = backend.getClass().getPackageName() + ".RocksDBIncrementalCheckpointUtils";
-            Method create = Stream.of(Class.forName(utilities).getMethods())
-                    .filter(method -> method.getName().equals("createAsyncRangeCompactionTask"))
-                    .findFirst()
-                    .orElseThrow(NoSuchMethodException::new);
-            List<Object> columns = ((Map<?, ?>) Fields.get(backend, "kvStateInformation"))
-                    .values().stream()
-                            .map(state -> Fields.get(state, "columnFamilyHandle"))
-                            .collect(Collectors.toList());
+            List<Object> columns = ((Map<?, ?>) ROCKSDB_STATES.get(backend))
+                    .values().stream().map(state -> COLUMN_FAMILY.get(state)).collect(Collectors.toList());
             // With its guard and registry, the compaction ends before the backend closes, and does not begin
             // afterwards.
-            RunnableWithException compaction = (RunnableWithException) create.invoke(
-                    null,
-                    Fields.get(backend, "db"),
+            RunnableWithException compaction = RANGE_COMPACTION.call(
+                    RANGE_COMPACTION.ownerIn(backend.getClass().getClassLoader()),
+                    ROCKSDB.get(backend),
                     columns,
-                    Fields.get(backend, "keyGroupPrefixBytes"),
+                    KEY_GROUP_BYTES.get(backend),
                     range,
-                    Fields.get(backend, "rocksDBResourceGuard"),
-                    Fields.get(backend, "cancelStreamRegistry"));
+                    ROCKSDB_GUARD.get(backend),
+                    CANCEL_REGISTRY.get(backend));
             Storage.newThread(() -> runLater(compaction), "waterwheel-compaction")
                     .start();
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.debug("The keys of other tasks stay until RocksDB compacts their files", e);
         }
     }

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.SHARED_DIRECTORY;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,8 +21,6 @@ import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
  * directories of runs, so it cannot delete a file that a later run has borrowed.
  */
 public final class OwnFiles {
-    static final String SHARED_DIRECTORY = "sharedStateDirectory";
-
     private static final Pattern RUN = Pattern.compile("(.*)/(t[0-9]{1,9})/(r[0-9]{1,10})/checkpoints");
 
     private final Path checkpoints;
@@ -39,12 +38,12 @@ public final class OwnFiles {
 
     /** Has a task write its files here, unless its program has chosen another storage. */
     void redirect(Object storage) {
-        Object shared = Fields.get(storage, SHARED_DIRECTORY);
+        Object shared = SHARED_DIRECTORY.ofAny(storage);
         boolean isOfRun = storage.getClass() == FsCheckpointStorageAccess.class
                 && shared instanceof Path
                 && checkpoints.equals(((Path) shared).getParent().getParent());
         if (isOfRun) {
-            Fields.set(storage, SHARED_DIRECTORY, own);
+            SHARED_DIRECTORY.set(storage, own);
         }
     }
 

@@ -1,6 +1,10 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.JOB_MASTER_OF_LISTENER;
+import static dev.waterwheel.internals.FlinkMembers.PLACING_SCHEDULER;
+import static dev.waterwheel.internals.FlinkMembers.SLOT_ALLOCATOR;
+import static dev.waterwheel.internals.FlinkMembers.TASKS_OF_SLOT;
+
 import dev.waterwheel.launcher.Proxies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +27,6 @@ import org.slf4j.LoggerFactory;
 /** Has Flink start each task at its {@link Homes home}, once after a fetch. Anywhere else, a task only takes longer to start. */
 public final class Placement {
     private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
-    private static final String ALLOCATOR = "slotAllocator";
     private static final AtomicReference<Homes> NEXT = new AtomicReference<>();
 
     private Placement() {}
@@ -36,14 +39,22 @@ public final class Placement {
     public static LeaderRetrievalService around(LeaderRetrievalService ofResourceManager) {
         return Proxies.wrap(LeaderRetrievalService.class, ofResourceManager, (method, args, flink) -> {
             if (method.getName().equals("start") && JobCheckpoints.anyJob()) {
-                Object scheduler = Fields.get(Fields.get(args[0], "this$0"), "schedulerNG");
-                Object allocator = Fields.get(scheduler, ALLOCATOR);
-                if (allocator instanceof SlotAllocator) {
-                    Fields.set(scheduler, ALLOCATOR, around((SlotAllocator) allocator));
-                }
+                wrapAllocatorBehind(args[0]);
             }
             return flink.call();
         });
+    }
+
+    /** Other components listen too, and a batch job has another scheduler. */
+    private static void wrapAllocatorBehind(Object listener) {
+        if (!JOB_MASTER_OF_LISTENER.isExpectedIn(listener)) {
+            return;
+        }
+        Object scheduler = PLACING_SCHEDULER.get(JOB_MASTER_OF_LISTENER.get(listener));
+        Object allocator = SLOT_ALLOCATOR.ofAny(scheduler);
+        if (allocator instanceof SlotAllocator) {
+            SLOT_ALLOCATOR.set(scheduler, around((SlotAllocator) allocator));
+        }
     }
 
     private static SlotAllocator around(SlotAllocator allocator) {
@@ -96,10 +107,8 @@ public final class Placement {
     }
 
     private static String homeOf(Object tasksOfSlot, Homes homes) {
-        ExecutionVertexID task =
-                (ExecutionVertexID) ((Collection<?>) Fields.get(tasksOfSlot, "containedExecutionVertices"))
-                        .iterator()
-                        .next();
+        ExecutionVertexID task = (ExecutionVertexID)
+                ((Collection<?>) TASKS_OF_SLOT.get(tasksOfSlot)).iterator().next();
         return homes.of(task.getJobVertexId().toHexString(), task.getSubtaskIndex());
     }
 }

@@ -1,6 +1,11 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Fields;
+import static dev.waterwheel.internals.FlinkMembers.LAST_COMPLETED;
+import static dev.waterwheel.internals.FlinkMembers.ROCKSDB_DIRECTORY;
+import static dev.waterwheel.internals.FlinkMembers.SNAPSHOT_STRATEGY;
+import static dev.waterwheel.internals.FlinkMembers.UPLOADED_FILES;
+
+import dev.waterwheel.internals.Misfit;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,27 +137,22 @@ final class Restore {
     }
 
     /** RocksDB renames the files that it merges, and never uses a name twice. It links them, so the inode tells which is which. */
-    @SuppressWarnings("unchecked")
     private void declareUploaded(Object backend) {
-        Object snapshots = Fields.get(backend, "checkpointSnapshotStrategy");
-        Object uploaded = Fields.get(snapshots, "uploadedSstFiles");
-        Object base = Fields.get(backend, "instanceBasePath");
-        boolean isAsKnown = uploaded instanceof Map
-                && base instanceof File
-                && Fields.get(snapshots, "lastCompletedCheckpointId") instanceof Long;
-        if (!isAsKnown || !((Map<?, ?>) uploaded).isEmpty()) {
-            return;
-        }
         try {
+            Object snapshots = SNAPSHOT_STRATEGY.get(backend);
+            Map<Long, Collection<HandleAndLocalPath>> uploaded = UPLOADED_FILES.get(snapshots);
+            if (!uploaded.isEmpty()) {
+                return;
+            }
             List<HandleAndLocalPath> files =
-                    storedFilesIn(((File) base).toPath().resolve("db"));
+                    storedFilesIn(ROCKSDB_DIRECTORY.<File>get(backend).toPath().resolve("db"));
             long checkpoint = states.get(0).getCheckpointId();
             synchronized (uploaded) {
-                ((Map<Long, Collection<HandleAndLocalPath>>) uploaded).put(checkpoint, files);
-                Fields.set(snapshots, "lastCompletedCheckpointId", checkpoint);
+                LAST_COMPLETED.set(snapshots, checkpoint);
+                uploaded.put(checkpoint, files);
             }
             LOG.info("{} of {} restored files need no upload", files.size(), stored.size());
-        } catch (IOException e) {
+        } catch (IOException | Misfit | ClassCastException e) {
             LOG.warn("The first checkpoint uploads the whole state", e);
         }
     }

@@ -1,10 +1,13 @@
 package dev.waterwheel.launcher.state;
 
+import static dev.waterwheel.internals.FlinkMembers.STORE_METADATA;
+
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.apache.flink.runtime.state.StreamStateHandle;
@@ -26,6 +29,17 @@ public final class Metadata {
                 .getMetadataHandle();
         try (InputStream in = file.openInputStream()) {
             return parse(in, file.getStateSize(), snapshot, classes);
+        }
+    }
+
+    /** Files that the metadata names relative to its directory stay relative. */
+    public static void write(CheckpointMetadata metadata, OutputStream out) throws IOException {
+        try {
+            STORE_METADATA.invoke(Checkpoints.class, metadata, out);
+        } catch (IOException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException(e);
         }
     }
 

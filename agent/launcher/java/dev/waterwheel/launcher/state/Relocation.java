@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.flink.core.fs.Path;
-import org.apache.flink.runtime.checkpoint.Checkpoints;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.apache.flink.runtime.state.changelog.ChangelogStateBackendHandle;
 import org.apache.flink.runtime.state.filemerging.SegmentFileStateHandle;
@@ -30,7 +29,7 @@ public final class Relocation {
     public Relocation(Path checkpoint) throws IOException {
         CheckpointMetadata original = Metadata.read(checkpoint.toString(), Relocation.class.getClassLoader());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        Checkpoints.storeCheckpointMetadata(Handles.replace(original, this::relative), bytes);
+        Metadata.write(Handles.replace(original, this::relative), bytes);
         metadata = bytes.toByteArray();
     }
 

@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.stop;
 
-import dev.waterwheel.launcher.Fields;
+import dev.waterwheel.internals.Fields;
 import java.util.List;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.streaming.api.graph.StreamGraph;

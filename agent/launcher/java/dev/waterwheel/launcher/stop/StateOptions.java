@@ -1,7 +1,7 @@
 package dev.waterwheel.launcher.stop;
 
+import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.Digest;
-import dev.waterwheel.launcher.Fields;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;

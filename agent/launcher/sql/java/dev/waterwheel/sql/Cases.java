@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.IS_ROWTIME;
+import static dev.waterwheel.internals.PlannerMembers.WINDOWING;
+import static dev.waterwheel.internals.PlannerMembers.WINDOWING_OF_FUNCTION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.waterwheel.sql.cases.SerialRun;
@@ -146,9 +149,9 @@ public final class Cases {
     /** A lookup or a deduplication only needs the order of rows, and never makes a value of PROCTIME(). */
     private void refuseProcessingTime(StreamNode operator) {
         Object planned = session.job().ownerOf(operator);
-        Object windows = Reflect.field(planned, "windowing");
-        windows = windows == null ? Reflect.field(planned, "windowingStrategy") : windows;
-        if (windows != null && !Reflect.<Boolean>call(windows, "isRowtime")) {
+        Object windows = WINDOWING.ofAny(planned);
+        windows = windows == null ? WINDOWING_OF_FUNCTION.ofAny(planned) : windows;
+        if (windows != null && !IS_ROWTIME.<Boolean>call(windows)) {
             throw refusal(outputAfter(operator), "has a window of processing time, " + NEEDS_CLOCK);
         } else if (String.valueOf(operator.getOperatorDescription()).contains("PROCTIME_MATERIALIZE(")) {
             throw refusal(outputAfter(operator), "uses the value of PROCTIME(), " + NEEDS_CLOCK);

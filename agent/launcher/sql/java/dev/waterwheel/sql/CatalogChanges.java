@@ -1,5 +1,7 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CATALOGS;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -84,7 +86,7 @@ final class CatalogChanges {
     }
 
     private static Map<String, Catalog> catalogs(TableEnvironmentImpl tables) {
-        return Reflect.field(tables.getCatalogManager(), "catalogs");
+        return CATALOGS.get(tables.getCatalogManager());
     }
 
     static boolean anyLasting(TableEnvironmentImpl tables) {

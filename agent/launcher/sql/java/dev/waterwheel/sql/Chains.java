@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.GraphMembers.MAX_PARALLELISM;
+import static dev.waterwheel.internals.GraphMembers.SET_MAX_PARALLELISM;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,8 +37,8 @@ final class Chains {
                 head = node;
             }
             // An operator that runs alone, such as a committer, has 1. Other values are the user's, and stay.
-            if (max != null && ofChain.putIfAbsent(head, max) == null && Reflect.<Integer>field(head, "maxParallelism") == 1) {
-                Reflect.call(head, "setMaxParallelism", max);
+            if (max != null && ofChain.putIfAbsent(head, max) == null && MAX_PARALLELISM.<Integer>get(head) == 1) {
+                SET_MAX_PARALLELISM.call(head, max);
             }
             heads.put(node, head);
         }

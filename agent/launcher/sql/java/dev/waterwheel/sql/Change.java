@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CHANGED_TABLE;
+import static dev.waterwheel.internals.PlannerMembers.IS_TEMPORARY;
+
 import java.util.List;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogManager;
@@ -37,7 +40,7 @@ final class Change {
         this.table = table;
         Catalog in = catalogs.getCatalog(catalog).orElse(null);
         drops = operation instanceof DropOperation;
-        lasting = in != null && DryCatalog.isLasting(in) && !Boolean.TRUE.equals(Reflect.field(operation, "isTemporary"));
+        lasting = in != null && DryCatalog.isLasting(in) && !Boolean.TRUE.equals(IS_TEMPORARY.ofAny(operation));
         exists = in != null && (table.isEmpty() ? in.databaseExists(database) : in.tableExists(new ObjectPath(database, table)));
         repeatable = operation instanceof AlterTableChangeOperation && onlyOptions(((AlterTableChangeOperation) operation).getTableChanges());
     }
@@ -48,7 +51,7 @@ final class Change {
             DropDatabaseOperation drop = (DropDatabaseOperation) operation;
             return new Change(operation, catalogs, drop.getCatalogName(), drop.getDatabaseName(), "");
         }
-        ObjectIdentifier table = Reflect.field(operation, "tableIdentifier");
+        ObjectIdentifier table = CHANGED_TABLE.ofAny(operation);
         if (table == null || !(operation instanceof DropOperation || operation instanceof AlterOperation)) {
             return null;
         }

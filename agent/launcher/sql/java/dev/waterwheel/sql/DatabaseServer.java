@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.internals.Classes;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -105,7 +106,7 @@ final class DatabaseServer implements Server {
         all.put("connectTimeout", Long.toString(timeout.toSeconds() * dialect.second));
         all.put("socketTimeout", Long.toString(2 * timeout.toSeconds() * dialect.second)); // a query is cancelled first
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
-        Driver instance = (Driver) classes.loadClass(driver).getConstructor().newInstance();
+        Driver instance = (Driver) Classes.instantiate(driver, classes);
         forgetDrivers();
         Connection connection = instance.connect(url, all);
         if (connection == null) {

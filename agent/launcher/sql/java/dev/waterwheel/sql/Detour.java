@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.INPUT_CHANGES;
+import static dev.waterwheel.internals.PlannerMembers.TARGET_OF_INSERT;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,10 +57,7 @@ abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTable
 
     SinkModifyOperation redirect(SinkModifyOperation insert) {
         ContextResolvedTable table = insert.getContextResolvedTable();
-        Reflect.set(
-                insert,
-                "contextResolvedTable",
-                output(table.getIdentifier().getObjectName(), table.getResolvedTable()));
+        TARGET_OF_INSERT.set(insert, output(table.getIdentifier().getObjectName(), table.getResolvedTable()));
         return insert;
     }
 
@@ -98,7 +98,7 @@ abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTable
         for (Object node : job.nodes) {
             ContextResolvedTable table = Tables.of(node);
             if (table != null && isOutput(table)) {
-                ChangelogMode input = Reflect.field(node, "inputChangelogMode");
+                ChangelogMode input = INPUT_CHANGES.get(node);
                 outputOf(table.getIdentifier()).changes = !input.containsOnly(RowKind.INSERT);
             }
         }

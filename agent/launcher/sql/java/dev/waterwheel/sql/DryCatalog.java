@@ -1,5 +1,7 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.MODEL_EXISTS;
+
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -24,6 +26,8 @@ import org.apache.flink.table.catalog.exceptions.CatalogException;
 import org.apache.flink.table.catalog.exceptions.DatabaseNotExistException;
 import org.apache.flink.table.catalog.exceptions.FunctionNotExistException;
 import org.apache.flink.table.catalog.exceptions.TableNotExistException;
+import org.apache.flink.table.catalog.stats.CatalogColumnStatistics;
+import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 
 /** Stands before a lasting catalog. In a dry run it keeps all changes in memory, where later statements see them. */
 final class DryCatalog implements InvocationHandler {
@@ -91,7 +95,7 @@ final class DryCatalog implements InvocationHandler {
                 return read.group(1) == null ? exists(kind, args[0]) : get(kind, args[0]);
             }
         } else if (method.getName().matches("getTable(Column)?Statistics") && inMemory("table", args[0])) {
-            return method.getReturnType().getField("UNKNOWN").get(null);
+            return method.getReturnType() == CatalogTableStatistics.class ? CatalogTableStatistics.UNKNOWN : CatalogColumnStatistics.UNKNOWN;
         }
         try {
             return method.invoke(real, args);
@@ -107,7 +111,20 @@ final class DryCatalog implements InvocationHandler {
     }
 
     private boolean exists(String kind, Object path) {
-        return inMemory(kind, path) ? changed.get(List.of(kind, path)) != null : Reflect.<Boolean>call(real, kind + "Exists", path);
+        return inMemory(kind, path) ? changed.get(List.of(kind, path)) != null : reallyExists(kind, path);
+    }
+
+    private boolean reallyExists(String kind, Object path) {
+        switch (kind) {
+            case "database":
+                return real.databaseExists((String) path);
+            case "table":
+                return real.tableExists((ObjectPath) path);
+            case "function":
+                return real.functionExists((ObjectPath) path);
+            default:
+                return MODEL_EXISTS.call(real, path);
+        }
     }
 
     private Object get(String kind, Object path) throws Exception {

@@ -1,5 +1,11 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.EXPRESSION_KIND;
+import static dev.waterwheel.internals.PlannerMembers.FILTER_CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.NON_EQUI_CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.OPERANDS;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,9 +73,9 @@ final class Flow {
             Stream.of("where", "joinCondition", "filter").map(step::attribute).forEach(own::add);
         }
         Stream.of(
-                        Reflect.field(step.node, "condition"),
-                        Reflect.field(step.node, "filterCondition"),
-                        Reflect.field(step.joinSpec(), "nonEquiCondition"))
+                        CONDITION.ofAny(step.node),
+                        FILTER_CONDITION.ofAny(step.node),
+                        NON_EQUI_CONDITION.ofAny(step.joinSpec()))
                 .flatMap(Flow::conjuncts)
                 .forEach(text -> own.add(step.kind.endsWith("Calc") ? step.resolve(text) : text));
         return own;
@@ -79,8 +85,8 @@ final class Flow {
         if (condition == null) {
             return Stream.of();
         }
-        return Reflect.call(condition, "getKind").toString().equals("AND")
-                ? Reflect.<List<?>>field(condition, "operands").stream().flatMap(Flow::conjuncts)
+        return EXPRESSION_KIND.call(condition).toString().equals("AND")
+                ? OPERANDS.<List<?>>get(condition).stream().flatMap(Flow::conjuncts)
                 : Stream.of(condition.toString());
     }
 

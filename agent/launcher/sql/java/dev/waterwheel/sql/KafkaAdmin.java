@@ -1,6 +1,29 @@
 package dev.waterwheel.sql;
 
-import java.lang.reflect.Constructor;
+import static dev.waterwheel.internals.KafkaMembers.ALL_CONFIGS;
+import static dev.waterwheel.internals.KafkaMembers.ALL_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.BROKERS;
+import static dev.waterwheel.internals.KafkaMembers.BROKER_ID;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CLUSTER_ID;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBED_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_CLUSTER;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_CONFIGS;
+import static dev.waterwheel.internals.KafkaMembers.DESCRIBE_TOPICS;
+import static dev.waterwheel.internals.KafkaMembers.EACH_TOPIC;
+import static dev.waterwheel.internals.KafkaMembers.LIST_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.LIST_TOPICS;
+import static dev.waterwheel.internals.KafkaMembers.NEW_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.NEW_RESOURCE;
+import static dev.waterwheel.internals.KafkaMembers.OF_BROKER;
+import static dev.waterwheel.internals.KafkaMembers.PARTITIONS;
+import static dev.waterwheel.internals.KafkaMembers.SETTING;
+import static dev.waterwheel.internals.KafkaMembers.SETTING_VALUE;
+import static dev.waterwheel.internals.KafkaMembers.TOPIC_ID;
+import static dev.waterwheel.internals.KafkaMembers.TOPIC_NAMES;
+
+import dev.waterwheel.internals.DeclaredMethod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,24 +44,19 @@ import org.apache.flink.configuration.Configuration;
  */
 final class KafkaAdmin implements AutoCloseable {
     private static final String PROPERTIES = "properties.";
-    private static final String PLAIN = "org.apache.kafka.";
-    private static final String SHADED = "org.apache.flink.kafka.shaded." + PLAIN;
-    private static final String ADMIN = "clients.admin.Admin";
     private static final String NO_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAA";
 
     private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
-    private final String library =
-            classes.getResource((SHADED + ADMIN).replace('.', '/') + ".class") != null ? SHADED : PLAIN;
     private final Object admin;
 
     /** Each question fails when it has had no answer for the timeout. */
-    KafkaAdmin(Map<String, String> tableOptions, Duration timeout) throws ClassNotFoundException {
+    KafkaAdmin(Map<String, String> tableOptions, Duration timeout) {
         Properties properties = new Properties();
         properties.putAll(clientProperties(tableOptions));
         properties.remove("retries"); // meant for the producer
         properties.put("request.timeout.ms", Long.toString(timeout.toMillis()));
         properties.put("default.api.timeout.ms", Long.toString(timeout.toMillis()));
-        admin = Reflect.call(type(ADMIN), "create", properties);
+        admin = CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), properties);
     }
 
     static Map<String, String> clientProperties(Map<String, String> tableOptions) {
@@ -65,7 +83,7 @@ final class KafkaAdmin implements AutoCloseable {
 
     /** Null: the cluster has no id. */
     String clusterId() throws ExecutionException, InterruptedException {
-        return await(Reflect.call(admin, "describeCluster"), "clusterId");
+        return await(DESCRIBE_CLUSTER.call(admin), CLUSTER_ID);
     }
 
     /** The topics that a table names, or those that match its pattern now. */
@@ -74,7 +92,7 @@ final class KafkaAdmin implements AutoCloseable {
         if (pattern == null) {
             return named(tableOptions);
         }
-        Set<String> all = await(Reflect.call(admin, "listTopics"), "names");
+        Set<String> all = await(LIST_TOPICS.call(admin), TOPIC_NAMES);
         return all.stream().filter(topic -> topic.matches(pattern)).sorted().collect(Collectors.toList());
     }
 
@@ -85,61 +103,54 @@ final class KafkaAdmin implements AutoCloseable {
 
     /** The answer for each topic; {@link #topicId} reads it. */
     Map<String, Future<?>> describe(Collection<String> topics) {
-        return Reflect.call(Reflect.call(admin, "describeTopics", new ArrayList<>(topics)), "topicNameValues");
+        return EACH_TOPIC.call(DESCRIBE_TOPICS.call(admin, new ArrayList<>(topics)));
     }
 
-    List<Object> partitionsOf(Map<String, String> tableOptions)
-            throws ExecutionException, InterruptedException, ReflectiveOperationException {
-        Constructor<?> partition = type("common.TopicPartition").getConstructor(String.class, int.class);
+    List<Object> partitionsOf(Map<String, String> tableOptions) throws ExecutionException, InterruptedException {
+        Class<?> partition = NEW_PARTITION.ownerIn(classes);
         List<Object> all = new ArrayList<>();
         for (Map.Entry<String, Future<?>> topic :
                 describe(topicsOf(tableOptions)).entrySet()) {
-            for (Object one : Reflect.<List<?>>call(topic.getValue().get(), "partitions")) {
-                all.add(partition.newInstance(topic.getKey(), Reflect.call(one, "partition")));
+            for (Object one : PARTITIONS.<List<?>>call(topic.getValue().get())) {
+                all.add(NEW_PARTITION.call(partition, topic.getKey(), DESCRIBED_PARTITION.call(one)));
             }
         }
         return all;
     }
 
     /** Kafka's answer for each partition. Takes a method of its class OffsetSpec, with the arguments. */
-    Map<Object, Object> offsets(List<Object> partitions, String which, Object... arguments)
-            throws ExecutionException, InterruptedException, ClassNotFoundException {
-        Object spec = Reflect.call(type("clients.admin.OffsetSpec"), which, arguments);
+    Map<Object, Object> offsets(List<Object> partitions, DeclaredMethod which, Object... arguments)
+            throws ExecutionException, InterruptedException {
+        Object spec = which.call(which.ownerIn(classes), arguments);
         Map<Object, Object> asked =
                 partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
-        return await(Reflect.call(admin, "listOffsets", asked), "all");
+        return await(LIST_OFFSETS.call(admin, asked), ALL_OFFSETS);
     }
 
     /** Null: the topic exists, but the broker is too old to give it an id. */
     static String topicId(Future<?> description) throws ExecutionException, InterruptedException {
-        Object id = Reflect.call(description.get(), "topicId");
+        Object id = TOPIC_ID.call(description.get());
         return id == null || id.toString().equals(NO_TOPIC_ID) ? null : id.toString();
     }
 
     /** The broker's setting auto.create.topics.enable; null: it does not tell. */
-    String createsTopics() throws ExecutionException, InterruptedException, ReflectiveOperationException {
-        Collection<?> brokers = await(Reflect.call(admin, "describeCluster"), "nodes");
-        Class<?> kind = type("common.config.ConfigResource$Type");
-        Object broker = type("common.config.ConfigResource")
-                .getConstructor(kind, String.class)
-                .newInstance(
-                        kind.getField("BROKER").get(null),
-                        Reflect.call(brokers.iterator().next(), "idString"));
-        Map<?, ?> settings = await(Reflect.call(admin, "describeConfigs", List.of(broker)), "all");
-        Object setting = Reflect.call(settings.get(broker), "get", "auto.create.topics.enable");
-        return setting == null ? null : Reflect.call(setting, "value");
+    String createsTopics() throws ExecutionException, InterruptedException {
+        Collection<?> brokers = await(DESCRIBE_CLUSTER.call(admin), BROKERS);
+        Object broker = NEW_RESOURCE.call(
+                NEW_RESOURCE.ownerIn(classes),
+                OF_BROKER.get(OF_BROKER.ownerIn(classes)),
+                BROKER_ID.call(brokers.iterator().next()));
+        Map<?, ?> settings = await(DESCRIBE_CONFIGS.call(admin, List.of(broker)), ALL_CONFIGS);
+        Object setting = SETTING.call(settings.get(broker), "auto.create.topics.enable");
+        return setting == null ? null : SETTING_VALUE.call(setting);
     }
 
     @Override
     public void close() {
-        Reflect.call(admin, "close", Duration.ZERO);
+        CLOSE_ADMIN.call(admin, Duration.ZERO);
     }
 
-    private Class<?> type(String name) throws ClassNotFoundException {
-        return classes.loadClass(library + name);
-    }
-
-    private static <T> T await(Object result, String part) throws ExecutionException, InterruptedException {
-        return Reflect.<Future<T>>call(result, part).get();
+    private static <T> T await(Object result, DeclaredMethod part) throws ExecutionException, InterruptedException {
+        return part.<Future<T>>call(result).get();
     }
 }

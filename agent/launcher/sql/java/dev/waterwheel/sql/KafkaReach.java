@@ -1,5 +1,11 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.KafkaMembers.AT_TIMESTAMP;
+import static dev.waterwheel.internals.KafkaMembers.EARLIEST;
+import static dev.waterwheel.internals.KafkaMembers.LATEST;
+import static dev.waterwheel.internals.KafkaMembers.OFFSET;
+import static dev.waterwheel.internals.KafkaMembers.TIMESTAMP;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +24,13 @@ final class KafkaReach {
         return Background.within(limit, () -> {
             try (KafkaAdmin kafka = new KafkaAdmin(tableOptions, limit)) {
                 List<Object> partitions = kafka.partitionsOf(tableOptions);
-                Map<Object, Object> first = kafka.offsets(partitions, "earliest");
-                Map<Object, Object> oldest = kafka.offsets(partitions, "forTimestamp", 0L);
-                Map<Object, Object> from = since < 0 ? first : kafka.offsets(partitions, "forTimestamp", since);
-                Map<Object, Object> end = kafka.offsets(partitions, "latest");
+                Map<Object, Object> first = kafka.offsets(partitions, EARLIEST);
+                Map<Object, Object> oldest = kafka.offsets(partitions, AT_TIMESTAMP, 0L);
+                Map<Object, Object> from = since < 0 ? first : kafka.offsets(partitions, AT_TIMESTAMP, since);
+                Map<Object, Object> end = kafka.offsets(partitions, LATEST);
                 KafkaReach reach = new KafkaReach();
                 for (Object partition : partitions) {
-                    long time = Reflect.call(oldest.get(partition), "timestamp");
+                    long time = TIMESTAMP.call(oldest.get(partition));
                     reach.add(offset(first, partition), time, offset(from, partition), offset(end, partition), since);
                 }
                 return reach;
@@ -33,7 +39,7 @@ final class KafkaReach {
     }
 
     private static long offset(Map<Object, Object> offsets, Object partition) {
-        return Reflect.call(offsets.get(partition), "offset");
+        return OFFSET.call(offsets.get(partition));
     }
 
     /** Adds a partition. Kafka answers -1 for a time after its last record. */

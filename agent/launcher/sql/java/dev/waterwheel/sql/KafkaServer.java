@@ -1,5 +1,6 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.internals.Misfit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class KafkaServer implements Server {
             for (UsedTable table : tables) {
                 findings.addAll(askTopics(kafka, table));
             }
-        } catch (ExecutionException | ClassNotFoundException | RuntimeException e) {
+        } catch (ExecutionException | RuntimeException e) {
             tables.forEach(table -> findings.add(notConnected(table, e)));
         }
         return findings;
@@ -132,7 +133,7 @@ final class KafkaServer implements Server {
         try {
             String setting = kafka.createsTopics();
             return setting == null ? null : Boolean.valueOf(setting);
-        } catch (ExecutionException | ReflectiveOperationException e) {
+        } catch (ExecutionException | Misfit e) {
             return null;
         }
     }

@@ -1,5 +1,24 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CALLS_NEED_RETRACTION;
+import static dev.waterwheel.internals.PlannerMembers.CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.DESCRIPTION;
+import static dev.waterwheel.internals.PlannerMembers.FIELD_NAMES;
+import static dev.waterwheel.internals.PlannerMembers.INTERVAL_JOIN_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.JOIN_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.JOIN_TYPE;
+import static dev.waterwheel.internals.PlannerMembers.LEFT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.LEFT_UPSERT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.LOOKUP_PROJECTION;
+import static dev.waterwheel.internals.PlannerMembers.LOOKUP_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.NEEDS_RETRACTION;
+import static dev.waterwheel.internals.PlannerMembers.NON_EQUI_CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.OUTPUT_TYPE;
+import static dev.waterwheel.internals.PlannerMembers.PROJECTION;
+import static dev.waterwheel.internals.PlannerMembers.RIGHT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.RIGHT_UPSERT_KEYS;
+
+import dev.waterwheel.internals.DeclaredField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +44,8 @@ final class Lineage {
             Set.of("Exchange", "WatermarkAssigner", "MiniBatchAssigner", "DropUpdateBefore");
 
     /** Fields of nodes that decide how state is laid out, and that their descriptions leave out. */
-    private static final List<String> LAYOUT =
-            List.of("needRetraction", "aggCallNeedRetractions", "leftUpsertKeys", "rightUpsertKeys");
+    private static final List<DeclaredField> LAYOUT =
+            List.of(NEEDS_RETRACTION, CALLS_NEED_RETRACTION, LEFT_UPSERT_KEYS, RIGHT_UPSERT_KEYS);
 
     /** A text in quotes, or a column with the fields below it, as the planner writes expressions. */
     private static final Pattern REFERENCE = Pattern.compile("'[^']*+'|(?<![\\w$])\\$(\\d+)((?:\\.\\w+)*+)");
@@ -57,9 +76,8 @@ final class Lineage {
         this.node = node;
         this.inputs = inputs;
         kind = node.getClass().getSimpleName().replace("StreamExec", "");
-        type = LogicalTypeUtils.toRowType(Reflect.call(node, "getOutputType"));
-        description = Reflect.<String>call(node, "getDescription")
-                .replaceAll("\\$cor\\d+", ""); // counted through all statements
+        type = LogicalTypeUtils.toRowType(OUTPUT_TYPE.call(node));
+        description = DESCRIPTION.<String>call(node).replaceAll("\\$cor\\d+", ""); // counted through all statements
         table = Tables.of(node);
         String identity = table == null ? "" : tables.get(Tables.name(table)).identity;
         meaning = Plan.digest(kind, derive(identity));
@@ -94,7 +112,7 @@ final class Lineage {
 
     /** Sets the columns that come from the input, and returns what the state depends on. */
     private Object derive(String identity) {
-        List<?> projection = Reflect.field(node, "projection");
+        List<?> projection = PROJECTION.ofAny(node);
         if (kind.equals("TableSourceScan") || kind.equals("Sink")) {
             origin = identity;
             type.getFieldNames().forEach(name -> columns.add(identity + "." + name));
@@ -138,9 +156,7 @@ final class Lineage {
     /** The column of the input that has the name of one of its own, if its condition tests that; otherwise -1. */
     int filteredColumn(int own) {
         int same = inputs.get(0).type.getFieldIndex(type.getFieldNames().get(own));
-        return String.valueOf(Reflect.<Object>field(node, "condition")).matches("(?s).*\\(\\$" + same + "[,)].*")
-                ? same
-                : -1;
+        return String.valueOf(CONDITION.<Object>ofAny(node)).matches("(?s).*\\(\\$" + same + "[,)].*") ? same : -1;
     }
 
     /** The columns in an expression of the planner: each with its number, and the fields below it. */
@@ -170,9 +186,9 @@ final class Lineage {
     }
 
     private List<String> lookedUp() {
-        Object row = Reflect.call(Reflect.<Object>field(node, "temporalTableSourceSpec"), "getOutputType");
-        List<String> names = Reflect.call(row, "getFieldNames");
-        List<?> projection = Reflect.field(node, "projectionOnTemporalTable");
+        Object row = OUTPUT_TYPE.call(LOOKUP_SPEC.<Object>ofAny(node));
+        List<String> names = FIELD_NAMES.call(row);
+        List<?> projection = LOOKUP_PROJECTION.get(node);
         return projection == null
                 ? names
                 : projection.stream()
@@ -198,14 +214,14 @@ final class Lineage {
     }
 
     Object joinSpec() {
-        Object interval = Reflect.field(node, "intervalJoinSpec");
-        return Reflect.field(interval == null ? node : interval, "joinSpec");
+        Object interval = INTERVAL_JOIN_SPEC.ofAny(node);
+        return JOIN_SPEC.ofAny(interval == null ? node : interval);
     }
 
     private String layout() {
         List<Object> parts = new ArrayList<>();
-        for (String name : LAYOUT) {
-            Object value = Reflect.field(node, name);
+        for (DeclaredField field : LAYOUT) {
+            Object value = field.ofAny(node);
             parts.add(
                     value instanceof List
                             ? ((List<?>) value)
@@ -217,19 +233,16 @@ final class Lineage {
         }
         Object join = joinSpec();
         if (join != null) {
-            parts.add(Reflect.field(join, "leftKeys"));
-            parts.add(Reflect.field(join, "rightKeys"));
+            parts.add(LEFT_KEYS.ofAny(join));
+            parts.add(RIGHT_KEYS.ofAny(join));
             // In an inner join the rest of the condition is a filter. Other joins remember which rows have met it.
-            parts.add(
-                    Reflect.field(join, "joinType").toString().equals("InnerJoin")
-                            ? null
-                            : Reflect.field(join, "nonEquiCondition"));
+            parts.add(JOIN_TYPE.get(join).toString().equals("InnerJoin") ? null : NON_EQUI_CONDITION.ofAny(join));
         }
         return Plan.digest(parts.toArray());
     }
 
     private String filter(String identity) {
-        Object condition = Reflect.field(node, "condition");
+        Object condition = CONDITION.ofAny(node);
         if (kind.endsWith("Calc")) {
             return condition == null ? "" : resolve(condition.toString());
         }

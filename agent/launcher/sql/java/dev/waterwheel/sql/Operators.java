@@ -1,5 +1,7 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.GraphMembers.SET_UID;
+
 import dev.waterwheel.sql.tree.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -214,7 +216,7 @@ final class Operators {
     void restore(List<Plan.Operator> operators, Snapshot snapshot) {
         Map<Integer, Integer> saved = new HashMap<>();
         for (Plan.Operator operator : operators) {
-            Reflect.call(nodes.get(operator), "setTransformationUID", operator.uid);
+            SET_UID.call(nodes.get(operator), operator.uid);
             if (snapshot.operators.containsKey(operator.id)) {
                 saved.put(
                         nodes.get(operator).getId(),

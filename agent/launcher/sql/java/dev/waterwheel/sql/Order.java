@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CALCITE_TREE;
+import static dev.waterwheel.internals.PlannerMembers.EXPLAIN;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +53,8 @@ final class Order {
         insert.writes = operation.getContextResolvedTable();
         insert.partition = operation.getStaticPartitions();
         insert.replaces = operation.isOverwrite() || insert.writes.getResolvedSchema().getPrimaryKey().isPresent();
-        Object query = Reflect.field(operation.getChild(), "calciteTree");
-        SCAN.matcher(query == null ? "" : Reflect.<String>call(query, "explain")).results()
+        Object query = CALCITE_TREE.ofAny(operation.getChild());
+        SCAN.matcher(query == null ? "" : EXPLAIN.<String>call(query)).results()
                 .map(scan -> ObjectIdentifier.of(scan.group(1), scan.group(2), scan.group(3)))
                 .distinct()
                 .forEach(name -> tables.getCatalogManager().getTable(name).ifPresent(insert.reads::add));

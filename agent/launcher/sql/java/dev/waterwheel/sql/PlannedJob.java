@@ -1,5 +1,20 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.AFTER_TRANSLATION;
+import static dev.waterwheel.internals.PlannerMembers.BEFORE_TRANSLATION;
+import static dev.waterwheel.internals.PlannerMembers.EXECUTOR;
+import static dev.waterwheel.internals.PlannerMembers.INPUT_EDGES;
+import static dev.waterwheel.internals.PlannerMembers.OPTIMIZE;
+import static dev.waterwheel.internals.PlannerMembers.RESOURCES;
+import static dev.waterwheel.internals.PlannerMembers.ROOT_NODES;
+import static dev.waterwheel.internals.PlannerMembers.SINK_NAMES;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_OF_EDGE;
+import static dev.waterwheel.internals.PlannerMembers.TO_NODES;
+import static dev.waterwheel.internals.PlannerMembers.TO_QUERY;
+import static dev.waterwheel.internals.PlannerMembers.TO_SCALA;
+import static dev.waterwheel.internals.PlannerMembers.TO_TRANSFORMATIONS;
+import static dev.waterwheel.internals.PlannerMembers.TRANSFORMATION;
+
 import dev.waterwheel.sql.tree.Tree;
 import dev.waterwheel.sql.tree.TreeReader;
 import java.util.ArrayList;
@@ -37,21 +52,20 @@ final class PlannedJob {
     /** The reader is null for a job without state. */
     PlannedJob(TableEnvironmentImpl tables, List<ModifyOperation> inserts, TreeReader reader, Settings settings) {
         Object planner = tables.getPlanner();
-        Reflect.call(planner, "beforeTranslation");
+        BEFORE_TRANSLATION.call(planner);
         List<Object> queries = new ArrayList<>();
-        inserts.forEach(insert -> queries.add(Reflect.call(planner, "translateToRel", insert)));
+        inserts.forEach(insert -> queries.add(TO_QUERY.call(planner, insert)));
         tree = reader == null ? null : read(reader, queries, settings);
-        Object optimized = Reflect.call(
-                planner, "optimize", toScala(queries, planner.getClass().getClassLoader()));
-        Object plan = Reflect.call(planner, "translateToExecNodeGraph", optimized, false);
-        List<Transformation<?>> transformations = Reflect.call(planner, "translateToPlan", plan);
-        Reflect.call(planner, "afterTranslation");
-        Reflect.<List<?>>call(plan, "getRootNodes").forEach(this::visit);
+        Object sequence = TO_SCALA.call(TO_SCALA.ownerIn(planner.getClass().getClassLoader()), queries);
+        Object optimized = OPTIMIZE.call(planner, sequence);
+        Object plan = TO_NODES.call(planner, optimized, false);
+        List<Transformation<?>> transformations = TO_TRANSFORMATIONS.call(planner, plan);
+        AFTER_TRANSLATION.call(planner);
+        ROOT_NODES.<List<?>>call(plan).forEach(this::visit);
 
-        Reflect.<ResourceManager>field(tables, "resourceManager").addJarConfiguration(tables.getConfig());
-        String name = "insert-into_"
-                + String.join(",", Reflect.<List<String>>call(tables, "extractSinkIdentifierNames", inserts));
-        graph = (StreamGraph) Reflect.<Executor>field(tables, "execEnv")
+        RESOURCES.<ResourceManager>get(tables).addJarConfiguration(tables.getConfig());
+        String name = "insert-into_" + String.join(",", SINK_NAMES.<List<String>>call(tables, inserts));
+        graph = (StreamGraph) EXECUTOR.<Executor>get(tables)
                 .createPipeline(transformations, tables.getConfig().getConfiguration(), name);
     }
 
@@ -66,17 +80,9 @@ final class PlannedJob {
         }
     }
 
-    private static Object toScala(List<Object> list, ClassLoader planner) {
-        try {
-            return Reflect.call(planner.loadClass("scala.collection.JavaConverters"), "asScalaBuffer", list);
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("This version of Flink has another planner", e);
-        }
-    }
-
     static List<Object> inputs(Object node) {
         List<Object> inputs = new ArrayList<>();
-        Reflect.<List<?>>call(node, "getInputEdges").forEach(edge -> inputs.add(Reflect.call(edge, "getSource")));
+        INPUT_EDGES.<List<?>>call(node).forEach(edge -> inputs.add(SOURCE_OF_EDGE.call(edge)));
         return inputs;
     }
 
@@ -84,7 +90,7 @@ final class PlannedJob {
         if (!nodes.contains(node)) {
             inputs(node).forEach(this::visit);
             nodes.add(node);
-            claim(Reflect.field(node, "transformation"), node);
+            claim(TRANSFORMATION.get(node), node);
         }
     }
 

@@ -1,5 +1,19 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.GROUPING;
+import static dev.waterwheel.internals.PlannerMembers.LEFT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.OVER_PARTITION;
+import static dev.waterwheel.internals.PlannerMembers.OVER_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.PARTITION_FIELDS;
+import static dev.waterwheel.internals.PlannerMembers.PARTITION_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.PARTITION_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.PROJECTION;
+import static dev.waterwheel.internals.PlannerMembers.RIGHT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.SORT_FIELDS;
+import static dev.waterwheel.internals.PlannerMembers.SORT_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.UNIQUE_KEYS;
+
+import dev.waterwheel.internals.DeclaredField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +43,8 @@ final class Reads {
         int width = step.type.getFieldCount();
         if (step.kind.equals("TableSourceScan")) {
             step.type.getFieldNames().forEach(name -> columns.add(Map.of(step.origin + "." + pathOf(step, name), 1L)));
-        } else if (step.kind.endsWith("Calc") && Reflect.field(step.node, "projection") != null) {
-            Reflect.<List<?>>field(step.node, "projection")
-                    .forEach(value -> columns.add(computed(step, value.toString(), row)));
+        } else if (step.kind.endsWith("Calc") && PROJECTION.ofAny(step.node) != null) {
+            PROJECTION.<List<?>>ofAny(step.node).forEach(value -> columns.add(computed(step, value.toString(), row)));
         } else if (step.kind.equals("Union")) {
             for (int i = 0; i < width; i++) {
                 columns.add(new TreeMap<>());
@@ -39,7 +52,7 @@ final class Reads {
                         input -> add(input.columns.get(columns.size() - 1), "", columns.get(columns.size() - 1)));
             }
         } else if (step.isAggregate()) {
-            columns.addAll(at(Reflect.field(step.node, "grouping"), row));
+            columns.addAll(at(GROUPING.ofAny(step.node), row));
         } else if (step.kind.matches(PASS_ROWS_ON)) {
             columns.addAll(row.subList(0, Math.min(row.size(), width)));
         }
@@ -62,19 +75,18 @@ final class Reads {
     }
 
     private static List<Map<String, Long>> keysOf(Lineage step, List<Reads> inputs, List<Map<String, Long>> row) {
-        Object over = Reflect.field(Reflect.field(step.node, "overSpec"), "partition");
-        Object order = Reflect.field(step.node, "sortSpec");
-        List<Map<String, Long>> all =
-                new ArrayList<>(at(order == null ? null : Reflect.call(order, "getFieldIndices"), row));
-        all.addAll(at(Reflect.field(over == null ? Reflect.field(step.node, "partitionSpec") : over, "fields"), row));
-        for (String name : step.kind.equals("ChangelogNormalize")
-                ? List.<String>of()
-                : List.of("grouping", "uniqueKeys", "partitionKeys")) {
-            all.addAll(at(Reflect.field(step.node, name), row));
+        Object over = OVER_PARTITION.ofAny(OVER_SPEC.ofAny(step.node));
+        Object order = SORT_SPEC.ofAny(step.node);
+        List<Map<String, Long>> all = new ArrayList<>(at(order == null ? null : SORT_FIELDS.call(order), row));
+        all.addAll(at(PARTITION_FIELDS.ofAny(over == null ? PARTITION_SPEC.ofAny(step.node) : over), row));
+        for (DeclaredField key : step.kind.equals("ChangelogNormalize")
+                ? List.<DeclaredField>of()
+                : List.of(GROUPING, UNIQUE_KEYS, PARTITION_KEYS)) {
+            all.addAll(at(key.ofAny(step.node), row));
         }
         if (step.joinSpec() != null) {
-            all.addAll(at(Reflect.field(step.joinSpec(), "leftKeys"), row));
-            all.addAll(at(Reflect.field(step.joinSpec(), "rightKeys"), inputs.get(1).columns));
+            all.addAll(at(LEFT_KEYS.ofAny(step.joinSpec()), row));
+            all.addAll(at(RIGHT_KEYS.ofAny(step.joinSpec()), inputs.get(1).columns));
         }
         return all;
     }

@@ -1,8 +1,12 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.ConnectorMembers.FROM_EARLIEST;
+import static dev.waterwheel.internals.ConnectorMembers.FROM_TIMESTAMP;
+import static dev.waterwheel.internals.ConnectorMembers.STARTING_OFFSETS;
+import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
+
 import dev.waterwheel.sql.tree.Option;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,8 +26,6 @@ final class Rereading {
     /** The agent reads this parameter of the job to show the progress. */
     private static final String PARAMETER = "waterwheel.replay";
 
-    private static final String INITIALIZER =
-            "org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer";
     private static final Duration IN_A_CHECK = Duration.ofSeconds(15);
     /** The job is down while a start waits. */
     private static final Duration AT_A_START = Duration.ofSeconds(3);
@@ -104,7 +106,7 @@ final class Rereading {
     }
 
     /** Each start does this. A source that has a position in its state takes no notice of it. */
-    static void rewind(Operators operators, StreamGraph graph) throws IOException, ReflectiveOperationException {
+    static void rewind(Operators operators, StreamGraph graph) throws IOException {
         List<Plan.Step> steps = operators.plan.steps;
         Replay.Beginning newest = steps.stream()
                 .filter(step -> step.replay != null)
@@ -120,7 +122,7 @@ final class Rereading {
             StreamNode node = operators.sourceOf(number);
             if ("kafka".equals(source.options.get("connector"))
                     && (source.replay.since >= 0 || !namesItsStart(source))) {
-                startAt(Reflect.field(node.getOperatorFactory(), "source"), source.replay.since);
+                startAt(REPLAYED_SOURCE.get(node.getOperatorFactory()), source.replay.since);
             }
             if (source.replay.id.equals(newest.id)) {
                 String table = source.flow.step.table.getIdentifier().getObjectName();
@@ -133,13 +135,10 @@ final class Rereading {
         }
     }
 
-    private static void startAt(Object kafkaSource, long since) throws ReflectiveOperationException {
-        Class<?> initializers = kafkaSource.getClass().getClassLoader().loadClass(INITIALIZER);
-        Field start = kafkaSource.getClass().getDeclaredField("startingOffsetsInitializer");
-        start.setAccessible(true);
-        start.set(
-                kafkaSource,
-                since < 0 ? Reflect.call(initializers, "earliest") : Reflect.call(initializers, "timestamp", since));
+    private static void startAt(Object kafkaSource, long since) {
+        Class<?> initializers = FROM_EARLIEST.ownerIn(kafkaSource.getClass().getClassLoader());
+        STARTING_OFFSETS.set(
+                kafkaSource, since < 0 ? FROM_EARLIEST.call(initializers) : FROM_TIMESTAMP.call(initializers, since));
     }
 
     private static void tell(ExecutionConfig job, Map<String, Object> replay) throws IOException {

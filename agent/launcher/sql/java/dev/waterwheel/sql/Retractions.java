@@ -1,5 +1,13 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.OUTPUT_INSERT_ONLY;
+import static dev.waterwheel.internals.PlannerMembers.OVER_GROUPS;
+import static dev.waterwheel.internals.PlannerMembers.OVER_SORT;
+import static dev.waterwheel.internals.PlannerMembers.OVER_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.SORT_FIELDS;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_CONNECTOR;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
+
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.table.connector.ChangelogMode;
@@ -52,7 +60,7 @@ final class Retractions {
             case "Deduplicate":
                 boolean firstToArrive =
                         step.description.contains("keep=[FirstRow]") && step.description.contains("order=[PROCTIME]");
-                return !firstToArrive && !Boolean.TRUE.equals(Reflect.field(step.node, "outputInsertOnly"));
+                return !firstToArrive && !Boolean.TRUE.equals(OUTPUT_INSERT_ONLY.ofAny(step.node));
             case "GroupWindowAggregate":
                 return step.description.contains("emit=[");
             case "OverAggregate":
@@ -63,14 +71,15 @@ final class Retractions {
     }
 
     static ChangelogMode changesOfSource(Lineage source) {
-        return Reflect.<ScanTableSource>field(Reflect.field(source.node, "tableSourceSpec"), "tableSource")
+        return SOURCE_CONNECTOR
+                .<ScanTableSource>get(SOURCE_SPEC.ofAny(source.node))
                 .getChangelogMode();
     }
 
     private static boolean isOrderedByTime(Lineage over) {
-        Object group = Reflect.<List<?>>call(Reflect.<Object>field(over.node, "overSpec"), "getGroups")
-                .get(0);
-        int[] keys = Reflect.call(Reflect.<Object>call(group, "getSort"), "getFieldIndices");
+        Object group =
+                OVER_GROUPS.<List<?>>call(OVER_SPEC.<Object>ofAny(over.node)).get(0);
+        int[] keys = SORT_FIELDS.call(OVER_SORT.<Object>call(group));
         return keys.length > 0 && over.type.getTypeAt(keys[0]).toString().contains("TIME*");
     }
 }

@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.LauncherMembers.OPEN_ROWS;
+import static dev.waterwheel.internals.LauncherMembers.PUT_ROWS;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +44,7 @@ final class RowSender extends AbstractStreamOperator<Void> implements OneInputSt
         List<String> empty = outputs.stream()
                 .map(output -> json(output, new HeldRows(output.key, 0, 0)))
                 .collect(Collectors.toList());
-        Reflect.call(triedRows(), "open", id, empty);
+        OPEN_ROWS.call(triedRows(), id, empty);
     }
 
     @Override
@@ -105,11 +108,7 @@ final class RowSender extends AbstractStreamOperator<Void> implements OneInputSt
     }
 
     private static Class<?> triedRows() {
-        try {
-            return ClassLoader.getSystemClassLoader().loadClass("dev.waterwheel.launcher.TriedRows");
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("This JobManager has no launcher that can hold rows", e);
-        }
+        return OPEN_ROWS.ownerIn(ClassLoader.getSystemClassLoader());
     }
 
     /** Flink runs it in the JobManager. Its result is whether the try is still wanted. */
@@ -125,7 +124,7 @@ final class RowSender extends AbstractStreamOperator<Void> implements OneInputSt
 
         @Override
         public Boolean add(String rows, Boolean before) {
-            return Reflect.call(triedRows(), "put", id, number, rows);
+            return PUT_ROWS.call(triedRows(), id, number, rows);
         }
 
         @Override

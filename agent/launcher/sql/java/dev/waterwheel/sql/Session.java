@@ -1,5 +1,8 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.CREATED_TABLE;
+import static dev.waterwheel.internals.PlannerMembers.RESOURCES;
+
 import dev.waterwheel.sql.tree.TreeReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -136,7 +139,7 @@ final class Session implements TreeReader.Script {
     private void create(Statement statement, CreateTableOperation create) {
         ObjectIdentifier name = create.getTableIdentifier();
         changes.runPart(statement, "CREATE " + name, create, tables, order);
-        CatalogTable written = Reflect.call(create, "getCatalogTable"); // its return type differs between versions
+        CatalogTable written = CREATED_TABLE.call(create); // its return type differs between versions
         List<String> wanted = written.getUnresolvedSchema().getColumns().stream()
                 .map(Schema.UnresolvedColumn::getName)
                 .collect(Collectors.toList());
@@ -156,14 +159,12 @@ final class Session implements TreeReader.Script {
         return !CatalogChanges.anyLasting(tables)
                 && List.of(tables.listModules()).equals(List.of("core"))
                 && tables.listUserDefinedFunctions().length == 0
-                && Reflect.<ResourceManager>field(tables, "resourceManager")
-                        .getResources()
-                        .isEmpty();
+                && RESOURCES.<ResourceManager>get(tables).getResources().isEmpty();
     }
 
     /** Has the jars that the script has added too. */
     ClassLoader classes() {
-        return Reflect.<ResourceManager>field(tables, "resourceManager").getUserClassLoader();
+        return RESOURCES.<ResourceManager>get(tables).getUserClassLoader();
     }
 
     /** What the script has set, and the jars that it has added. */

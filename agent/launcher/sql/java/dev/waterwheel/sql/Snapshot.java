@@ -1,8 +1,11 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.GraphMembers.NEW_OPERATOR_STATE;
+import static dev.waterwheel.internals.LauncherMembers.READ_SNAPSHOT;
+import static dev.waterwheel.internals.LauncherMembers.WHY_NOT_RESTORABLE;
+
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.flink.runtime.checkpoint.OperatorState;
@@ -28,15 +31,14 @@ final class Snapshot {
         }
         try {
             // By name: a shared Flink keeps the launcher of the agent that started it, where this method is not public.
-            Object metadata = Reflect.call(
-                    Class.forName("dev.waterwheel.launcher.State"),
-                    "read",
+            Object metadata = READ_SNAPSHOT.call(
+                    READ_SNAPSHOT.ownerIn(Snapshot.class.getClassLoader()),
                     path,
                     Thread.currentThread().getContextClassLoader());
             for (OperatorState state : ((CheckpointMetadata) metadata).getOperatorStates()) {
                 snapshot.operators.put(state.getOperatorID().toHexString(), state);
             }
-        } catch (ClassNotFoundException | RuntimeException e) {
+        } catch (RuntimeException e) {
             if (!checking && !(e.getCause() instanceof FileNotFoundException)) {
                 throw new IOException("The snapshot " + path + " cannot be read", e);
             }
@@ -69,30 +71,22 @@ final class Snapshot {
 
     /** Flink 2 takes a name and a uid first. */
     private static OperatorState emptyState(OperatorID id) {
-        Constructor<?> constructor = OperatorState.class.getConstructors()[0];
-        try {
-            return (OperatorState)
-                    (constructor.getParameterCount() == 3
-                            ? constructor.newInstance(id, 1, 128)
-                            : constructor.newInstance(null, null, id, 1, 128));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
+        return NEW_OPERATOR_STATE.parameterTypes(OperatorState.class).length == 3
+                ? NEW_OPERATOR_STATE.call(OperatorState.class, id, 1, 128)
+                : NEW_OPERATOR_STATE.call(OperatorState.class, null, null, id, 1, 128);
     }
 
     /** Why this Flink cannot restore an operator's state; empty: nothing is known against it. */
     String whyNotRestorable(String id) {
-        try {
-            return hasState(id)
-                    ? Reflect.call(
-                            Class.forName("dev.waterwheel.launcher.Restorable"),
-                            "whyNot",
-                            operators.get(id),
-                            Thread.currentThread().getContextClassLoader())
-                    : "";
-        } catch (ClassNotFoundException e) { // a shared Flink of an older agent
+        ClassLoader launcher = Snapshot.class.getClassLoader();
+        boolean canAsk = WHY_NOT_RESTORABLE.hasOwnerIn(launcher); // not in a shared Flink of an older agent
+        if (!canAsk || !hasState(id)) {
             return "";
         }
+        return WHY_NOT_RESTORABLE.call(
+                WHY_NOT_RESTORABLE.ownerIn(launcher),
+                operators.get(id),
+                Thread.currentThread().getContextClassLoader());
     }
 
     boolean hasState(String id) {

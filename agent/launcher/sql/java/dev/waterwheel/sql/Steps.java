@@ -1,5 +1,17 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.FILTER_CONDITION;
+import static dev.waterwheel.internals.PlannerMembers.GENERATES_UPDATE_BEFORE;
+import static dev.waterwheel.internals.PlannerMembers.INPUT_CHANGES;
+import static dev.waterwheel.internals.PlannerMembers.INPUT_UPSERT_KEY;
+import static dev.waterwheel.internals.PlannerMembers.LEFT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.RIGHT_KEYS;
+import static dev.waterwheel.internals.PlannerMembers.SINK_CONNECTOR;
+import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.STATES_OF_NODE;
+import static dev.waterwheel.internals.PlannerMembers.STATE_TTL;
+import static dev.waterwheel.internals.PlannerMembers.UNIQUE_KEYS;
+
 import dev.waterwheel.sql.tree.Option;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +95,7 @@ final class Steps {
 
     /** A key alone does not tell: a sink of files has one, and appends. */
     private static boolean takesUpserts(Flow sink) {
-        DynamicTableSink connector = Reflect.field(Reflect.field(sink.step.node, "tableSinkSpec"), "tableSink");
+        DynamicTableSink connector = SINK_CONNECTOR.get(SINK_SPEC.ofAny(sink.step.node));
         try {
             ChangelogMode taken = connector.getChangelogMode(ChangelogMode.upsert());
             return taken.contains(RowKind.UPDATE_AFTER) && !taken.contains(RowKind.UPDATE_BEFORE);
@@ -96,12 +108,11 @@ final class Steps {
     static List<Integer> keyOf(Flow sink) {
         int[] key = sink.step.table.getResolvedSchema().getPrimaryKeyIndexes();
         boolean upserts = key.length > 0
-                && !Reflect.<ChangelogMode>field(sink.step.node, "inputChangelogMode")
-                        .contains(RowKind.UPDATE_BEFORE);
+                && !INPUT_CHANGES.<ChangelogMode>get(sink.step.node).contains(RowKind.UPDATE_BEFORE);
         if (!upserts && !sink.holdsState && !Tables.keepsNoRows(sink.step.table)) {
             return null;
         }
-        key = key.length > 0 ? key : Reflect.field(sink.step.node, "inputUpsertKey");
+        key = key.length > 0 ? key : INPUT_UPSERT_KEY.get(sink.step.node);
         return Arrays.stream(key == null ? new int[0] : key).boxed().collect(Collectors.toList());
     }
 
@@ -109,11 +120,10 @@ final class Steps {
         Lineage node = flow.step;
         describeFilters(flow, step);
         describeTtl(flow, step);
-        if (Reflect.field(node.node, "filterCondition") != null) { // it holds only the rows that pass
+        if (FILTER_CONDITION.ofAny(node.node) != null) { // it holds only the rows that pass
             step.premises.put(Premises.CHANGES, Premises.FILTERED);
         } else if (node.kind.equals("Deduplicate") && settings.effective.containsKey(ALWAYS_HOLDS_ROWS)) {
-            step.premises.put(
-                    Premises.CHANGES, String.valueOf(Reflect.<Object>field(node.node, "generateUpdateBefore")));
+            step.premises.put(Premises.CHANGES, String.valueOf(GENERATES_UPDATE_BEFORE.<Object>get(node.node)));
         }
         if (node.isAggregate()) {
             List<String> functions = AGGREGATE_FUNCTION
@@ -134,9 +144,7 @@ final class Steps {
 
     private static Object[] keysOf(Lineage node) {
         return new Object[] {
-            Reflect.field(node.node, "uniqueKeys"),
-            Reflect.field(node.joinSpec(), "leftKeys"),
-            Reflect.field(node.joinSpec(), "rightKeys")
+            UNIQUE_KEYS.ofAny(node.node), LEFT_KEYS.ofAny(node.joinSpec()), RIGHT_KEYS.ofAny(node.joinSpec())
         };
     }
 
@@ -155,12 +163,10 @@ final class Steps {
     }
 
     private void describeTtl(Flow flow, Plan.Step step) {
-        List<?> states = Reflect.field(flow.step.node, "stateMetadataList");
+        List<?> states = STATES_OF_NODE.ofAny(flow.step.node);
         List<Duration> ttls = states == null
                 ? List.of(WITHOUT_TTL.matcher(flow.step.kind).matches() ? Duration.ZERO : settings.ttl)
-                : states.stream()
-                        .map(state -> Reflect.<Duration>field(state, "stateTtl"))
-                        .collect(Collectors.toList());
+                : states.stream().map(state -> STATE_TTL.<Duration>get(state)).collect(Collectors.toList());
         if (!ttls.stream().allMatch(Duration::isZero)) {
             step.premises.put(
                     Premises.TTL,

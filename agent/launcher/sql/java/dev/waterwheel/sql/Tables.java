@@ -1,5 +1,10 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.LOOKUP_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.TABLE_OF_SPEC;
+
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -29,9 +34,9 @@ final class Tables {
 
     /** The table that a node of the planner reads or writes; null: none. */
     static ContextResolvedTable of(Object node) {
-        Object lookup = Reflect.field(node, "temporalTableSourceSpec");
-        Object source = Reflect.field(lookup == null ? node : lookup, "tableSourceSpec");
-        return Reflect.field(source == null ? Reflect.field(node, "tableSinkSpec") : source, "contextResolvedTable");
+        Object lookup = LOOKUP_SPEC.ofAny(node);
+        Object source = SOURCE_SPEC.ofAny(lookup == null ? node : lookup);
+        return TABLE_OF_SPEC.ofAny(source == null ? SINK_SPEC.ofAny(node) : source);
     }
 
     static String name(ContextResolvedTable table) {

@@ -1,5 +1,11 @@
 package dev.waterwheel.sql;
 
+import static dev.waterwheel.internals.PlannerMembers.LOOKUP_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.PRODUCED_TYPE;
+import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_ABILITIES;
+import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +51,7 @@ final class UsedTable {
         for (Object node : session.job().nodes) {
             ContextResolvedTable table = Tables.of(node);
             if (table != null && !session.changes.standIns.containsKey(table.getIdentifier())) {
-                boolean sink = Reflect.field(node, "tableSinkSpec") != null;
+                boolean sink = SINK_SPEC.ofAny(node) != null;
                 used.add(new UsedTable(
                         table.getIdentifier(), Tables.options(table), sink, columnsOf(node, table), session.script));
             }
@@ -64,12 +70,11 @@ final class UsedTable {
 
     /** The row that a source gives after the planner has pushed its work into it. */
     private static Optional<RowType> projection(Object node) {
-        Object lookup = Reflect.field(node, "temporalTableSourceSpec");
-        List<?> pushed =
-                Reflect.field(Reflect.field(lookup == null ? node : lookup, "tableSourceSpec"), "sourceAbilities");
+        Object lookup = LOOKUP_SPEC.ofAny(node);
+        List<?> pushed = SOURCE_ABILITIES.ofAny(SOURCE_SPEC.ofAny(lookup == null ? node : lookup));
         return (pushed == null ? List.of() : pushed)
                 .stream()
-                        .flatMap(work -> Reflect.<Optional<RowType>>call(work, "getProducedType").stream())
+                        .flatMap(work -> PRODUCED_TYPE.<Optional<RowType>>call(work).stream())
                         .reduce((earlier, later) -> later);
     }
 

@@ -1,6 +1,7 @@
 package dev.waterwheel.sql.cases;
 
-import dev.waterwheel.sql.Reflect;
+import static dev.waterwheel.internals.GraphMembers.TIMERS;
+
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -223,7 +224,7 @@ public final class SerialRun {
     }
 
     private static boolean hasTimersOfTheClock(StreamOperator<?> operator) {
-        Object timers = Reflect.field(operator, "timeServiceManager");
+        Object timers = TIMERS.ofAny(operator);
         return timers instanceof InternalTimeServiceManagerImpl
                 && ((InternalTimeServiceManagerImpl<?>) timers).numProcessingTimeTimers() > 0;
     }

@@ -1,8 +1,24 @@
 package dev.waterwheel.sql.tree;
 
-import dev.waterwheel.sql.Reflect;
+import static dev.waterwheel.internals.PlannerMembers.COLUMN_INDEX;
+import static dev.waterwheel.internals.PlannerMembers.COLUMN_NAME;
+import static dev.waterwheel.internals.PlannerMembers.COLUMN_TYPE;
+import static dev.waterwheel.internals.PlannerMembers.FIELD_LIST;
+import static dev.waterwheel.internals.PlannerMembers.FUNCTION_DEFINITION;
+import static dev.waterwheel.internals.PlannerMembers.FUNCTION_NAME;
+import static dev.waterwheel.internals.PlannerMembers.FUNCTION_SYNTAX;
+import static dev.waterwheel.internals.PlannerMembers.HINT_LIST;
+import static dev.waterwheel.internals.PlannerMembers.HINT_NAME;
+import static dev.waterwheel.internals.PlannerMembers.HINT_OPTIONS;
+import static dev.waterwheel.internals.PlannerMembers.RELATION_INPUTS;
+import static dev.waterwheel.internals.PlannerMembers.RESOLVED_FUNCTION;
+import static dev.waterwheel.internals.PlannerMembers.ROW_TYPE;
+import static dev.waterwheel.internals.PlannerMembers.SCANNED_CONNECTOR;
+import static dev.waterwheel.internals.PlannerMembers.SCANNED_TABLE;
+import static dev.waterwheel.internals.PlannerMembers.TYPE_TEXT;
+
+import dev.waterwheel.internals.Fields;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -104,17 +119,15 @@ public final class TreeReader {
         }
         Node node = node(object.getClass().getSimpleName());
         boolean isOperation = is(object, "AbstractRelNode");
-        List<?> inputs = isOperation ? Reflect.call(object, "getInputs") : List.of();
-        for (String name : fieldsOf(object)) {
-            Object value = Reflect.field(object, name);
+        List<?> inputs = isOperation ? RELATION_INPUTS.call(object) : List.of();
+        Fields.byName(object, TreeReader::tellsOfQuery).forEach((name, value) -> {
             if (value != inputs && inputs.stream().noneMatch(input -> input == value)) {
                 put(node, name, value);
             }
-        }
+        });
         if (isOperation) {
             put(node, "inputs", inputs);
-            Reflect.<List<?>>call(Reflect.<Object>call(object, "getRowType"), "getFieldList")
-                    .forEach(column -> put(node, "columns", column));
+            FIELD_LIST.<List<?>>call(ROW_TYPE.<Object>call(object)).forEach(column -> put(node, "columns", column));
         } else if (is(object, "RexLiteral")) {
             describeLiteral(node, object);
         }
@@ -122,18 +135,9 @@ public final class TreeReader {
         return copies.get(object);
     }
 
-    private static Set<String> fieldsOf(Object object) {
-        Set<String> names = new TreeSet<>();
-        for (Class<?> type = object.getClass(); type != Object.class; type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
-                boolean numbersTheNode = field.getName().equals("id") && field.getType() == int.class;
-                if (!Modifier.isStatic(field.getModifiers()) && !numbersTheNode) {
-                    names.add(field.getName());
-                }
-            }
-        }
-        names.removeAll(BOOKKEEPING);
-        return names;
+    private static boolean tellsOfQuery(Field field) {
+        boolean numbersTheNode = field.getName().equals("id") && field.getType() == int.class;
+        return !numbersTheNode && !BOOKKEEPING.contains(field.getName());
     }
 
     private static boolean is(Object object, String className) {
@@ -151,22 +155,21 @@ public final class TreeReader {
             String text = value instanceof Iterable ? listed((Iterable<?>) value) : value.toString();
             node.fields.compute(name, (key, none) -> text.equals("[]") ? null : text);
         } else if (is(value, "RelDataTypeImpl")) {
-            node.fields.put(name, Reflect.call(value, "getFullTypeString"));
+            node.fields.put(name, TYPE_TEXT.call(value));
         } else if (is(value, "RelDataTypeFieldImpl")) {
             Node column = node("Column");
-            column.fields.put("name", Reflect.call(value, "getName"));
-            put(column, "index", Reflect.call(value, "getIndex"));
-            put(column, "type", Reflect.call(value, "getType"));
+            column.fields.put("name", COLUMN_NAME.call(value));
+            put(column, "index", COLUMN_INDEX.call(value));
+            put(column, "type", COLUMN_TYPE.call(value));
             add(node, name, keep(column));
         } else if (is(value, "SqlOperator")) {
             describeFunction(node, value);
         } else if (is(value, "RelHint")) {
             hints.secrets
-                    .computeIfAbsent(
-                            Reflect.<String>field(value, "hintName").toUpperCase(Locale.ROOT), key -> new ArrayList<>())
-                    .add(Reflect.field(value, "listOptions") + " " + Reflect.field(value, "kvOptions"));
+                    .computeIfAbsent(HINT_NAME.<String>get(value).toUpperCase(Locale.ROOT), key -> new ArrayList<>())
+                    .add(HINT_LIST.get(value) + " " + HINT_OPTIONS.get(value));
         } else if (is(value, "TableSourceTable")) {
-            add(node, "table", table(Reflect.call(value, "contextResolvedTable"), Reflect.call(value, "tableSource")));
+            add(node, "table", table(SCANNED_TABLE.call(value), SCANNED_CONNECTOR.call(value)));
         } else if (value instanceof ContextResolvedTable) {
             add(node, "table", table((ContextResolvedTable) value, null));
         } else {
@@ -214,11 +217,11 @@ public final class TreeReader {
     }
 
     private void describeFunction(Node node, Object function) {
-        String name = Reflect.call(function, "getName");
+        String name = FUNCTION_NAME.call(function);
         node.fields.put("function", name);
-        node.fields.put("syntax", String.valueOf(Reflect.<Object>call(function, "getSyntax")));
-        Object resolved = Reflect.field(function, "resolvedFunction");
-        Object code = resolved == null ? null : Reflect.call(resolved, "getDefinition");
+        node.fields.put("syntax", String.valueOf(FUNCTION_SYNTAX.<Object>call(function)));
+        Object resolved = RESOLVED_FUNCTION.ofAny(function);
+        Object code = resolved == null ? null : FUNCTION_DEFINITION.call(resolved);
         if (code instanceof UserDefinedFunction) {
             settings.secrets.put(Value.FUNCTION + name, List.of(code.getClass().getName() + script.codeOf(name)));
         }

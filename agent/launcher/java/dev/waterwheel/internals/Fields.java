@@ -1,4 +1,4 @@
-package dev.waterwheel.launcher;
+package dev.waterwheel.internals;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,9 +13,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Looks into objects of Flink and its connectors, which have no getters for what decides about their state. */
+/** Walks through all fields of objects, whatever their names are. */
 public final class Fields {
     private static final int MOST_OBJECTS = 20_000;
 
@@ -28,37 +29,11 @@ public final class Fields {
 
     private Fields() {}
 
-    public static void set(Object owner, String name, Object value) {
-        Field field = of(owner.getClass()).stream()
-                .filter(any -> any.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        try {
-            field.setAccessible(true);
-            field.set(owner, value);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** An object and all that can be reached from it. */
-    static List<Object> all(Object root) {
+    public static List<Object> all(Object root) {
         List<Object> all = new ArrayList<>();
         find(root, part -> !all.add(part));
         return all;
-    }
-
-    /** The value of a field; null if the object is null or has no such field. */
-    public static Object get(Object owner, String name) {
-        if (owner == null) {
-            return null;
-        }
-        for (Field field : of(owner.getClass())) {
-            if (field.getName().equals(name)) {
-                return value(owner, field);
-            }
-        }
-        return null;
     }
 
     /** The wanted objects that can be reached from one, nearest first. The search does not look into a wanted one. */
@@ -82,8 +57,34 @@ public final class Fields {
     }
 
     /** The fields that are serialized with an object of a class, in a fixed order. */
-    static List<Field> of(Class<?> type) {
+    public static List<Field> of(Class<?> type) {
         return SERIALIZED.get(type);
+    }
+
+    /** The values of those fields that have a primitive type. */
+    public static List<Object> primitivesOf(Object object) {
+        List<Object> values = new ArrayList<>();
+        for (Field field : of(object.getClass())) {
+            if (field.getType().isPrimitive()) {
+                values.add(value(object, field));
+            }
+        }
+        return values;
+    }
+
+    /** The values of the wanted fields, also transient ones. Of two fields with one name, that of the subclass counts. */
+    public static Map<String, Object> byName(Object object, Predicate<Field> wanted) {
+        Map<String, Object> values = new TreeMap<>();
+        for (Class<?> type = object.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                boolean counts = !Modifier.isStatic(field.getModifiers()) && wanted.test(field);
+                if (counts && !values.containsKey(field.getName())) {
+                    field.setAccessible(true);
+                    values.put(field.getName(), value(object, field));
+                }
+            }
+        }
+        return values;
     }
 
     private static List<Field> serialized(Class<?> type) {
@@ -98,7 +99,7 @@ public final class Fields {
     }
 
     /** None if the type of a field is of a library that is not there. */
-    private static Field[] declared(Class<?> type) {
+    static Field[] declared(Class<?> type) {
         try {
             return type.getDeclaredFields();
         } catch (NoClassDefFoundError e) {
@@ -127,7 +128,8 @@ public final class Fields {
         return parts;
     }
 
-    private static Object value(Object owner, Field field) {
+    /** Null also for a field that Java keeps closed. */
+    static Object value(Object owner, Field field) {
         try {
             return field.trySetAccessible() ? field.get(owner) : null;
         } catch (IllegalAccessException e) {
