@@ -57,6 +57,9 @@ func Parse(text string) []Link {
 		}
 	}
 	chain = compact(chain)
+	if ours, ok := brokenLink(text); ok {
+		chain = append(chain, ours)
+	}
 	if len(chain) > MaxLinks {
 		chain = slices.Concat(chain[:1], chain[len(chain)-MaxLinks+1:])
 	}

@@ -42,7 +42,7 @@ const (
 
 // withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
 func withConnectors(table []Row) []Row {
-	var out []Row
+	out := []Row{misfitRow}
 	for _, c := range connector.All() {
 		for _, name := range c.Factories {
 			out = append(out, missing(addConnector(c.Name), noFactory+name+"'", noFormat+name+"'"))
