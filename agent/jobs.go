@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 
@@ -58,7 +57,7 @@ func (c Config) ownerPolicy() policy.Owner {
 		Window: c.Jobs.Window, NoWeeklyCheck: c.Jobs.WeeklyCheck != nil && !*c.Jobs.WeeklyCheck,
 	}
 	if k := c.Runtime.Kubernetes; c.Runtime.Kind == kindKubernetes {
-		o.Kubernetes, o.Allow, o.OwnImages, o.TenantRoots = true, k.Jobs.Allow, slices.Sorted(maps.Values(k.Images)), map[string]string{}
+		o.Kubernetes, o.Allow, o.OwnImages, o.TenantRoots = true, k.Jobs.Allow, ownImages(k.Images), map[string]string{}
 		o.ServiceAccounts, o.MaxDisk = map[string][]string{}, k.Disk.Max
 		for _, t := range k.Tenants {
 			for _, account := range t.ServiceAccounts {

@@ -81,7 +81,7 @@ maven:
 largestPod: ""
 
 flink:
-  # Image for each Flink version, such as {"2.2": flink:2.2-java21}. Empty: flink:VERSION-java17 for all supported versions.
+  # Image for each Flink version, such as {"2.2": flink:2.2.1-java21}. Empty: the tested patch of each supported version, such as flink:2.3.0-java17.
   images: {}
   imagePullPolicy: IfNotPresent
   # CPU limit of a process, as a multiple of its request. auto: the request, but at least two cores, unless a quota or a LimitRange

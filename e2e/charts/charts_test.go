@@ -14,7 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
-	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/version"
 	"github.com/waterwheel-io/waterwheel/hub"
 )
 
@@ -149,8 +149,8 @@ func theAgentReadsItsFile(t *testing.T, r rendered) {
 			t.Errorf("%s: the file names other objects than it may touch: %+v", c, k)
 		}
 		images := map[string]string{}
-		for _, version := range flink.FlinkVersions() {
-			images[version] = "flink:" + version + "-java17"
+		for _, tested := range version.All() {
+			images[tested.Name()] = "flink:" + tested.Full + "-java17"
 		}
 		if c.values == "full" { // a version that its owner did not name is not there
 			images = map[string]string{"2.3": "registry.example.org/flink:2.3.0"}

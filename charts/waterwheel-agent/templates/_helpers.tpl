@@ -66,7 +66,7 @@ before an upgrade and may need it. */ -}}
 {{- /* Not defaults of values: Helm would merge them into whatever is given, and a version would be on offer that nobody named. */ -}}
 {{- define "agent.flinkImages" -}}
 {{- $official := dict -}}
-{{- range list "1.20" "2.0" "2.1" "2.2" "2.3" }}{{ $_ := set $official . (printf "flink:%s-java17" .) }}{{ end -}}
+{{- range list "1.20.5" "2.0.2" "2.1.3" "2.2.1" "2.3.0" }}{{ $_ := set $official (trimSuffix (ext .) .) (printf "flink:%s-java17" .) }}{{ end -}}
 {{- toYaml (.Values.flink.images | default $official) -}}
 {{- end }}
 
