@@ -31,6 +31,7 @@ type Program struct {
 	Fetched     bool  // its JobManager fetches jars first, which may take long
 	Unchecked   bool  // a check must not run it
 	Edit        bool  // a check is of a new spec, and asks the systems of the tables that it changes
+	Returns     bool  // a check is of the last good version, while the job is down
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
 	// StateChange and AllowLoss are what its spec allows to happen to the job's state.
 	StateChange    StateChange

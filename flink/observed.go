@@ -300,6 +300,8 @@ type JobObserved struct {
 	Replay      ReplayObserved
 	Sources     *SourcesObserved // nil: not asked, or not answered
 
+	FeaturesOff FeaturesOff `json:",omitzero"` // it comes with Fence
+
 	LargeState int64          `json:",omitzero"` // bytes of its newest checkpoint; 0: fewer than LargeState
 	Files      SwitchObstacle `json:",omitzero"` // why no later run can borrow its files; it comes with Fence
 	Layout     StateLayout    `json:",omitzero"` // it comes with Fence too

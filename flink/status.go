@@ -130,6 +130,8 @@ type FlinkStatus struct {
 	StartTime    time.Time
 	Image        string `json:",omitzero"`
 	ImageDigest  string `json:",omitzero"`
+
+	FeaturesOff FeaturesOff `json:",omitzero"`
 }
 
 // RestoredStatus tells whether the current run came back from where it was meant to.

@@ -47,6 +47,9 @@ func bodyOf(class string, p flink.Program) programBody {
 	if p.Files != "" {
 		b.Settings[keyFiles] = p.Files
 	}
+	if p.Returns {
+		b.Settings[keyReturns] = "true"
+	}
 	if p.Edit && p.EntryClass == flink.SQLRunner {
 		b.Settings[keyEdit] = "true"
 	}
@@ -130,6 +133,9 @@ func (c *Client) canDownload(ctx context.Context, endpoint string, p flink.Progr
 
 // keyEdit is the option by which the SQL runner learns of flink.Program.Edit. An older one ignores it.
 const keyEdit = "waterwheel.check-of-edit"
+
+// keyReturns is the option by which the launcher learns of flink.Program.Returns.
+const keyReturns = "waterwheel.check-of-return"
 
 // keyKeyGroups is the option by which the launcher learns of flink.Program.KeyGroups.
 const keyKeyGroups = "waterwheel.key-groups"

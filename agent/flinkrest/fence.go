@@ -21,6 +21,8 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		TakenOver bool              `json:"takenOver"`
 		SavedAs   string            `json:"savedAs"`
 
+		FeaturesOff []string `json:"featuresOff"`
+
 		Files        flink.SwitchObstacle `json:"files"`
 		Reprocessing flink.SwitchObstacle `json:"reprocessing"`
 		Layout       flink.StateLayout    `json:"layout"`
@@ -41,6 +43,7 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	for _, name := range a.Repeating[:min(len(a.Repeating), flink.MaxRepeating)] {
 		job.Fence.Repeating = append(job.Fence.Repeating, failure.OneLine(name))
 	}
+	job.FeaturesOff = flink.FeaturesOffOf(a.FeaturesOff).Known()
 	if a.SavedAs != "" {
 		job.Latest = flink.Snapshot{Path: flink.NormalizePath(a.SavedAs), Kind: flink.KindSavepoint}
 	}

@@ -225,7 +225,9 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 		return nil
 	}
 	if r.Phase == PhaseWarming && r.Attempts < maxAttempts {
-		return p.act(Checking, p.state(r), p.preflight(r, r.Intended), checkingProgram, r.Run, p.reason(r), p.atWork(r))
+		preflight := p.preflight(r, r.Intended)
+		preflight.Program.Returns = true
+		return p.act(Checking, p.state(r), preflight, checkingProgram, r.Run, p.reason(r), p.atWork(r))
 	}
 	if r.Graph == nil || len(r.Graph.Lost) == 0 {
 		return nil

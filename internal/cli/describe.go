@@ -198,6 +198,8 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 	p.field("Run", "%s", runName(s))
 	f := s.GetFlink()
 	p.field("Flink job", "%s %s %s", f.GetJobId(), f.GetState(), f.GetVersion())
+	p.field("Flink patch", "%s", patchNote(f.GetVersion()))
+	p.field("Features off", "%s", featuresOffNote(f.GetFeaturesOff()))
 	p.field("Image", "%s", imageText(f, true))
 	if s.HasOutdated() {
 		p.field("Outdated", "%s", wire.OutdatedFromProto(s.GetOutdated()))

@@ -65,6 +65,7 @@ func (f *Filter) Text(uid, text string) string {
 // that decide nothing to Text.
 func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 	st.Flink.State, st.Flink.Version = oneOf(st.Flink.State, jobStates...), versionForm.FindString(st.Flink.Version)
+	st.Flink.FeaturesOff = st.Flink.FeaturesOff.Known()
 	st.Links.FlinkUI, st.Links.Logs = "", nil
 	st.Snapshot.Kind = oneOf(st.Snapshot.Kind, flink.KindCheckpoint, flink.KindSavepoint)
 	for _, id := range []*string{&st.RefusedChange.ID, &st.Check.RefusedChange.ID, &st.Replay.Progress.ID} {

@@ -22,6 +22,7 @@ const (
 	PodCannotStart    Cause = "PodCannotStart"
 	NoTaskManager     Cause = "NoTaskManager"
 	JobFails          Cause = "JobFails"
+	LauncherMisfit    Cause = "LauncherMisfit"
 )
 
 // Notes and warnings.
@@ -31,6 +32,7 @@ const (
 	OrdinarySidecar Cause = "OrdinarySidecar"
 	StateLeft       Cause = "StateLeft"
 	JobLeft         Cause = "JobLeft"
+	FeaturesOff     Cause = "FeaturesOff"
 )
 
 // Failures that only the hub sees.
@@ -49,6 +51,8 @@ const (
 	storageOwner = "the owner of the state storage, or the cluster's owner"
 	hubOperator  = "an operator of the hub"
 )
+
+const useTestedPatch = "name a tested patch in flink.images of the agent's chart (on a host: install one), or upgrade the agent"
 
 type meaning struct {
 	Advice
@@ -80,6 +84,9 @@ var meanings = map[Cause]meaning{
 	}},
 	ImagePulling: {step: Image, patience: 15 * time.Minute, Advice: Advice{
 		"the node has not finished pulling the image of Flink", clusterOwner, "mirror the image near the cluster, and name it in flink.images",
+	}},
+	LauncherMisfit: {step: Image, Advice: Advice{
+		"Waterwheel's launcher does not fit this build of Flink, so jobs cannot be edited or restarted on it", clusterOwner, useTestedPatch,
 	}},
 	NoStorage: {step: Storage, Advice: Advice{
 		"the cluster has no state storage", clusterOwner, "set stateStorage.root in the agent's chart",
@@ -116,6 +123,7 @@ var meanings = map[Cause]meaning{
 		"the cluster adds a container that is no native sidecar. In a drain it can end before Flink does, and a proxy then takes the job's network with it",
 		clusterOwner, "have it injected as a native sidecar, or turn injection off for the tenant's namespace",
 	}},
+	FeaturesOff: {Advice: Advice{"jobs run without some features, which do not fit this build of Flink", clusterOwner, useTestedPatch}},
 	StateLeft: {Advice: Advice{
 		"files of the check may be left in the state storage", storageOwner, "delete that directory, and check that the keys of jobs allow to delete",
 	}},

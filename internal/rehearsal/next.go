@@ -45,6 +45,9 @@ func Next(r Rehearsal, f Facts) Rehearsal {
 		r.fail(sight{cause: Interrupted}, f.Now)
 	case f.Refusal != "":
 		r.fail(sight{RunRefused, bounded(f.Refusal)}, f.Now)
+	case f.Status.Flink.FeaturesOff.RefusesEdits():
+		r.noteProofs(f.Status)
+		r.fail(sight{LauncherMisfit, featuresOff(f.Status)}, f.Now)
 	case !f.Connected:
 		r.failIfLate(f, sight{cause: AgentAway})
 	case f.Status.RecordedGeneration != phases[r.Phase].generation:
@@ -86,6 +89,9 @@ func (r *Rehearsal) enter(phase Phase, now time.Time) {
 // noteProofs takes the steps that the agent sees proven.
 func (r *Rehearsal) noteProofs(st flink.Status) {
 	r.Directory = cmp.Or(r.Directory, bounded(strings.TrimSuffix(st.Links.SavepointsDir, "/savepoints")))
+	if st.Flink.FeaturesOff != "" {
+		r.set(Image, Warning, sight{FeaturesOff, featuresOff(st)})
+	}
 	for _, name := range []StepName{Admission, Quota, Image, HighAvailability, Connection} {
 		note, isProven := sightIn(st, provenType(name))
 		switch {
@@ -98,6 +104,10 @@ func (r *Rehearsal) noteProofs(st flink.Status) {
 			r.set(name, Passed, note)
 		}
 	}
+}
+
+func featuresOff(st flink.Status) string {
+	return bounded("features off: " + strings.Join(st.Flink.FeaturesOff.Names(), ", "))
 }
 
 // advance enters the next phase if the status proves the step of this one.

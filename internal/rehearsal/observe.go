@@ -123,6 +123,9 @@ func (s Seen) podObstacle() sight {
 // failure is the most telling error of Flink.
 func (s Seen) failure() sight {
 	texts := s.errorTexts()
+	if i := slices.IndexFunc(texts, blamesLauncher); i >= 0 {
+		return sight{LauncherMisfit, texts[i]}
+	}
 	if i := slices.IndexFunc(texts, s.blamesStorage); i >= 0 {
 		return sight{StorageFails, texts[i]}
 	}
@@ -170,6 +173,10 @@ func (s Seen) blamesStorage(text string) bool {
 	}
 	kind, _, _ := strings.Cut(failure.Classify(failure.Parse(text), failure.AtRunning).ID, "-")
 	return !blamesAPIServer(text) && (kind == "storage" || kind == "service")
+}
+
+func blamesLauncher(text string) bool {
+	return failure.Classify(failure.Parse(text), failure.AtStart).OfLauncher()
 }
 
 func blamesAPIServer(text string) bool { return strings.Contains(text, "KubernetesClientException") }

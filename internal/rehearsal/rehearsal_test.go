@@ -72,6 +72,20 @@ func TestAHealthyClusterPassesEachStep(t *testing.T) {
 	}
 }
 
+func TestABrokenLinkWarnsOrFails(t *testing.T) {
+	for off, want := range map[flink.FeaturesOff]Step{
+		"fence export": {Image, Warning, FeaturesOff, "features off: fence, export"},
+		"start":        {Image, Failed, LauncherMisfit, "features off: start"},
+	} {
+		s := restoredFrom(savepoint)
+		s.Status.Flink.FeaturesOff = off
+		r := gone(Next(restoring(healthy()), factsOf(s, 0)), nil)
+		if got := *r.step(Image); got != want || got.Advice().Remedy == "" {
+			t.Errorf("without %s: got %+v, want %+v", off, got, want)
+		}
+	}
+}
+
 func TestAnotherSnapshotProvesNoRestore(t *testing.T) {
 	r := Next(restoring(healthy()), factsOf(restoredFrom(savepoint+"0"), 5*time.Minute))
 	if failed, _ := r.FailedStep(); failed.Name != Restore {

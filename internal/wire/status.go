@@ -32,7 +32,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 		p.Flink = flinkv1.FlinkStatus_builder{
 			JobId: f.JobID, State: f.State, TasksRunning: f.TasksRunning, TasksTotal: f.TasksTotal, Version: f.Version,
 			StartTime: stamp(f.StartTime), Parallelism: f.Parallelism, Checkpoints: int32(min(f.Checkpoints, math.MaxInt32)),
-			Image: f.Image, ImageDigest: f.ImageDigest,
+			Image: f.Image, ImageDigest: f.ImageDigest, FeaturesOff: f.FeaturesOff.Names(),
 		}.Build()
 	}
 	if n := s.Snapshot; !n.IsZero() {
@@ -124,7 +124,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	s.Flink = flink.FlinkStatus{
 		JobID: f.GetJobId(), State: f.GetState(), TasksRunning: f.GetTasksRunning(), TasksTotal: f.GetTasksTotal(),
 		Parallelism: f.GetParallelism(), Checkpoints: int64(f.GetCheckpoints()), Version: f.GetVersion(), StartTime: moment(f.GetStartTime()),
-		Image: f.GetImage(), ImageDigest: f.GetImageDigest(),
+		Image: f.GetImage(), ImageDigest: f.GetImageDigest(), FeaturesOff: flink.FeaturesOffOf(f.GetFeaturesOff()),
 	}
 	s.SettledRestart, s.Outdated = p.GetSettledRestart(), OutdatedFromProto(p.GetOutdated())
 	if n := p.GetSnapshot(); n.GetPath() != "" {

@@ -8929,6 +8929,7 @@ type FlinkStatus struct {
 	xxx_hidden_Checkpoints  int32                  `protobuf:"varint,8,opt,name=checkpoints"`
 	xxx_hidden_Image        string                 `protobuf:"bytes,9,opt,name=image"`
 	xxx_hidden_ImageDigest  string                 `protobuf:"bytes,10,opt,name=image_digest,json=imageDigest"`
+	xxx_hidden_FeaturesOff  []string               `protobuf:"bytes,11,rep,name=features_off,json=featuresOff"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -9028,6 +9029,13 @@ func (x *FlinkStatus) GetImageDigest() string {
 	return ""
 }
 
+func (x *FlinkStatus) GetFeaturesOff() []string {
+	if x != nil {
+		return x.xxx_hidden_FeaturesOff
+	}
+	return nil
+}
+
 func (x *FlinkStatus) SetJobId(v string) {
 	x.xxx_hidden_JobId = v
 }
@@ -9068,6 +9076,10 @@ func (x *FlinkStatus) SetImageDigest(v string) {
 	x.xxx_hidden_ImageDigest = v
 }
 
+func (x *FlinkStatus) SetFeaturesOff(v []string) {
+	x.xxx_hidden_FeaturesOff = v
+}
+
 func (x *FlinkStatus) HasStartTime() bool {
 	if x == nil {
 		return false
@@ -9095,6 +9107,9 @@ type FlinkStatus_builder struct {
 	Image string
 	// As the JobManager's node reports it.
 	ImageDigest string
+	// Features of the launcher for which this Flink, or a connector of the job, lacks a class or member. With start or sql
+	// among them, no check passes on this Flink.
+	FeaturesOff []string
 }
 
 func (b0 FlinkStatus_builder) Build() *FlinkStatus {
@@ -9111,6 +9126,7 @@ func (b0 FlinkStatus_builder) Build() *FlinkStatus {
 	x.xxx_hidden_Checkpoints = b.Checkpoints
 	x.xxx_hidden_Image = b.Image
 	x.xxx_hidden_ImageDigest = b.ImageDigest
+	x.xxx_hidden_FeaturesOff = b.FeaturesOff
 	return m0
 }
 
@@ -10352,7 +10368,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06partly\x18\b \x01(\bR\x06partly\x12\x16\n" +
 	"\x06number\x18\t \x01(\x03R\x06number\x12\x1c\n" +
 	"\tabandoned\x18\n" +
-	" \x01(\bR\tabandoned\"\xd2\x02\n" +
+	" \x01(\bR\tabandoned\"\xf5\x02\n" +
 	"\vFlinkStatus\x12\x15\n" +
 	"\x06job_id\x18\x01 \x01(\tR\x05jobId\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -10366,7 +10382,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vcheckpoints\x18\b \x01(\x05R\vcheckpoints\x12\x14\n" +
 	"\x05image\x18\t \x01(\tR\x05image\x12!\n" +
 	"\fimage_digest\x18\n" +
-	" \x01(\tR\vimageDigest\"\xa7\x01\n" +
+	" \x01(\tR\vimageDigest\x12!\n" +
+	"\ffeatures_off\x18\v \x03(\tR\vfeaturesOff\"\xa7\x01\n" +
 	"\bSnapshot\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12=\n" +
