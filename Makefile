@@ -127,7 +127,7 @@ e2e: need-docker-flink-tests ## tests against a real API server, and Helm with r
 # A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
 MOVES := Failover|Move
 FAULTS := Partition|Recovery|Random|$(MOVES)
-STATE := Rescale|SQL|Snapshots|ACutOff|RunningVersion|Program
+STATE := Rescale|SQL|Snapshots|ACutOff|RunningVersion|Program|Patch
 TUNING := Healing|Scaling
 KAFKA := Kafka|Connectors
 STATUS := KafkaStatus|KafkaMetrics|KafkaScaling|Alerts
@@ -169,6 +169,14 @@ test-long: ## all scenarios on the oldest and the newest Flink; one part of at m
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
 	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage keycloak host-state host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
+
+# Each test takes the Flink in FLINK_HOME for the pinned one of its version.
+.PHONY: test-patches test-patch
+test-patches: need-flink-tests-maven ## links, edits and an export on the newest patch of each Flink; VERSION=2.3
+	@$(STEPS) $(patsubst %,'test-patch VERSION=%',$(ALL_VERSIONS))
+test-patch:
+	@home=$$(go run ./e2e/newestpatch $(VERSION))
+	FLINK_HOME=$$home $(SUITE) -tags e2e -run '^TestFlinkVersion(Links|EditsAndExport)$$'
 
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))

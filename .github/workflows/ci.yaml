@@ -50,3 +50,21 @@ jobs:
           go-version: "1.26.x"
           check-latest: true
       - run: go tool -modfile=.ci/tools/dev.mod govulncheck ./...
+
+  # A new patch of Flink can break the launcher without a commit.
+  flink-patches:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26.x"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      - run: make test-patches
