@@ -59,6 +59,7 @@ func (a *Agent) withholding() func(uid string, st flink.Status) flink.Status {
 // session also sends statuses that were saved before a restart.
 func (a *Agent) report(ctx context.Context, o flink.Order, s flink.Status) error {
 	s.Inventory.Trouble = a.guard.Text(ctx, o.UID, s.Inventory.Trouble)
+	s.Inventory.Scrub.Unknown = a.guard.Text(ctx, o.UID, s.Inventory.Scrub.Unknown)
 	a.view.put(o, s)
 	if a.cfg.Jobs.confines() {
 		s = a.filter.Paths(o, s)

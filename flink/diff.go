@@ -68,6 +68,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.settle", before.Settle, after.Settle)
 	add(&d, "spec.snapshots.every", before.Snapshots.Every, after.Snapshots.Every)
 	add(&d, "spec.snapshots.keep", before.Snapshots.Keep, after.Snapshots.Keep)
+	add(&d, "spec.snapshots.independent", before.Snapshots.Independent, after.Snapshots.Independent)
 	add(&d, "spec.autoscale.mode", before.Autoscale.Mode, after.Autoscale.Mode)
 	add(&d, "spec.autoscale.parallelism.min", before.Autoscale.MinParallelism, after.Autoscale.MinParallelism)
 	add(&d, "spec.autoscale.parallelism.max", before.Autoscale.MaxParallelism, after.Autoscale.MaxParallelism)

@@ -1,6 +1,7 @@
 package flink
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,20 @@ import (
 type Snapshots struct {
 	Every string // empty: it gets none
 	Keep  int32  // 0: see Kept
+
+	// Independent is how often a job whose checkpoints share files renews a savepoint, or IndependentNever. Empty: the hub's default.
+	Independent string `json:",omitzero"`
+}
+
+// IndependentNever as Snapshots.Independent: the job keeps no independent snapshot.
+const IndependentNever = "never"
+
+// IndependentAnnotation on an order is the hub's default for Snapshots.Independent. Older agents would refuse it in the spec.
+const IndependentAnnotation = "waterwheel.dev/default-independent"
+
+// IndependentEvery is how old the newest savepoint of a job with shared files may get; 0: it needs none.
+func (o Order) IndependentEvery() time.Duration {
+	return Snapshots{Every: cmp.Or(o.Spec.Snapshots.Independent, o.Annotations[IndependentAnnotation])}.Interval()
 }
 
 // Bounds of Spec.Snapshots.
@@ -48,6 +63,13 @@ func (f *faults) snapshots(s Snapshots) {
 		f.duration("spec.snapshots.every", s.Every, MinSnapshotEvery, MaxSnapshotEvery)
 	}
 	f.between("spec.snapshots.keep", s.Keep, 0, MaxSnapshotKeep)
+	switch _, err := time.ParseDuration(s.Independent); {
+	case s.Independent == "" || s.Independent == IndependentNever:
+	case err != nil:
+		f.add("spec.snapshots.independent", s.Independent, `must be "never", or a duration such as "24h"`)
+	default:
+		f.duration("spec.snapshots.independent", s.Independent, MinSnapshotEvery, MaxSnapshotEvery)
+	}
 }
 
 // Stored is a part of a job's state storage that can be deleted alone: one savepoint, or all that one run left.
@@ -62,6 +84,10 @@ type Stored struct {
 	Partly bool  // there is more of it than was counted
 	Number int64 `json:",omitzero"` // of a stop's savepoint, among the checkpoints of its run; 0: not read
 	Void   bool  `json:",omitzero"` // of a stop's savepoint: the job went on from an earlier snapshot, which aborted its transactions
+
+	Damage      Damage `json:",omitzero"` // no run can start from it
+	Whole       bool   `json:",omitzero"` // each of its files was found. Without this and Damage, that is not known
+	Independent bool   `json:",omitzero"` // it stays until a later savepoint is whole, since it needs no file of another snapshot
 }
 
 // Inventory is what lies in a job's state storage.
@@ -77,6 +103,8 @@ type Inventory struct {
 	Bytes    int64 `json:",omitzero"` // of the job's whole directory, listed or not; 0: an older agent has not told
 	Released int64 `json:",omitzero"` // of those: files of deleted runs, which stay while a later checkpoint names them
 	Partly   bool  `json:",omitzero"` // there is more than was counted
+
+	Scrub Scrub `json:",omitzero"`
 }
 
 // MaxStored is how many parts an Inventory lists.
@@ -84,6 +112,9 @@ const MaxStored = 50
 
 // Equal reports whether two inventories say the same.
 func (i Inventory) Equal(o Inventory) bool {
+	if i.Scrub != o.Scrub {
+		return false
+	}
 	return i.At.Equal(o.At) && i.More == o.More && i.Sign == o.Sign && i.Trouble == o.Trouble && slices.Equal(i.Copied, o.Copied) && slices.Equal(i.Stored, o.Stored) &&
 		i.Bytes == o.Bytes && i.Released == o.Released && i.Partly == o.Partly && slices.EqualFunc(i.Results, o.Results, SnapshotResult.equal)
 }

@@ -72,6 +72,11 @@ type Keeper interface {
 	Inventory(uid string) flink.Inventory
 }
 
+// examiner is a Keeper that finds out whether a job fails for a damaged snapshot, before its run is ended.
+type examiner interface {
+	Examine(ctx context.Context, o flink.Order, p plan.Plan, seen flink.Observed)
+}
+
 // Reconciler looks after every job on record, each in a goroutine of its own.
 type Reconciler struct {
 	cfg   Config
@@ -269,6 +274,9 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	if p.Situation != plan.StaleObservation && p.Situation != plan.Unseen {
 		r.claims.set(j.uid, seen.Room.Place, claim(p, seen.Runs))
 		r.turns.set(j.uid, order.Spec.Priority, p.Memory)
+	}
+	if e, ok := r.cfg.Keeper.(examiner); ok {
+		e.Examine(ctx, order, p, seen)
 	}
 	if r.cfg.Keeper != nil {
 		p.Status.Inventory = r.cfg.Keeper.Inventory(j.uid)

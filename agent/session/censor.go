@@ -23,7 +23,7 @@ var verbatim = fields{
 	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state node",
 	"FlinkStatus": "job_id state version image image_digest features_off", "Outdated": "image", "Snapshot": "path kind id", "Restored": "intended actual",
 	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id other_format",
-	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names",
+	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names", "Scrub": "snapshot newest_whole", "Damage": "kind",
 	"Decision": "uid by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
 	"FailureGroup":  "origin process_id",
 	"RefusedChange": "id", "Fence": "limits reprocessing", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",

@@ -34,6 +34,10 @@ func (k *Keeper) copy(ctx context.Context, j *job, name string, r flink.Request,
 		refuse("the state storage has no complete savepoint of that name, and no checkpoint of such a run that is over")
 		return nil
 	}
+	if d := j.stored[i].Damage; !d.IsZero() {
+		refuse(d.Sentence("it") + ": " + d.File)
+		return nil
+	}
 	if config.DirsOf(c.Spec, "", c.Run, c.Entropy) != config.Dirs(c.Spec.StateStorage.Root, "", c.Run) {
 		refuse("with s3.entropy.key, its files have no directory of their own")
 		return nil

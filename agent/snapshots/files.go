@@ -41,6 +41,7 @@ func (k *Keeper) list(ctx context.Context, j *job, endpoint, directory string) (
 		return err
 	}
 	j.stored, j.more, j.size = have.Stored, have.More, size{bytes: have.Bytes, released: have.Released, partly: have.Partly}
+	j.health.mark(j.stored)
 	if have.Released == 0 {
 		j.sweep.trouble = ""
 	}

@@ -49,9 +49,10 @@ type Keeper struct {
 	// CutOff says since when the orders may be out of date; zero: they are up to date. Set it before the first call.
 	CutOff func() time.Time
 
-	flink  Flink
-	orders func(context.Context) ([]flink.Order, error)
-	log    *slog.Logger
+	flink    Flink
+	scrubber scrubber // nil: this Flink is none
+	orders   func(context.Context) ([]flink.Order, error)
+	log      *slog.Logger
 
 	mu   sync.Mutex // guards jobs
 	jobs map[string]*job
@@ -59,7 +60,8 @@ type Keeper struct {
 
 // New makes a Keeper. orders are those of all jobs here: one may start from a snapshot of another.
 func New(f Flink, orders func(context.Context) ([]flink.Order, error), log *slog.Logger) *Keeper {
-	return &Keeper{CutOff: func() time.Time { return time.Time{} }, flink: f, orders: orders, log: log, jobs: map[string]*job{}}
+	s, _ := f.(scrubber)
+	return &Keeper{CutOff: func() time.Time { return time.Time{} }, flink: f, scrubber: s, orders: orders, log: log, jobs: map[string]*job{}}
 }
 
 // job is what is known of one job's snapshots.
@@ -79,6 +81,11 @@ type job struct {
 	surveyed string         // the last request to stand by
 	watch    failover.Watch // of the term that it names
 	failures int            // in a row
+
+	health    health
+	scrubbing *scrubbing
+	examined  examination
+	renewal   renewal
 
 	mu        sync.Mutex // guards inventory
 	inventory flink.Inventory
@@ -147,6 +154,13 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 		if j.when.requests != when.requests && pruneID(o.Requests) != "" {
 			j.sweep.at = time.Time{}
 		}
+		if j.when.run != when.run {
+			j.scrubbing, j.health.repair, j.health.run = nil, repair{}, flink.Run{}
+		}
+		if j.when.requests != when.requests && j.awaitsSavepoint(o.Requests) { // a person's way to have all files checked now
+			j.health.checkAt = time.Time{}
+			j.health.expireOlder()
+		}
 		j.when, j.nextAt, j.failures = when, now, 0
 	}
 	if begins := m.Current.PhaseSince.Add(calmAfter); !when.own && when.requests == "" && now.Before(begins) {
@@ -165,40 +179,37 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 		j.failures++
 		trouble = fmt.Sprintf("%s. Next try at %s", sentence(err), j.nextAt.UTC().Format("15:04:05Z"))
 		k.log.Info("snapshots are not looked after", telemetry.KeyJob, o.Tenant+"/"+o.Name, telemetry.KeyAttempt, j.failures, telemetry.Err(err))
-	case j.saving != nil || j.readAt.IsZero() || k.toCopy(j, o, now) != nil:
+	case j.isBusy() || j.readAt.IsZero() || k.toCopy(j, o, now) != nil:
 		j.nextAt = now.Add(pollEvery)
 	default:
 		j.failures, j.nextAt = 0, now.Add(judgeEvery)
 	}
-	j.tell(forJob(cmp.Or(trouble, j.sweep.trouble), o.Name))
+	j.tell(forJob(cmp.Or(trouble, j.health.repair.trouble, j.renewal.trouble, j.sweep.trouble), o.Name))
 	return j.nextAt
 }
 
 // step does one thing at most. trouble is why something that is wanted is not done, and will not be.
 func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory, seen flink.Observed, now time.Time) (trouble string, err error) {
 	c, endpoint := m.Current, endpointOf(seen, m.Current.Run)
-	directory := strings.TrimSuffix(config.DirsOf(c.Spec, o.Tenant, c.Run, c.Entropy).Savepoints, "/savepoints")
-	if j.saving != nil {
-		if done, err := k.saved(ctx, j, endpoint, c.Run); !done || err != nil {
+	directory := directoryOf(o, c)
+	if s := j.saving; s != nil {
+		done, err := k.saved(ctx, j, endpoint, c.Run)
+		if err = j.noteSavepoint(s.name, err, now); !done || err != nil {
 			return "", err
 		}
+	}
+	if k.scrubNewest(ctx, j, o, c, endpoint) {
+		return "", nil
 	}
 	j.results.retain(o.Requests, now)
 	o.Requests = slices.DeleteFunc(slices.Clone(o.Requests), j.over)
-	s, err := k.decide(ctx, j, o, m, now)
+	s, err := k.readAndDecide(ctx, j, o, m, endpoint, now)
 	if err != nil {
 		return "", err
 	}
-	if now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 || s.Sweep { // never delete by an old list: another cluster may have the job now
-		if err := k.list(ctx, j, endpoint, directory); err != nil {
-			return "", fmt.Errorf("the state storage cannot be read: %w", err)
-		}
-		j.readAt = now
-		if s, err = k.decide(ctx, j, o, m, now); err != nil {
-			return "", err
-		}
+	if j.stored = s.Stored; j.scrubbing != nil { // what is worth keeping depends on its results
+		return "", nil
 	}
-	j.stored = s.Stored
 	j.results.note(o.Requests, s.Results)
 	export := k.toCopy(j, o, now)
 	yields := j.yields && (export != nil || s.Take != "")
@@ -211,11 +222,35 @@ func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory,
 		j.yields = yields && err == nil
 		return s.Denied, err
 	case s.Take != "":
-		return s.Denied, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run})
+		return s.Denied, j.noteSavepoint(s.Take, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run}), now)
 	case s.Sweep:
 		k.sweep(ctx, j, o, endpoint, directory)
 	}
 	return s.Denied, nil
+}
+
+// readAndDecide reads the state storage and checks its snapshots where the last results are too old for the next step.
+func (k *Keeper) readAndDecide(ctx context.Context, j *job, o flink.Order, m plan.Memory, endpoint string, now time.Time) (retain.Step, error) {
+	s, err := k.decide(ctx, j, o, m, now)
+	if err != nil {
+		return s, err
+	}
+	reads := now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 || s.Sweep // never delete by an old list: another cluster may have the job now
+	if reads {
+		if err := k.list(ctx, j, endpoint, directoryOf(o, m.Current)); err != nil {
+			return s, fmt.Errorf("the state storage cannot be read: %w", err)
+		}
+		j.readAt = now
+	}
+	if checks := k.scrubOlder(ctx, j, o, m.Current.Run, endpoint); !checks && !reads {
+		return s, nil
+	}
+	return k.decide(ctx, j, o, m, now)
+}
+
+// directoryOf is the job's directory in the state storage of a run.
+func directoryOf(o flink.Order, c *plan.RunRecord) string {
+	return strings.TrimSuffix(config.DirsOf(c.Spec, o.Tenant, c.Run, c.Entropy).Savepoints, "/savepoints")
 }
 
 // decide gathers the facts for retain.Next.
@@ -224,6 +259,7 @@ func (k *Keeper) decide(ctx context.Context, j *job, o flink.Order, m plan.Memor
 	facts := retain.Facts{
 		Order: o, Run: c.Run, Runs: remembered(m), Since: c.PhaseSince, Own: j.when.own, Stored: j.stored, More: j.more,
 		Scattered: c.Entropy != "", Now: now, Released: j.size.released, SweptAt: j.sweep.at,
+		Shares: j.health.newest.Shares, Damaged: j.health.newest.Covers(m.Snapshot.Path), RetryAt: j.renewal.retryAt,
 	}
 	if facts.Names, err = names(m, o); err != nil {
 		return s, err
@@ -240,6 +276,15 @@ func (k *Keeper) decide(ctx context.Context, j *job, o flink.Order, m plan.Memor
 		return s, err
 	}
 	return retain.Next(facts), nil
+}
+
+// isBusy reports whether the JobManager works on something that is to be asked for again soon.
+func (j *job) isBusy() bool {
+	return j.saving != nil || j.scrubbing != nil || j.health.repair.step != repairNone
+}
+
+func (j *job) awaitsSavepoint(requests []flink.Request) bool {
+	return slices.ContainsFunc(requests, func(r flink.Request) bool { return r.Verb == flink.TakeSnapshot && !j.over(r) })
 }
 
 // over reports whether a request must not be carried out again.
@@ -261,9 +306,16 @@ func (k *Keeper) delete(ctx context.Context, j *job, o flink.Order, endpoint, di
 
 // save triggers a savepoint. Its id follows from its name and from how often it failed, so that it is not taken twice.
 func (k *Keeper) save(ctx context.Context, j *job, endpoint, directory string, s saving) error {
-	s.trigger = s.run.TriggerID(s.name, j.failures)
+	save, failures := k.flink.Save, j.failures
+	if retain.IsIndependent(s.name) {
+		failures = j.renewal.failures
+		if j.health.run == s.run && j.health.isNativeEnough {
+			save = k.scrubber.SaveNative
+		}
+	}
+	s.trigger = s.run.TriggerID(s.name, failures)
 	j.saving = &s
-	if err := k.flink.Save(ctx, endpoint, s.run.JobID(), s.trigger, directory+"/"+s.name); err != nil {
+	if err := save(ctx, endpoint, s.run.JobID(), s.trigger, directory+"/"+s.name); err != nil {
 		j.saving = nil
 		return fmt.Errorf("savepoint %s cannot be taken: %w", s.name, err)
 	}
@@ -303,7 +355,7 @@ func (j *job) tell(trouble string) {
 		j.inventory.Results, j.inventory.Sign = j.results.all(), j.watch.Sign
 		j.inventory.Bytes, j.inventory.Released, j.inventory.Partly = j.size.bytes, j.size.released, j.size.partly
 	}
-	j.inventory.Trouble = trouble
+	j.inventory.Trouble, j.inventory.Scrub = trouble, j.health.told(j.stored)
 }
 
 func sentence(err error) string {

@@ -86,6 +86,7 @@ func (k *Keeper) inspect(ctx context.Context, j *job, r flink.Request, run flink
 	if stopping {
 		return stopEvery, ""
 	}
+	k.examineCandidate(ctx, j, run, endpoint)
 	j.done(r.ID)
 	return 0, ""
 }

@@ -52,6 +52,12 @@ type Status struct {
 		Actual   string `json:"actual"`
 		Proven   bool   `json:"proven"`
 	} `json:"restored"`
+	// Inventory is only in the agent's own view.
+	Inventory struct {
+		Scrub struct {
+			RepairedAt time.Time `json:"repairedAt"`
+		} `json:"scrub"`
+	} `json:"inventory"`
 	RefusedChange struct {
 		ID string `json:"id"`
 	} `json:"refusedChange"`

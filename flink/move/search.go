@@ -73,6 +73,8 @@ func (f *failover) chooseState(facts Facts) {
 	switch next := cmp.Or(f.Chosen, state.path); {
 	case state.doubt != "":
 		f.askAgain(facts.Now, "its newest state is not certain: "+state.doubt+f.candidates(have, state.path))
+	case !have.DamageOf(next).IsZero():
+		f.askAgain(facts.Now, damageWords(have, next))
 	case next != "" && sameSnapshot(next, f.Unusable) && f.Missing:
 		f.askAgain(facts.Now, strings.TrimSuffix(f.UnusableWhy, ".")+f.candidates(have, ""))
 	case next != "" && sameSnapshot(next, f.Unusable):
@@ -223,6 +225,16 @@ func (f *failover) notStored() string {
 	return "its storage does not have the job's newest snapshot " + f.Snapshot
 }
 
+// damageWords leave the way back to a person: the job would write again what it has committed since the older snapshot.
+func damageWords(have flink.Inventory, snapshot string) string {
+	d := have.DamageOf(snapshot)
+	words := d.Sentence("the snapshot to start from") + ": " + d.File
+	if have.Scrub.Whole == "" {
+		return words + ". No other snapshot is known to be whole"
+	}
+	return words + ". The newest snapshot that is whole: " + have.Scrub.Whole
+}
+
 // maxCandidates is how many snapshots a message names.
 const maxCandidates = 4
 
@@ -231,11 +243,12 @@ func (f *failover) candidates(have flink.Inventory, likeliest string) string {
 	all := slices.DeleteFunc(slices.Clone(have.Stored), func(s flink.Stored) bool {
 		aborted := f.Final && s.Term() == termOf(f.Snapshot) && placeOf(partOf(f.Snapshot)).before(placeOf(s))
 		commitsNothing := len(retain.Newest([]flink.Stored{s})) == 0
-		return aborted || commitsNothing || sameSnapshot(s.Path, f.Unusable)
+		isUnusable := sameSnapshot(s.Path, f.Unusable) || !s.Damage.IsZero()
+		return aborted || commitsNothing || isUnusable
 	})
 	slices.SortFunc(all, func(a, b flink.Stored) int { return placeOf(b).compare(placeOf(a)) })
 	var paths []string
-	if likeliest != "" && !sameSnapshot(likeliest, f.Snapshot) {
+	if likeliest != "" && !sameSnapshot(likeliest, f.Snapshot) && have.DamageOf(likeliest).IsZero() {
 		paths = append(paths, likeliest)
 	}
 	for _, s := range all {

@@ -104,3 +104,21 @@ func TestAFailoverLeavesATermThatTheStorageShowsAsUsed(t *testing.T) {
 		t.Errorf("%s in term %d from %s: %s", m.Phase, m.ArrivalTerm(), m.Snapshot, m.Why)
 	}
 }
+
+func TestAFailoverNeitherTakesADamagedSnapshotNorGoesBackByItself(t *testing.T) {
+	newest, older := checkpointOf("t3/r2", "9"), checkpointOf("t3/r1", "4")
+	newest.Damage = flink.Damage{File: below + "/files/t3-r2/lost", Kind: flink.DamageMissing, Files: 1}
+	m := fencing()
+	answer := func() {
+		facts := marks(m, lastRun(2, older.Path), newest, older)
+		facts.Target.Inventory.Scrub = flink.Scrub{Snapshot: newest.Path, Damage: newest.Damage, Whole: older.Path}
+		m, _ = move.Next(m, facts)
+	}
+	if answer(); m.Phase != move.Preparing || !strings.Contains(m.Why, newest.Damage.File) || !strings.HasSuffix(m.Why, older.Path) {
+		t.Fatalf("%s: %s", m.Phase, m.Why)
+	}
+	m.Chosen = older.Path
+	if answer(); m.Phase != move.Starting || m.StartsFrom() != older.Path {
+		t.Errorf("%s from %s: %s", m.Phase, m.StartsFrom(), m.Why)
+	}
+}

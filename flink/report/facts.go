@@ -16,6 +16,7 @@ type Facts struct {
 	Restore *Restore
 	Auto    AutoFailover
 	Lag     Lag
+	Scrub   flink.Scrub
 	Caller  Rights
 	Accepts *Commands // nil: not known, and guessed from the other facts
 	Secrets []string  // the names of those that the job uses

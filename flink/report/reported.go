@@ -25,6 +25,9 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 		found.remedies = withChangesOfSpec(f, found.remedies)
 	}
 	found.remedies = append(waysOfChange(f), found.remedies...)
+	if f.isDownForDamage() {
+		found = blamingDamage(f, found)
+	}
 
 	var frame string
 	switch {

@@ -24,6 +24,7 @@ const (
 	ClusterLost    = "ClusterLost"
 	NoAPIServer    = "NoAPIServer"
 	Lagging        = "Lagging"
+	StateDamaged   = "StateDamaged"
 )
 
 // rules are asked in this order. The first reason is that of the report, and the remedies of all follow each other.
@@ -44,12 +45,14 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	jobFailedOver,
 	clusterIsSilent,
 	storageShowsSign,
+	stateIsDamaged,
 	failoverIsRefused,
 	rowsDoNotFlow,
 	replayProgresses,
 	replayWasAbandoned,
 	tablesAreRightFromNowOn,
 	jobLags,
+	stateWasRepaired,
 	jobIsSuspended,
 	deletedJobLeftState,
 	rolloutWaits,

@@ -1,7 +1,6 @@
 package retain
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +16,9 @@ func (f Facts) deletions() (names []string, denied string) {
 		return nil, ""
 	}
 	old := map[string]bool{}
+	for _, s := range f.renewed() {
+		old[s.Name] = true
+	}
 	if keep, all := f.kept(); !all {
 		for _, s := range f.beyond(keep) {
 			old[s.Name] = true
@@ -64,6 +66,7 @@ func (f Facts) mayBePinned(s flink.Stored) bool {
 // kept is how many snapshots stay by the spec and by the prunes that are asked for.
 func (f Facts) kept() (keep int, all bool) {
 	keep, all = f.Order.Spec.Snapshots.Kept()
+	all = all || f.Damaged // an old one may be the only way back
 	for _, r := range f.Order.Requests {
 		if p, ok := r.Prune(); ok && !p.DryRun && f.Now.Before(r.NotAfter) && (all || int(p.Keep) < keep) {
 			keep, all = int(p.Keep), false
@@ -72,14 +75,21 @@ func (f Facts) kept() (keep int, all bool) {
 	return keep, all
 }
 
-// beyond are the parts that go if the newest so many stay. Terms count before times: a cut-off cluster goes on writing.
+// beyond are the parts that go if the newest so many stay. A damaged snapshot takes the place of no other one. It stays while
+// it is among the newest, since a person may restore its file.
 func (f Facts) beyond(keep int) (old []flink.Stored) {
-	byTerm := func(a, b flink.Stored) int { return cmp.Compare(b.Term(), a.Term()) }
-	for _, s := range slices.SortedStableFunc(slices.Values(f.Stored), byTerm) {
+	damaged, renewed := keep, f.renewed()
+	for _, s := range byTerm(f.Stored) {
 		switch {
 		case s.InUse || s.Asked:
-		case s.Path != "" && keep > 0:
+		case IsIndependent(s.Name) && s.Independent:
+		case slices.Contains(renewed, s):
+			old = append(old, s)
+		case !s.Damage.IsZero() && min(keep, damaged) > 0:
+			damaged--
+		case s.Damage.IsZero() && s.Path != "" && keep > 0:
 			keep--
+		case s.Independent:
 		default:
 			old = append(old, s)
 		}

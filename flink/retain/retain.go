@@ -1,6 +1,7 @@
 package retain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,6 +31,9 @@ type Facts struct {
 	Now       time.Time
 	Released  int64     // bytes in files of deleted runs, which later checkpoints may name
 	SweptAt   time.Time // when those that none names were last deleted; zero: not since a person asked
+	Shares    bool      // its checkpoints need files outside their own directories
+	Damaged   bool      // its newest checkpoint is
+	RetryAt   time.Time // of an independent savepoint that has failed
 }
 
 // Step is what to do next; the zero Step: nothing.
@@ -53,10 +57,14 @@ func Next(f Facts) Step {
 		}
 	}
 	f.Stored = s.Stored
+	independents := f.independents()
+	for i := range s.Stored {
+		s.Stored[i].Independent = slices.Contains(independents, s.Stored[i].Name)
+	}
 	s.Delete, s.Denied = f.deletions()
 	s.Sweep = f.sweeps()
 	s.Results = f.results()
-	s.Take = f.due()
+	s.Take = cmp.Or(f.due(), f.independentDue())
 	return s
 }
 
@@ -106,6 +114,9 @@ func (f Facts) due() string {
 	every := f.Order.Spec.Snapshots.Interval()
 	last := f.Since
 	for _, s := range f.savepoints() {
+		if IsIndependent(s.Name) { // only the newest of them stays
+			continue
+		}
 		if s.Term() == f.Run.Term || s.At.Before(f.Since) { // not those that a cut-off cluster still takes
 			last = s.At
 			break

@@ -124,6 +124,8 @@ func doubtWords(d store.DeletedJob) string {
 		return fmt.Sprintf("It is not known whether the deleted job still runs in cluster %s. %s", d.Cluster, start)
 	case store.DoubtUnsaved:
 		return "The deleted job ended without a savepoint. " + start
+	case store.DoubtDamaged:
+		return "The last snapshot of the deleted job is damaged. Restore its file, or restart the job from an older snapshot."
 	case store.DoubtFinished:
 		return "The deleted job had finished, so it would do its work again."
 	}

@@ -56,6 +56,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.row = row
 	}
 	if st := known.row.Status; st.State != "" {
+		known.Scrub = st.Inventory.Scrub
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
 		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)

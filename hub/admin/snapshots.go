@@ -19,8 +19,8 @@ func (s *service) ListSnapshots(_ context.Context, req *adminv1.ListSnapshotsReq
 		return nil, err
 	}
 	row, _ := s.cfg.Store.Status(job.UID)
-	resp := adminv1.ListSnapshotsResponse_builder{DefaultKeep: job.DefaultKeep}
-	if i := row.Status.Inventory; !i.At.IsZero() || i.Trouble != "" {
+	resp := adminv1.ListSnapshotsResponse_builder{DefaultKeep: job.DefaultKeep, DefaultIndependent: job.DefaultIndependent}
+	if i := row.Status.Inventory; !i.At.IsZero() || i.Trouble != "" || i.Scrub != (flink.Scrub{}) {
 		resp.Inventory = wire.InventoryToProto(i)
 	}
 

@@ -36,6 +36,9 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 			deleted.Snapshot = m.StartsFrom()
 		}
 	}
+	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
+		deleted.Doubt = store.DoubtDamaged
+	}
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: j.Spec}
 	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() { // the state is that of the version which ran
 		kept.Spec = f.Running.Spec.At(j.Spec)
@@ -75,7 +78,7 @@ func withLast(read flink.Inventory, last flink.Snapshot) flink.Inventory {
 	}
 	if _, name, ok := flink.PartOf(last.Path); ok {
 		have.Stored = slices.DeleteFunc(have.Stored, func(s flink.Stored) bool { return s.Name == name })
-		have.Stored = slices.Insert(have.Stored, 0, flink.Stored{Name: name, Path: last.Path, Kind: last.Kind, At: last.CompletedAt})
+		have.Stored = slices.Insert(have.Stored, 0, flink.Stored{Name: name, Path: last.Path, Kind: last.Kind, At: last.CompletedAt, Damage: read.DamageOf(last.Path)})
 		have.At = cmp.Or(have.At, last.CompletedAt)
 	}
 	return have

@@ -2,7 +2,9 @@ package jobs_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
@@ -25,6 +27,9 @@ func TestOnlyNewJobsKeepFiveSnapshotsByDefault(t *testing.T) {
 		if o := w.sentTo(t, "c1", j.UID); o.Spec.Snapshots.Keep != keep || j.Spec.Snapshots != want.Spec.Snapshots {
 			t.Fatalf("the order keeps %d, want %d; the job has %+v", o.Spec.Snapshots.Keep, keep, j.Spec.Snapshots)
 		}
+		if every := w.sentTo(t, "c1", j.UID).IndependentEvery(); (every == 24*time.Hour) != (keep > 0) {
+			t.Fatalf("an order that keeps %d renews its independent snapshot every %s", keep, every)
+		}
 		return j
 	}
 	expect(jobs.Created, 5)
@@ -35,7 +40,7 @@ func TestOnlyNewJobsKeepFiveSnapshotsByDefault(t *testing.T) {
 	want.Spec.Snapshots.Keep, features = 0, 0 // an agent that refuses the field
 	j := expect(jobs.Configured, 0)
 
-	j.DefaultKeep, features = 0, feed.Fences|feed.Fallbacks // of an earlier hub
+	j.DefaultKeep, j.DefaultIndependent, features = 0, "", feed.Fences|feed.Fallbacks // of an earlier hub
 	if _, err := w.store.Write(t.Context(), store.Audit{Who: "admin/test", Verb: "set up"}, func(txn *store.Txn) error { txn.PutJob(j); return nil }); err != nil {
 		t.Fatal(err)
 	}
@@ -57,4 +62,20 @@ func TestStateLeavesTheHeapOnlyThroughASavepoint(t *testing.T) {
 	w.refuses(t, want, "set spec.upgradeMode to savepoint")
 	want.Spec.UpgradeMode = flink.UpgradeSavepoint
 	w.apply(t, want, jobs.Configured)
+}
+
+func TestOnlyAJobThatIsDownMayTryADamagedSnapshot(t *testing.T) {
+	w := newWorld(t)
+	j := w.apply(t, wanted("clicks"), jobs.Created)
+	old := flink.Stored{Name: "t1/r1", Path: "s3://b/chk-3", Damage: flink.Damage{File: "s3://b/lost", Kind: flink.DamageMissing, Files: 1}}
+	said := flink.Status{State: flink.Running, Run: 2, Inventory: flink.Inventory{At: time.Now(), Stored: []flink.Stored{old}}}
+	w.report(t, j.UID, said)
+	if _, err := w.Restart(t.Context(), "admin/test", j.Tenant, j.Name, old.Path); err == nil || !strings.Contains(err.Error(), old.Damage.File) {
+		t.Errorf("a running job: %v", err)
+	}
+	said.State = flink.Failed
+	w.report(t, j.UID, said)
+	if _, err := w.Restart(t.Context(), "admin/test", j.Tenant, j.Name, old.Path); err != nil {
+		t.Errorf("a job that is down: %v", err)
+	}
 }

@@ -3,6 +3,7 @@ package jobs
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
@@ -37,6 +38,9 @@ func (s *Service) saveRestart(t *store.Txn, d *decided) error {
 	if faults := s.border(t, d.Job.Tenant, cluster).Path("from", d.From); len(faults) > 0 {
 		return &Invalid{Faults: faults}
 	}
+	if faults := damagedStart(d.Job.Name, d.From, d.Heard); len(faults) > 0 && d.Action == command.Accepted {
+		return &Invalid{Faults: faults}
+	}
 	if d.Action == command.Accepted {
 		return s.restartInPlace(t, d)
 	}
@@ -44,6 +48,18 @@ func (s *Service) saveRestart(t *store.Txn, d *decided) error {
 	how := map[command.Action]string{command.CorrectsFailover: "restart of its failover", command.BecomesFailover: "as a failover, since its term was fenced"}
 	t.Note(how[d.Action] + restartText(d.From, false))
 	return err
+}
+
+// damagedStart refuses to stop a running job for a snapshot that is known to be damaged. A job that is down may try it: a person
+// may have restored the file, and only a start can show that.
+func damagedStart(name, from string, heard flink.Status) []flink.Fault {
+	d := heard.Inventory.DamageOf(from)
+	if d.IsZero() || heard.State != flink.Running {
+		return nil
+	}
+	remedy := fmt.Sprintf("must be a whole snapshot, but %s. If you have restored the file, `waterwheel snapshot create %s` has it checked again. The file: %q",
+		d.Sentence("it"), name, strings.ReplaceAll(d.File, "`", "'"))
+	return []flink.Fault{{Field: "from", Value: from, Remedy: remedy}}
 }
 
 // restartInPlace asks the cluster that has a job for a new run.

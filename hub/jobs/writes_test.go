@@ -219,7 +219,7 @@ func (r *recording) printWrites() {
 	view := r.store.View()
 	a, _ := view.Assignment(r.uid)
 	job := r.job()
-	job.DefaultKeep = 0 // it is no part of a move
+	job.DefaultKeep, job.DefaultIndependent = 0, "" // they are no part of a move
 	r.printRow("job", job)
 	r.printRow("assignment", a)
 	for _, cluster := range slices.Sorted(maps.Keys(recordedClusters)) {

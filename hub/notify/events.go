@@ -158,9 +158,9 @@ func stopEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event {
 	return nil
 }
 
-// findingEvents tells once of a finding that harms the output. A cluster that is cut off does not end it.
+// findingEvents tells once of a finding that harms the output, and of damaged state. A cluster that is cut off does not end it.
 func findingEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event {
-	switch harms := flink.FindingKind(j.Reason).HarmsOutput(); {
+	switch harms := flink.FindingKind(j.Reason).HarmsOutput() || j.Reason == report.StateDamaged; {
 	case harms && told.Finding != j.Reason:
 		told.Finding = j.Reason
 

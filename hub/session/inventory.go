@@ -7,8 +7,10 @@ func trimInventory(have *flink.Inventory) {
 	have.Stored = have.Stored[:min(len(have.Stored), flink.MaxStored)]
 	for i := range have.Stored {
 		s := &have.Stored[i]
-		shorten(&s.Name, &s.Path, &s.Kind)
+		shorten(&s.Name, &s.Path, &s.Kind, &s.Damage.File, (*string)(&s.Damage.Kind))
 	}
+	scrub := &have.Scrub
+	shorten(&scrub.Snapshot, &scrub.Unknown, &scrub.Whole, &scrub.Damage.File, (*string)(&scrub.Damage.Kind))
 	have.Copied = have.Copied[:min(len(have.Copied), flink.MaxStored)]
 	for i := range have.Copied {
 		shorten(&have.Copied[i])

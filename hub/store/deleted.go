@@ -33,6 +33,7 @@ const (
 	DoubtMayRun   Doubt = "MayRun"   // no agent has reported its end
 	DoubtUnsaved  Doubt = "Unsaved"  // it ended without a savepoint
 	DoubtFinished Doubt = "Finished" // it had done its work
+	DoubtDamaged  Doubt = "Damaged"  // a file of its last snapshot is
 )
 
 // Remains are the large parts of a deleted job, which are only on disk.

@@ -120,11 +120,13 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 	if r.Nack == nil {
 		r.Nack = kept.Nack
 	}
+	scrub := r.Status.Inventory.Scrub.Inheriting(kept.Status.Inventory.Scrub)
 	if i := &r.Status.Inventory; i.At.IsZero() { // an agent that starts has not read it yet
 		trouble := i.Trouble
 		*i = kept.Status.Inventory
 		i.Trouble = trouble
 	}
+	r.Status.Inventory.Scrub = scrub
 	return r
 }
 

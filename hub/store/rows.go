@@ -192,6 +192,8 @@ type Job struct {
 
 	// DefaultKeep is how many snapshots it keeps if its spec does not say; 0: all, as for each job of an earlier hub.
 	DefaultKeep int32 `json:",omitzero"`
+	// DefaultIndependent counts if spec.snapshots.independent is empty. Each job of an earlier hub has none.
+	DefaultIndependent string `json:",omitzero"`
 }
 
 // Namesake is an order that a cluster offered after a restore, for an unknown job whose name was taken.

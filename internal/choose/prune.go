@@ -11,8 +11,10 @@ func OldSnapshots(have *flinkv1.Inventory, keep int) (names []string, bytes int6
 	for _, s := range have.GetItems() {
 		switch {
 		case s.GetInUse() || s.GetAsked() || retain.IsAsked(s.GetName()): // the list of a failover does not say so
+		case s.GetIndependent() && retain.IsIndependent(s.GetName()), s.HasDamage() && keep > 0:
 		case s.GetPath() != "" && keep > 0:
 			keep--
+		case s.GetIndependent():
 		default:
 			names, bytes = append(names, s.GetName()), bytes+s.GetBytes()
 		}

@@ -145,6 +145,7 @@ func rules() map[string]manifest.Rule {
 		"TaskManager.slots":      {Default: "1", Min: 1, Max: flink.MaxSlots},
 		"Snapshots.every":        {Range: "1m to 720h"},
 		"Snapshots.keep":         {Min: 1, Max: flink.MaxSnapshotKeep},
+		"Snapshots.independent":  {Range: "1m to 720h, or never"},
 
 		"Variable.name":  {Required: true},
 		"Variable.value": {Also: []string{"number", "boolean"}},

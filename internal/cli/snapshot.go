@@ -34,9 +34,11 @@ func (a *app) snapshotListCmd() *cobra.Command {
 		Long: `List what is in a job's state storage, newest first: savepoints, and the checkpoints of each run.
 
 USE says what happens to a snapshot:
-  in use   this job or another may still need it, so it cannot be deleted
-  kept     taken with "snapshot create": it stays until you delete it
-  partial  incomplete, so no job can start from it`,
+  damaged      a file of it is missing, cut short or unreadable, so no job can start from it
+  in use       this job or another may still need it, so it cannot be deleted
+  kept         taken with "snapshot create": it stays until you delete it
+  independent  it shares no file with the checkpoints, and stays until a later savepoint is whole
+  partial      incomplete, so no job can start from it`,
 		Example: "  waterwheel snapshot list clicks\n  waterwheel restart clicks --from \"$(waterwheel snapshot list clicks -o json | jq -r '.items[1].path')\"",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := form.check(); err != nil {
@@ -112,6 +114,11 @@ func (a *app) snapshotTable(cmd *cobra.Command, name string, have *flinkv1.Inven
 	if len(have.GetItems()) > 0 {
 		cmd.PrintErrf("In total: %s.\n", storedSize(have))
 	}
+	for _, s := range have.GetItems() {
+		if s.HasDamage() {
+			cmd.PrintErrf("%s: %s\n", oneLine(s.GetName()), damageText(s.GetDamage(), "it"))
+		}
+	}
 	if trouble := have.GetTrouble(); trouble != "" {
 		cmd.PrintErrln(oneLine(trouble))
 	}
@@ -128,12 +135,16 @@ func snapshotSize(s *flinkv1.StoredSnapshot) string {
 
 func snapshotUse(s *flinkv1.StoredSnapshot) cell {
 	switch {
+	case s.HasDamage():
+		return cell{text: "damaged", colour: red}
 	case s.GetInUse():
 		return cell{text: "in use", colour: green}
 	case s.GetPath() == "":
 		return cell{text: "partial", colour: yellow}
 	case s.GetAsked():
 		return plain("kept")
+	case s.GetIndependent():
+		return plain("independent")
 	}
 	return plain("")
 }

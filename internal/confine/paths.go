@@ -15,7 +15,7 @@ const withheldPath = "withheld:/path"
 // The names that the agent and Flink give to the parts of a job's directory, and to the snapshots in them.
 const (
 	runPart       = `t\d{1,9}/r\d{1,9}`
-	savepointPart = `savepoints/t\d{1,9}-r\d{1,9}-(?:\d{1,9}|(?:asked|timed)-\d{8}t\d{6})`
+	savepointPart = `savepoints/t\d{1,9}-r\d{1,9}-(?:\d{1,9}|(?:asked|timed)-\d{8}t\d{6}(?:-independent)?)`
 )
 
 var (
@@ -36,6 +36,7 @@ func (f *Filter) Paths(o flink.Order, st flink.Status) flink.Status {
 
 	have := &st.Inventory
 	have.Sign.Origin = path(have.Sign.Origin)
+	have.Scrub.Snapshot, have.Scrub.Whole = path(have.Scrub.Snapshot), path(have.Scrub.Whole)
 	have.Stored = slices.DeleteFunc(slices.Clone(have.Stored), func(s flink.Stored) bool { return isForeignPart(s.Name) })
 	for i := range have.Stored {
 		have.Stored[i].Path = path(have.Stored[i].Path)

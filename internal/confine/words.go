@@ -75,6 +75,10 @@ func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 	}
 	st.Fence.Reprocessing, st.Check.OtherFormat = st.Fence.Reprocessing.Known(), st.Check.OtherFormat.Known()
 	st.Fence, st.Inventory.Sign = fence(st.Fence), sign(st.Inventory.Sign)
+	st.Inventory.Scrub.Damage, st.Inventory.Stored = damage(st.Inventory.Scrub.Damage), slices.Clone(st.Inventory.Stored)
+	for i, s := range st.Inventory.Stored {
+		st.Inventory.Stored[i].Damage = damage(s.Damage)
+	}
 	st.Findings = slices.Clone(st.Findings)
 	for i := range st.Findings {
 		found := &st.Findings[i]
@@ -168,4 +172,9 @@ func sign(s flink.LifeSign) flink.LifeSign {
 	s.Storage = oneOf(s.Storage, flink.StorageSame, flink.StorageCopy)
 	s.Progress.Tasks = oneOf(s.Progress.Tasks, flink.TasksRunning, flink.TasksStarting, flink.TasksUnplaced)
 	return s
+}
+
+func damage(d flink.Damage) flink.Damage {
+	d.Kind = flink.DamageKind(oneOf(string(d.Kind), string(flink.DamageMissing), string(flink.DamageWrongSize), string(flink.DamageUnreadable)))
+	return d
 }

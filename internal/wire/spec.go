@@ -72,7 +72,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		p.TaskManager = flinkv1.TaskManager_builder{Cpu: tm.CPU, Memory: tm.Memory, Slots: tm.Slots, Disk: tm.Disk}.Build()
 	}
 	if s.Snapshots != (flink.Snapshots{}) {
-		p.Snapshots = flinkv1.Snapshots_builder{Every: s.Snapshots.Every, Keep: s.Snapshots.Keep}.Build()
+		p.Snapshots = flinkv1.Snapshots_builder{Every: s.Snapshots.Every, Keep: s.Snapshots.Keep, Independent: s.Snapshots.Independent}.Build()
 	}
 	if s.StartFrom.Snapshot != "" {
 		p.StartFrom = flinkv1.StartFrom_builder{Snapshot: s.StartFrom.Snapshot}.Build()
@@ -138,7 +138,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 			Selector: table(p.GetPlacement().GetSelector()), Prefer: table(p.GetPlacement().GetPrefer()), Spread: p.GetPlacement().GetSpread(),
 		},
 
-		Snapshots: flink.Snapshots{Every: p.GetSnapshots().GetEvery(), Keep: p.GetSnapshots().GetKeep()},
+		Snapshots: flink.Snapshots{Every: p.GetSnapshots().GetEvery(), Keep: p.GetSnapshots().GetKeep(), Independent: p.GetSnapshots().GetIndependent()},
 	}
 }
 

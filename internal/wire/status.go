@@ -63,7 +63,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 			FlinkUi: l.FlinkUI, Logs: list(l.Logs), CheckpointsDir: l.CheckpointsDir, SavepointsDir: l.SavepointsDir,
 		}.Build()
 	}
-	if !s.Inventory.At.IsZero() || s.Inventory.Trouble != "" {
+	if !s.Inventory.At.IsZero() || s.Inventory.Trouble != "" || s.Inventory.Scrub != (flink.Scrub{}) {
 		p.Inventory = InventoryToProto(s.Inventory)
 	}
 	if c := s.Check; c != (flink.Check{}) {

@@ -1,7 +1,7 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { api, may, messageOf } from "../api";
 import { bytes, caller, unknown, words } from "../format";
-import type { Job } from "../gen/waterwheel/flink/v1/job_pb";
+import type { Job, StoredSnapshot } from "../gen/waterwheel/flink/v1/job_pb";
 import { useLoad } from "../live";
 import { ask, Replay, RestartFrom, RollBack } from "../parts/actions";
 import { Ago, Badge, Button, Card, Empty, Head, Labels, Menu, Show, Table } from "../parts/basics";
@@ -188,6 +188,13 @@ function Versions({ job }: { job: Job }) {
   );
 }
 
+function keptAs(s: StoredSnapshot) {
+  if (s.damage) return <Badge tone="bad">Damaged</Badge>;
+  if (s.inUse) return <Badge tone="good">In use</Badge>;
+  if (s.asked) return <Badge tone="idle">By request</Badge>;
+  return s.independent ? <Badge tone="idle">Independent</Badge> : unknown;
+}
+
 function Snapshots({ job }: { job: Job }) {
   const id = idOf(job);
   const list = useLoad([], (call) => api.jobs.listSnapshots(id, call), { every: 3 });
@@ -216,15 +223,16 @@ function Snapshots({ job }: { job: Job }) {
                       <div class={s.path ? "sub path" : "sub"}>
                         {s.path || "No path to start from: the run still replaces its checkpoints, or completed none."}
                       </div>
+                      {s.damage && <div class="sub path">Damaged file: {s.damage.file}</div>}
                     </th>
                     <td>{s.kind}</td>
                     <td class="nowrap">
                       <Ago at={s.completedAt} />
                     </td>
                     <td class="nowrap">{s.bytes > 0 ? `${s.partly ? "≥ " : ""}${bytes(s.bytes)}` : unknown}</td>
-                    <td>{s.inUse ? <Badge tone="good">In use</Badge> : s.asked ? <Badge tone="idle">By request</Badge> : unknown}</td>
+                    <td>{keptAs(s)}</td>
                     <td class="end">
-                      {operates && s.path && (
+                      {operates && s.path && !s.damage && (
                         <Button kind="small" onClick={() => dialog.set(<RestartFrom id={id} path={s.path} />)}>
                           Restart from it
                         </Button>

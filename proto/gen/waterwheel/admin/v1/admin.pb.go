@@ -7784,11 +7784,12 @@ func (b0 ListSnapshotsRequest_builder) Build() *ListSnapshotsRequest {
 }
 
 type ListSnapshotsResponse struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Inventory   *v1.Inventory          `protobuf:"bytes,1,opt,name=inventory"`
-	xxx_hidden_DefaultKeep int32                  `protobuf:"varint,2,opt,name=default_keep,json=defaultKeep"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                         protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Inventory          *v1.Inventory          `protobuf:"bytes,1,opt,name=inventory"`
+	xxx_hidden_DefaultKeep        int32                  `protobuf:"varint,2,opt,name=default_keep,json=defaultKeep"`
+	xxx_hidden_DefaultIndependent string                 `protobuf:"bytes,3,opt,name=default_independent,json=defaultIndependent"`
+	unknownFields                 protoimpl.UnknownFields
+	sizeCache                     protoimpl.SizeCache
 }
 
 func (x *ListSnapshotsResponse) Reset() {
@@ -7830,12 +7831,23 @@ func (x *ListSnapshotsResponse) GetDefaultKeep() int32 {
 	return 0
 }
 
+func (x *ListSnapshotsResponse) GetDefaultIndependent() string {
+	if x != nil {
+		return x.xxx_hidden_DefaultIndependent
+	}
+	return ""
+}
+
 func (x *ListSnapshotsResponse) SetInventory(v *v1.Inventory) {
 	x.xxx_hidden_Inventory = v
 }
 
 func (x *ListSnapshotsResponse) SetDefaultKeep(v int32) {
 	x.xxx_hidden_DefaultKeep = v
+}
+
+func (x *ListSnapshotsResponse) SetDefaultIndependent(v string) {
+	x.xxx_hidden_DefaultIndependent = v
 }
 
 func (x *ListSnapshotsResponse) HasInventory() bool {
@@ -7856,6 +7868,8 @@ type ListSnapshotsResponse_builder struct {
 	Inventory *v1.Inventory
 	// How many snapshots the job keeps if spec.snapshots sets nothing. 0: all.
 	DefaultKeep int32
+	// What counts if spec.snapshots.independent is not set. Empty: never.
+	DefaultIndependent string
 }
 
 func (b0 ListSnapshotsResponse_builder) Build() *ListSnapshotsResponse {
@@ -7864,6 +7878,7 @@ func (b0 ListSnapshotsResponse_builder) Build() *ListSnapshotsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Inventory = b.Inventory
 	x.xxx_hidden_DefaultKeep = b.DefaultKeep
+	x.xxx_hidden_DefaultIndependent = b.DefaultIndependent
 	return m0
 }
 
@@ -9047,10 +9062,11 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x0eday_event_time\x18\x04 \x03(\v2%.waterwheel.flink.v1.EventTimeFiguresR\fdayEventTime\"B\n" +
 	"\x14ListSnapshotsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"x\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xa9\x01\n" +
 	"\x15ListSnapshotsResponse\x12<\n" +
 	"\tinventory\x18\x01 \x01(\v2\x1e.waterwheel.flink.v1.InventoryR\tinventory\x12!\n" +
-	"\fdefault_keep\x18\x02 \x01(\x05R\vdefaultKeep\"|\n" +
+	"\fdefault_keep\x18\x02 \x01(\x05R\vdefaultKeep\x12/\n" +
+	"\x13default_independent\x18\x03 \x01(\tR\x12defaultIndependent\"|\n" +
 	"\x15CreateSnapshotRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x127\n" +

@@ -2624,11 +2624,12 @@ func (b0 Placement_builder) Build() *Placement {
 
 // Snapshots is what becomes of a job's savepoints and old checkpoints.
 type Snapshots struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Every string                 `protobuf:"bytes,1,opt,name=every"`
-	xxx_hidden_Keep  int32                  `protobuf:"varint,2,opt,name=keep"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Every       string                 `protobuf:"bytes,1,opt,name=every"`
+	xxx_hidden_Keep        int32                  `protobuf:"varint,2,opt,name=keep"`
+	xxx_hidden_Independent string                 `protobuf:"bytes,3,opt,name=independent"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Snapshots) Reset() {
@@ -2670,12 +2671,23 @@ func (x *Snapshots) GetKeep() int32 {
 	return 0
 }
 
+func (x *Snapshots) GetIndependent() string {
+	if x != nil {
+		return x.xxx_hidden_Independent
+	}
+	return ""
+}
+
 func (x *Snapshots) SetEvery(v string) {
 	x.xxx_hidden_Every = v
 }
 
 func (x *Snapshots) SetKeep(v int32) {
 	x.xxx_hidden_Keep = v
+}
+
+func (x *Snapshots) SetIndependent(v string) {
+	x.xxx_hidden_Independent = v
 }
 
 type Snapshots_builder struct {
@@ -2687,6 +2699,9 @@ type Snapshots_builder struct {
 	// does one taken with `waterwheel snapshot create`. Default: 5. A job that an earlier hub created keeps all, unless `every`
 	// is set.
 	Keep int32
+	// A job whose checkpoints share files keeps one savepoint that needs none of them. Renew it this often, or `never` for none.
+	// Default: 24h; never for a job that an earlier hub created.
+	Independent string
 }
 
 func (b0 Snapshots_builder) Build() *Snapshots {
@@ -2695,6 +2710,7 @@ func (b0 Snapshots_builder) Build() *Snapshots {
 	_, _ = b, x
 	x.xxx_hidden_Every = b.Every
 	x.xxx_hidden_Keep = b.Keep
+	x.xxx_hidden_Independent = b.Independent
 	return m0
 }
 
@@ -6103,7 +6119,7 @@ type Summary_builder struct {
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
 	// With needs_person: Failed, Failing, Stalled, Refused, NotApplied, PossibleLoss, MoveBlocked, ClusterRemoved, AgentRefused,
-	// Disconnected (a change waits for the cluster), ClusterLost, NoAPIServer, Lagging, FailoverWaits, AutoFailoverRefused, or the
+	// Disconnected (a change waits for the cluster), ClusterLost, NoAPIServer, StateDamaged, Lagging, FailoverWaits, AutoFailoverRefused, or the
 	// kind of a finding.
 	Reason string
 	// With needs_person: since when. Absent: not known.
@@ -7956,6 +7972,7 @@ type Inventory struct {
 	xxx_hidden_Bytes         int64                  `protobuf:"varint,8,opt,name=bytes"`
 	xxx_hidden_ReleasedBytes int64                  `protobuf:"varint,9,opt,name=released_bytes,json=releasedBytes"`
 	xxx_hidden_Partly        bool                   `protobuf:"varint,10,opt,name=partly"`
+	xxx_hidden_Scrub         *Scrub                 `protobuf:"bytes,11,opt,name=scrub"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -8059,6 +8076,13 @@ func (x *Inventory) GetPartly() bool {
 	return false
 }
 
+func (x *Inventory) GetScrub() *Scrub {
+	if x != nil {
+		return x.xxx_hidden_Scrub
+	}
+	return nil
+}
+
 func (x *Inventory) SetReadAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ReadAt = v
 }
@@ -8099,6 +8123,10 @@ func (x *Inventory) SetPartly(v bool) {
 	x.xxx_hidden_Partly = v
 }
 
+func (x *Inventory) SetScrub(v *Scrub) {
+	x.xxx_hidden_Scrub = v
+}
+
 func (x *Inventory) HasReadAt() bool {
 	if x == nil {
 		return false
@@ -8113,12 +8141,23 @@ func (x *Inventory) HasSign() bool {
 	return x.xxx_hidden_Sign != nil
 }
 
+func (x *Inventory) HasScrub() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Scrub != nil
+}
+
 func (x *Inventory) ClearReadAt() {
 	x.xxx_hidden_ReadAt = nil
 }
 
 func (x *Inventory) ClearSign() {
 	x.xxx_hidden_Sign = nil
+}
+
+func (x *Inventory) ClearScrub() {
+	x.xxx_hidden_Scrub = nil
 }
 
 type Inventory_builder struct {
@@ -8143,6 +8182,8 @@ type Inventory_builder struct {
 	ReleasedBytes int64
 	// The directory has more files than were counted.
 	Partly bool
+	// Absent: the files of the job's newest snapshot were not checked yet.
+	Scrub *Scrub
 }
 
 func (b0 Inventory_builder) Build() *Inventory {
@@ -8159,6 +8200,318 @@ func (b0 Inventory_builder) Build() *Inventory {
 	x.xxx_hidden_Bytes = b.Bytes
 	x.xxx_hidden_ReleasedBytes = b.ReleasedBytes
 	x.xxx_hidden_Partly = b.Partly
+	x.xxx_hidden_Scrub = b.Scrub
+	return m0
+}
+
+// Scrub is what the agent has found out about the files of a job's newest snapshot.
+type Scrub struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_CheckedAt   *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=checked_at,json=checkedAt"`
+	xxx_hidden_Snapshot    string                 `protobuf:"bytes,2,opt,name=snapshot"`
+	xxx_hidden_SharesFiles bool                   `protobuf:"varint,3,opt,name=shares_files,json=sharesFiles"`
+	xxx_hidden_Unknown     string                 `protobuf:"bytes,4,opt,name=unknown"`
+	xxx_hidden_Damage      *Damage                `protobuf:"bytes,5,opt,name=damage"`
+	xxx_hidden_FoundAt     *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=found_at,json=foundAt"`
+	xxx_hidden_RepairedAt  *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=repaired_at,json=repairedAt"`
+	xxx_hidden_RepairFails bool                   `protobuf:"varint,8,opt,name=repair_fails,json=repairFails"`
+	xxx_hidden_NewestWhole string                 `protobuf:"bytes,9,opt,name=newest_whole,json=newestWhole"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *Scrub) Reset() {
+	*x = Scrub{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Scrub) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Scrub) ProtoMessage() {}
+
+func (x *Scrub) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Scrub) GetCheckedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_CheckedAt
+	}
+	return nil
+}
+
+func (x *Scrub) GetSnapshot() string {
+	if x != nil {
+		return x.xxx_hidden_Snapshot
+	}
+	return ""
+}
+
+func (x *Scrub) GetSharesFiles() bool {
+	if x != nil {
+		return x.xxx_hidden_SharesFiles
+	}
+	return false
+}
+
+func (x *Scrub) GetUnknown() string {
+	if x != nil {
+		return x.xxx_hidden_Unknown
+	}
+	return ""
+}
+
+func (x *Scrub) GetDamage() *Damage {
+	if x != nil {
+		return x.xxx_hidden_Damage
+	}
+	return nil
+}
+
+func (x *Scrub) GetFoundAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_FoundAt
+	}
+	return nil
+}
+
+func (x *Scrub) GetRepairedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_RepairedAt
+	}
+	return nil
+}
+
+func (x *Scrub) GetRepairFails() bool {
+	if x != nil {
+		return x.xxx_hidden_RepairFails
+	}
+	return false
+}
+
+func (x *Scrub) GetNewestWhole() string {
+	if x != nil {
+		return x.xxx_hidden_NewestWhole
+	}
+	return ""
+}
+
+func (x *Scrub) SetCheckedAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_CheckedAt = v
+}
+
+func (x *Scrub) SetSnapshot(v string) {
+	x.xxx_hidden_Snapshot = v
+}
+
+func (x *Scrub) SetSharesFiles(v bool) {
+	x.xxx_hidden_SharesFiles = v
+}
+
+func (x *Scrub) SetUnknown(v string) {
+	x.xxx_hidden_Unknown = v
+}
+
+func (x *Scrub) SetDamage(v *Damage) {
+	x.xxx_hidden_Damage = v
+}
+
+func (x *Scrub) SetFoundAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_FoundAt = v
+}
+
+func (x *Scrub) SetRepairedAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_RepairedAt = v
+}
+
+func (x *Scrub) SetRepairFails(v bool) {
+	x.xxx_hidden_RepairFails = v
+}
+
+func (x *Scrub) SetNewestWhole(v string) {
+	x.xxx_hidden_NewestWhole = v
+}
+
+func (x *Scrub) HasCheckedAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_CheckedAt != nil
+}
+
+func (x *Scrub) HasDamage() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Damage != nil
+}
+
+func (x *Scrub) HasFoundAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_FoundAt != nil
+}
+
+func (x *Scrub) HasRepairedAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_RepairedAt != nil
+}
+
+func (x *Scrub) ClearCheckedAt() {
+	x.xxx_hidden_CheckedAt = nil
+}
+
+func (x *Scrub) ClearDamage() {
+	x.xxx_hidden_Damage = nil
+}
+
+func (x *Scrub) ClearFoundAt() {
+	x.xxx_hidden_FoundAt = nil
+}
+
+func (x *Scrub) ClearRepairedAt() {
+	x.xxx_hidden_RepairedAt = nil
+}
+
+type Scrub_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Of the last check with a result.
+	CheckedAt *timestamppb.Timestamp
+	// The path that it checked.
+	Snapshot string
+	// That snapshot needs files outside its own directory.
+	SharesFiles bool
+	// What the last check could not find out, and why.
+	Unknown string
+	// The damage that was found last. It stays after the repair.
+	Damage  *Damage
+	FoundAt *timestamppb.Timestamp
+	// When a later checkpoint of the same run was whole. Absent: none was.
+	RepairedAt *timestamppb.Timestamp
+	// The last try to write the state in full has failed.
+	RepairFails bool
+	// While it is damaged: the path of the newest snapshot that is whole. Empty: none is known.
+	NewestWhole string
+}
+
+func (b0 Scrub_builder) Build() *Scrub {
+	m0 := &Scrub{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_CheckedAt = b.CheckedAt
+	x.xxx_hidden_Snapshot = b.Snapshot
+	x.xxx_hidden_SharesFiles = b.SharesFiles
+	x.xxx_hidden_Unknown = b.Unknown
+	x.xxx_hidden_Damage = b.Damage
+	x.xxx_hidden_FoundAt = b.FoundAt
+	x.xxx_hidden_RepairedAt = b.RepairedAt
+	x.xxx_hidden_RepairFails = b.RepairFails
+	x.xxx_hidden_NewestWhole = b.NewestWhole
+	return m0
+}
+
+// Damage is why no job can start from a snapshot.
+type Damage struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_File  string                 `protobuf:"bytes,1,opt,name=file"`
+	xxx_hidden_Kind  string                 `protobuf:"bytes,2,opt,name=kind"`
+	xxx_hidden_Files int32                  `protobuf:"varint,3,opt,name=files"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *Damage) Reset() {
+	*x = Damage{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Damage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Damage) ProtoMessage() {}
+
+func (x *Damage) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Damage) GetFile() string {
+	if x != nil {
+		return x.xxx_hidden_File
+	}
+	return ""
+}
+
+func (x *Damage) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *Damage) GetFiles() int32 {
+	if x != nil {
+		return x.xxx_hidden_Files
+	}
+	return 0
+}
+
+func (x *Damage) SetFile(v string) {
+	x.xxx_hidden_File = v
+}
+
+func (x *Damage) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *Damage) SetFiles(v int32) {
+	x.xxx_hidden_Files = v
+}
+
+type Damage_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The first of the damaged files.
+	File string
+	// Missing, WrongSize or Unreadable.
+	Kind string
+	// How many files are damaged.
+	Files int32
+}
+
+func (b0 Damage_builder) Build() *Damage {
+	m0 := &Damage{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_File = b.File
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Files = b.Files
 	return m0
 }
 
@@ -8185,7 +8538,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8197,7 +8550,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8472,7 +8825,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8484,7 +8837,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8609,7 +8962,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8621,7 +8974,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8727,13 +9080,16 @@ type StoredSnapshot struct {
 	xxx_hidden_Partly      bool                   `protobuf:"varint,8,opt,name=partly"`
 	xxx_hidden_Number      int64                  `protobuf:"varint,9,opt,name=number"`
 	xxx_hidden_Abandoned   bool                   `protobuf:"varint,10,opt,name=abandoned"`
+	xxx_hidden_Damage      *Damage                `protobuf:"bytes,11,opt,name=damage"`
+	xxx_hidden_Whole       bool                   `protobuf:"varint,12,opt,name=whole"`
+	xxx_hidden_Independent bool                   `protobuf:"varint,13,opt,name=independent"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8745,7 +9101,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8826,6 +9182,27 @@ func (x *StoredSnapshot) GetAbandoned() bool {
 	return false
 }
 
+func (x *StoredSnapshot) GetDamage() *Damage {
+	if x != nil {
+		return x.xxx_hidden_Damage
+	}
+	return nil
+}
+
+func (x *StoredSnapshot) GetWhole() bool {
+	if x != nil {
+		return x.xxx_hidden_Whole
+	}
+	return false
+}
+
+func (x *StoredSnapshot) GetIndependent() bool {
+	if x != nil {
+		return x.xxx_hidden_Independent
+	}
+	return false
+}
+
 func (x *StoredSnapshot) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -8866,6 +9243,18 @@ func (x *StoredSnapshot) SetAbandoned(v bool) {
 	x.xxx_hidden_Abandoned = v
 }
 
+func (x *StoredSnapshot) SetDamage(v *Damage) {
+	x.xxx_hidden_Damage = v
+}
+
+func (x *StoredSnapshot) SetWhole(v bool) {
+	x.xxx_hidden_Whole = v
+}
+
+func (x *StoredSnapshot) SetIndependent(v bool) {
+	x.xxx_hidden_Independent = v
+}
+
 func (x *StoredSnapshot) HasCompletedAt() bool {
 	if x == nil {
 		return false
@@ -8873,8 +9262,19 @@ func (x *StoredSnapshot) HasCompletedAt() bool {
 	return x.xxx_hidden_CompletedAt != nil
 }
 
+func (x *StoredSnapshot) HasDamage() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Damage != nil
+}
+
 func (x *StoredSnapshot) ClearCompletedAt() {
 	x.xxx_hidden_CompletedAt = nil
+}
+
+func (x *StoredSnapshot) ClearDamage() {
+	x.xxx_hidden_Damage = nil
 }
 
 type StoredSnapshot_builder struct {
@@ -8898,6 +9298,11 @@ type StoredSnapshot_builder struct {
 	Number int64
 	// Of a stop's savepoint: the job went on from an earlier snapshot, so a start from this one can lose output.
 	Abandoned bool
+	Damage    *Damage
+	// Each of its files was found. Without this and damage, that is not known.
+	Whole bool
+	// It stays until a later savepoint is whole: see spec.snapshots.independent.
+	Independent bool
 }
 
 func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
@@ -8914,6 +9319,9 @@ func (b0 StoredSnapshot_builder) Build() *StoredSnapshot {
 	x.xxx_hidden_Partly = b.Partly
 	x.xxx_hidden_Number = b.Number
 	x.xxx_hidden_Abandoned = b.Abandoned
+	x.xxx_hidden_Damage = b.Damage
+	x.xxx_hidden_Whole = b.Whole
+	x.xxx_hidden_Independent = b.Independent
 	return m0
 }
 
@@ -8936,7 +9344,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8948,7 +9356,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9144,7 +9552,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9156,7 +9564,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9281,7 +9689,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9293,7 +9701,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9368,7 +9776,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9380,7 +9788,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9497,7 +9905,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9509,7 +9917,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9663,7 +10071,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9675,7 +10083,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9762,7 +10170,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9774,7 +10182,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10025,10 +10433,11 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a9\n" +
 	"\vPreferEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"5\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"W\n" +
 	"\tSnapshots\x12\x14\n" +
 	"\x05every\x18\x01 \x01(\tR\x05every\x12\x12\n" +
-	"\x04keep\x18\x02 \x01(\x05R\x04keep\"\xb4\x01\n" +
+	"\x04keep\x18\x02 \x01(\x05R\x04keep\x12 \n" +
+	"\vindependent\x18\x03 \x01(\tR\vindependent\"\xb4\x01\n" +
 	"\x03Jar\x12\x10\n" +
 	"\x03uri\x18\x01 \x01(\tR\x03uri\x12\x1f\n" +
 	"\ventry_class\x18\x02 \x01(\tR\n" +
@@ -10316,7 +10725,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"StateFiles\x12\x14\n" +
 	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x1a\n" +
 	"\bobstacle\x18\x02 \x01(\tR\bobstacle\x12\x14\n" +
-	"\x05final\x18\x03 \x01(\bR\x05final\"\x84\x03\n" +
+	"\x05final\x18\x03 \x01(\bR\x05final\"\xb6\x03\n" +
 	"\tInventory\x123\n" +
 	"\aread_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x06readAt\x129\n" +
 	"\x05items\x18\x02 \x03(\v2#.waterwheel.flink.v1.StoredSnapshotR\x05items\x12\x12\n" +
@@ -10328,7 +10737,24 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05bytes\x18\b \x01(\x03R\x05bytes\x12%\n" +
 	"\x0ereleased_bytes\x18\t \x01(\x03R\rreleasedBytes\x12\x16\n" +
 	"\x06partly\x18\n" +
-	" \x01(\bR\x06partly\"\xdc\x03\n" +
+	" \x01(\bR\x06partly\x120\n" +
+	"\x05scrub\x18\v \x01(\v2\x1a.waterwheel.flink.v1.ScrubR\x05scrub\"\x8a\x03\n" +
+	"\x05Scrub\x129\n" +
+	"\n" +
+	"checked_at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\tcheckedAt\x12\x1a\n" +
+	"\bsnapshot\x18\x02 \x01(\tR\bsnapshot\x12!\n" +
+	"\fshares_files\x18\x03 \x01(\bR\vsharesFiles\x12\x18\n" +
+	"\aunknown\x18\x04 \x01(\tR\aunknown\x123\n" +
+	"\x06damage\x18\x05 \x01(\v2\x1b.waterwheel.flink.v1.DamageR\x06damage\x125\n" +
+	"\bfound_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\afoundAt\x12;\n" +
+	"\vrepaired_at\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"repairedAt\x12!\n" +
+	"\frepair_fails\x18\b \x01(\bR\vrepairFails\x12!\n" +
+	"\fnewest_whole\x18\t \x01(\tR\vnewestWhole\"F\n" +
+	"\x06Damage\x12\x12\n" +
+	"\x04file\x18\x01 \x01(\tR\x04file\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05files\x18\x03 \x01(\x05R\x05files\"\xdc\x03\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
@@ -10356,7 +10782,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\arefused\x18\x02 \x01(\tR\arefused\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x05R\x05count\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12\x14\n" +
-	"\x05names\x18\x05 \x03(\tR\x05names\"\x9c\x02\n" +
+	"\x05names\x18\x05 \x03(\tR\x05names\"\x89\x03\n" +
 	"\x0eStoredSnapshot\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x12\n" +
@@ -10368,7 +10794,10 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06partly\x18\b \x01(\bR\x06partly\x12\x16\n" +
 	"\x06number\x18\t \x01(\x03R\x06number\x12\x1c\n" +
 	"\tabandoned\x18\n" +
-	" \x01(\bR\tabandoned\"\xf5\x02\n" +
+	" \x01(\bR\tabandoned\x123\n" +
+	"\x06damage\x18\v \x01(\v2\x1b.waterwheel.flink.v1.DamageR\x06damage\x12\x14\n" +
+	"\x05whole\x18\f \x01(\bR\x05whole\x12 \n" +
+	"\vindependent\x18\r \x01(\bR\vindependent\"\xf5\x02\n" +
 	"\vFlinkStatus\x12\x15\n" +
 	"\x06job_id\x18\x01 \x01(\tR\x05jobId\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -10425,7 +10854,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -10477,55 +10906,57 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*SpecCheck)(nil),             // 47: waterwheel.flink.v1.SpecCheck
 	(*StateFiles)(nil),            // 48: waterwheel.flink.v1.StateFiles
 	(*Inventory)(nil),             // 49: waterwheel.flink.v1.Inventory
-	(*Sign)(nil),                  // 50: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 51: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 52: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 53: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 54: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 55: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 56: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 57: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 58: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 59: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 60: waterwheel.flink.v1.Nack
-	nil,                           // 61: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 62: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 63: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 64: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 65: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 66: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 67: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 68: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 69: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 70: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 71: google.protobuf.Duration
+	(*Scrub)(nil),                 // 50: waterwheel.flink.v1.Scrub
+	(*Damage)(nil),                // 51: waterwheel.flink.v1.Damage
+	(*Sign)(nil),                  // 52: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 53: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 54: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 55: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 56: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 57: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 58: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 59: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 60: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 61: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 62: waterwheel.flink.v1.Nack
+	nil,                           // 63: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 64: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 65: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 66: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 67: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 68: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 69: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 70: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 71: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 72: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 73: google.protobuf.Duration
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	61,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	69,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	69,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	62,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	63,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	71,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	71,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	64,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	63,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	65,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	64,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	70,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	66,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	72,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	65,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	67,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -10536,22 +10967,22 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	66,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	68,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	67,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	68,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	69,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	70,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	54,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	55,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	56,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	69,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	57,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	58,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	59,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	60,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	56,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	57,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	58,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	71,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	59,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	60,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	61,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	62,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
 	49,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
 	47,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	71,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	73,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
 	48,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
 	45,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
 	45,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
@@ -10560,7 +10991,7 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	43,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
 	40,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
 	42,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	69,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	71,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
 	38,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
 	35,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
 	37,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
@@ -10571,57 +11002,63 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	27,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
 	28,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
 	26,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	69,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	69,  // 71: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	69,  // 72: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	71,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	71,  // 71: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	71,  // 72: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
 	30,  // 73: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	69,  // 74: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	69,  // 75: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	71,  // 74: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 75: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
 	33,  // 76: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
 	39,  // 77: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	69,  // 78: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	69,  // 79: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	71,  // 78: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	71,  // 79: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
 	36,  // 80: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	69,  // 81: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	71,  // 81: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
 	39,  // 82: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
 	33,  // 83: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
 	3,   // 84: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	69,  // 85: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	71,  // 85: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
 	41,  // 86: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	69,  // 87: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	69,  // 88: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	69,  // 89: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	69,  // 90: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	71,  // 91: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	69,  // 92: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	69,  // 93: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	71,  // 94: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	71,  // 87: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	71,  // 88: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	71,  // 89: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	71,  // 90: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	73,  // 91: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	71,  // 92: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 93: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	73,  // 94: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
 	46,  // 95: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	69,  // 96: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	69,  // 97: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	71,  // 96: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	71,  // 97: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
 	34,  // 98: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	69,  // 99: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	53,  // 100: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	52,  // 101: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	50,  // 102: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	71,  // 103: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	71,  // 104: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	71,  // 105: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	51,  // 106: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	71,  // 107: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	71,  // 108: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	71,  // 109: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	69,  // 110: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	69,  // 111: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	69,  // 112: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	69,  // 113: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	69,  // 114: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	69,  // 115: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	116, // [116:116] is the sub-list for method output_type
-	116, // [116:116] is the sub-list for method input_type
-	116, // [116:116] is the sub-list for extension type_name
-	116, // [116:116] is the sub-list for extension extendee
-	0,   // [0:116] is the sub-list for field type_name
+	71,  // 99: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	55,  // 100: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	54,  // 101: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	52,  // 102: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	50,  // 103: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	71,  // 104: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	51,  // 105: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 106: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	71,  // 107: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	73,  // 108: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	73,  // 109: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	73,  // 110: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	53,  // 111: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	73,  // 112: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	73,  // 113: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	73,  // 114: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	71,  // 115: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	51,  // 116: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 117: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	71,  // 118: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	71,  // 119: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	71,  // 120: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	71,  // 121: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	122, // [122:122] is the sub-list for method output_type
+	122, // [122:122] is the sub-list for method input_type
+	122, // [122:122] is the sub-list for extension type_name
+	122, // [122:122] is the sub-list for extension extendee
+	0,   // [0:122] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -10635,7 +11072,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   69,
+			NumMessages:   71,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
+import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.core.fs.FileStatus;
@@ -11,7 +12,7 @@ import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.Checkpoints;
 
 /** Finds complete snapshots in the state storage. Flink writes the file _metadata last. */
-final class Snapshots {
+public final class Snapshots {
     static final String CHECKPOINT = "chk-";
     static final String COMPLETE = "_metadata";
 
@@ -26,7 +27,7 @@ final class Snapshots {
      * The checkpoint with the highest number in a job's directory that is not void; null when there is none. An agent on a host
      * chooses alike: both follow flink/testdata/newest.json.
      */
-    static Path newestCheckpoint(Path directory) throws IOException {
+    public static Path newestCheckpoint(Path directory) throws IOException {
         return newestCheckpoint(list(directory));
     }
 
@@ -40,6 +41,13 @@ final class Snapshots {
             }
         }
         return newest;
+    }
+
+    /** The newest checkpoint of the same run before one; null when there is none, and for a savepoint. */
+    public static Path checkpointBefore(Path checkpoint) throws IOException {
+        long below = number(checkpoint);
+        FileStatus[] all = below < 0 ? new FileStatus[0] : list(checkpoint.getParent());
+        return newestCheckpoint(Arrays.stream(all).filter(status -> number(status.getPath()) < below).toArray(FileStatus[]::new));
     }
 
     /** Whether the job went back to an earlier snapshot than that of a number. Its sinks then aborted the transactions of this one. */

@@ -5,10 +5,8 @@ import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.stop.Format;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.slf4j.Logger;
@@ -67,20 +65,15 @@ public final class State {
 
     /** The number of the newest checkpoint before one that is complete, not void and not damaged; -1 if there is none. */
     private static long soundBefore(Path damaged, ClassLoader classes) throws IOException {
-        long below = Snapshots.number(damaged);
-        FileStatus[] all = below < 0 ? new FileStatus[0] : Snapshots.list(damaged.getParent());
+        Path earlier = damaged;
         while (true) {
-            long limit = below;
-            Path earlier = Snapshots.newestCheckpoint(Arrays.stream(all)
-                    .filter(status -> Snapshots.number(status.getPath()) < limit)
-                    .toArray(FileStatus[]::new));
+            earlier = Snapshots.checkpointBefore(earlier);
             if (earlier == null) {
                 return -1;
             }
-            below = Snapshots.number(earlier);
             try {
                 Metadata.read(earlier.toString(), classes);
-                return below;
+                return Snapshots.number(earlier);
             } catch (DamagedSnapshot e) {
                 LOG.warn("An earlier checkpoint is damaged too", e);
             }

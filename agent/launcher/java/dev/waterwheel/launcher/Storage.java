@@ -9,7 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
@@ -175,6 +177,37 @@ public final class Storage {
         } catch (IOException | RuntimeException e) {
             throw new IOException(path + " cannot be deleted: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Deletes entries of one directory until a time in milliseconds, and at least one. One list proves that they are gone: on S3,
+     * asking for each missing file costs several requests.
+     *
+     * @return false if the time was too short for all
+     */
+    public static boolean deleteSiblings(List<FileStatus> entries, long end) throws IOException {
+        if (entries.isEmpty()) {
+            return true;
+        }
+        Set<String> deleted = new HashSet<>();
+        for (FileStatus entry : entries) {
+            Path path = entry.getPath();
+            try {
+                path.getFileSystem().delete(path, entry.isDir());
+            } catch (IOException | RuntimeException e) {
+                throw new IOException(path + " cannot be deleted: " + e.getMessage(), e);
+            }
+            deleted.add(path.getName());
+            if (System.currentTimeMillis() > end) {
+                break;
+            }
+        }
+        for (FileStatus left : list(entries.get(0).getPath().getParent())) {
+            if (deleted.contains(left.getPath().getName())) {
+                delete(left.getPath());
+            }
+        }
+        return deleted.size() == entries.size();
     }
 
     private static List<FileStatus> filesAt(FileStatus status) throws IOException {

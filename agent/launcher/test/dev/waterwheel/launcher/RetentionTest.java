@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.state.Metadata;
+import dev.waterwheel.launcher.state.Scrub;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -337,6 +338,51 @@ class RetentionTest {
                             : Export.snapshot(first, new Path(args.get(0)));
             assertEquals(call.get("answer"), Answer.JSON.readTree(Answer.JSON.writeValueAsString(answer)));
         }
+    }
+
+    @Test
+    void aSweepAsksForNoDeletedFileAgain() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            put("files/t1-r1/table-" + i, 1);
+        }
+        WatchedFiles.MISSED.clear();
+
+        delete(60_000, List.of("t1/r1"));
+
+        assertEquals(Set.of(), files());
+        assertFalse(WatchedFiles.MISSED.stream().anyMatch(name -> name.startsWith("table-")));
+    }
+
+    @Test
+    void aScrubAnswersAsInTheExample() throws Exception {
+        String text = Files.readString(new File("../../flink/testdata/scrub.json").toPath());
+        JsonNode example = Answer.JSON.readTree(text.replace("\"JOB", "\"file:" + job));
+        putCheckpoint("t1/r1", 6, List.of(put("files/t1-r1/kept", 1)), "file:");
+        putCheckpoint("t1/r1", 7, List.of("files/t1-r1/kept", put("files/t1-r1/lost", 1)), "file:");
+        Files.delete(new File(job, "files/t1-r1/lost").toPath());
+        List<String> args = new ArrayList<>();
+        example.get("args").forEach(arg -> args.add(arg.asText()));
+
+        assertEquals(example.get("answer"), Answer.JSON.valueToTree(Scrub.ask(args, 0)));
+    }
+
+    @Test
+    void aScrubOpensFilesWithinItsLimitAndSaysWhatItDoesNotKnow() throws Exception {
+        File first = putCheckpoint("t1/r1", 1, List.of(put("files/t1-r1/archived", 1)), "watched:");
+        File second = putCheckpoint("t1/r2", 2, List.of(put("files/t1-r2/archived", 1)), "watched:");
+        WatchedFiles.before = call -> {
+            if (call.matches("open .*/archived")) {
+                throw new IOException("InvalidObjectState");
+            }
+        };
+
+        JsonNode answer = Answer.JSON.valueToTree(
+                Scrub.ask(List.of("j", "2", "1", "file:" + first, "file:" + second, "file:" + job + "/none"), 0));
+
+        assertEquals("Unreadable", answer.at("/snapshots/0/damage/kind").asText());
+        assertEquals("false", answer.at("/snapshots/1/opened").asText());
+        assertTrue(answer.at("/snapshots/1/damage").isEmpty());
+        assertTrue(answer.at("/snapshots/2").has("error"));
     }
 
     private Map<String, Object> delete(long budget, List<String> names) throws IOException {

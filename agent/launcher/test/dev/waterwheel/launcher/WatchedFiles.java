@@ -3,6 +3,8 @@ package dev.waterwheel.launcher;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.core.fs.FSDataInputStream;
 import org.apache.flink.core.fs.FSDataOutputStream;
 import org.apache.flink.core.fs.FileStatus;
@@ -19,6 +21,9 @@ public final class WatchedFiles extends LocalFileSystem {
     /** Gets the name and the path of each call. */
     static ThrowingConsumer<String, IOException> before = call -> {};
 
+    /** The names of the files that were asked for and did not exist. Each costs several requests on S3. */
+    static final Set<String> MISSED = ConcurrentHashMap.newKeySet();
+
     static Path pathOf(File file) {
         return new Path(SCHEME + ":" + file);
     }
@@ -26,6 +31,14 @@ public final class WatchedFiles extends LocalFileSystem {
     @Override
     public URI getUri() {
         return URI.create(SCHEME + ":///");
+    }
+
+    @Override
+    public FileStatus getFileStatus(Path path) throws IOException {
+        if (!pathToFile(path).exists()) {
+            MISSED.add(path.getName());
+        }
+        return super.getFileStatus(path);
     }
 
     @Override

@@ -75,19 +75,17 @@ public final class Sweep {
                 files.release();
             }
         }
-        int deleted = 0;
+        boolean hasDeleted = false;
         for (RunFiles files : directories) {
-            boolean emptied = true;
-            for (FileStatus file : files.released()) {
-                if (!unnamed.contains(RunFiles.keyOf(file.getPath()))) {
-                    emptied = false;
-                } else if (deleted++ > 0 && System.currentTimeMillis() > end) {
-                    return false;
-                } else {
-                    Storage.delete(file.getPath());
-                }
+            List<FileStatus> unneeded = files.released().stream()
+                    .filter(file -> unnamed.contains(RunFiles.keyOf(file.getPath())))
+                    .collect(Collectors.toList());
+            boolean isLate = hasDeleted && !unneeded.isEmpty() && System.currentTimeMillis() > end;
+            if (isLate || !Storage.deleteSiblings(unneeded, end)) {
+                return false;
             }
-            if (emptied) {
+            hasDeleted |= !unneeded.isEmpty();
+            if (unneeded.size() == files.released().size()) {
                 files.remove();
             }
         }

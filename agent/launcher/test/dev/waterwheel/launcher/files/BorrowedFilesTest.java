@@ -27,6 +27,7 @@ import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.lib.NumberSequenceSource;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.CheckpointType;
 import org.apache.flink.runtime.checkpoint.CheckpointRecoveryFactory;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
@@ -300,6 +301,26 @@ class BorrowedFilesTest {
         end(graph.getJobID());
         assertEquals(filesOf(first), filesOf(split));
         run(split, 2, "borrow", false, 1);
+    }
+
+    @Test
+    void afterAFullCheckpointNoneNeedsALostFileAndNoBorrowedOneIsDeleted() throws Exception {
+        String first = run(null, 2, "", true, 1);
+        JobID id = start(first, 2, "borrow", false).getJobID();
+        for (int round = 0; round < 2; round++) { // a borrowed file is lost, and then one of the run's own
+            Set<Path> old = filesOf(checkpoint(id));
+            Files.delete(old.iterator().next());
+
+            flink.triggerCheckpoint(id, CheckpointType.FULL).get();
+
+            Set<Path> fresh = filesOf(checkpoint(id));
+            assertTrue(Collections.disjoint(old, fresh));
+            assertEquals(fresh, filesOf(checkpoint(id)));
+        }
+        String last = checkpoint(id);
+        end(id);
+        assertEquals(1, filesOf(first).stream().filter(Files::notExists).count());
+        run(last, 2, "borrow", false, 1);
     }
 
     @Test
