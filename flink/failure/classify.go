@@ -95,8 +95,8 @@ type Row struct {
 // Telling is the link of a chain that says most to people: the innermost one, unless the row that the chain matches says
 // of itself that its own link does.
 func Telling(chain []Link, where Where) flink.Cause {
-	if i := misfitRow.find(chain, where); i >= 0 {
-		chain = chain[i:] // no statement is to blame
+	if last := len(chain) - 1; last >= 0 && misfitRow.matchesMessage(chain[last].Message) {
+		return Innermost(chain[last:]) // neither main() nor a statement is to blame
 	}
 	if i := slices.IndexFunc(chain, func(l Link) bool { return l.Class == ofStatement || l.Class == ofPython }); i >= 0 {
 		return flink.Cause{Message: chain[i].Message, By: chain[i].By, Top: chain[len(chain)-1].Class}

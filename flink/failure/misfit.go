@@ -10,7 +10,7 @@ const cannotLink = "Waterwheel's launcher cannot link to "
 
 // misfitRow comes before all rows that blame the job's jar for a missing class or member.
 var misfitRow = Row{
-	ID: "launcher-misfit", Tells: true,
+	ID:    "launcher-misfit",
 	Texts: []string{cannotLink},
 	Kind:  Permanent,
 	Sentence: "Waterwheel's launcher does not fit this build of Flink or of a connector; " +
