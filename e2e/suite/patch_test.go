@@ -5,6 +5,7 @@ package suite
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -12,7 +13,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,6 +20,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/example/compile"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
@@ -140,7 +141,7 @@ func editAndExport(t *testing.T, env *framework.Env) *framework.Job {
 	script.WaitCheckpoint(t)
 	env.Run(t, "restart", script.Name, "--no-savepoint") // so a checkpoint stays
 	script.WaitNewRun(t)
-	run := regexp.MustCompile(`t\d+/r\d+`).FindString(script.Status.Restored.Actual)
+	run := waitListed(t, env, script, script.Status.Restored.Actual)
 	env.Run(t, "snapshot", "export", script.Name, run, "--to", script.Output+"/export", timeout)
 	script.Delete(t, "cancel")
 	framework.Must(t, os.RemoveAll(filepath.Join(env.Path(t, env.StateRoot), "default", script.Metadata.UID)))
@@ -152,6 +153,19 @@ func editAndExport(t *testing.T, env *framework.Env) *framework.Job {
 	heir.WaitReady(t)
 	checkCountGoesOn(t, env, heir)
 	return heir
+}
+
+// waitListed returns the name of a snapshot once the agent has reported it.
+func waitListed(t *testing.T, env *framework.Env, job *framework.Job, path string) string {
+	t.Helper()
+	var list struct{ Items []snapshot }
+	isIt := func(s snapshot) bool { return flink.SamePath(s.Path, path) }
+	framework.Eventually(t, path+" in the list", func(ctx context.Context) error {
+		list.Items = nil
+		err := env.Client.JSON(ctx, &list, "snapshot", "list", job.Name)
+		return framework.Unless(slices.ContainsFunc(list.Items, isIt), err, "it has %+v", list.Items)
+	})
+	return list.Items[slices.IndexFunc(list.Items, isIt)].Name
 }
 
 // countOf is statements that print the highest of the numbers from 1 on, and how many there were.
