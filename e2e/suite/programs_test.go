@@ -209,7 +209,7 @@ func TestKafkaLoginWithAForeignHandler(t *testing.T) {
 	useMirror(t, env, "file://"+repository(t, "kafka"))
 	broker := startKafka(t, env, kafka.Options{Topics: []string{"ids"}, Login: true})
 	broker.Send(t, "ids", `{"id": 7}`)
-	handler := compiledProgram(t, "handler", artifacts(t, "org.apache.kafka:kafka-clients:3.9.1")...)
+	handler := compiledProgram(t, "handler", artifacts(t, "org.apache.kafka:kafka-clients:3.9.2")...)
 	job := sqlJob(env, "login", copyOf("ids", `'connector' = 'kafka', 'topic' = 'ids', 'format' = 'json', 'scan.startup.mode' = 'earliest-offset',
   'properties.sasl.client.callback.handler.class' = 'vendor.Handler', `+strings.Replace(broker.Connection(), " password=", " vendor_password=", 1)))
 	job.Spec.Extra = sharing + fmt.Sprintf("  connectors: [kafka]\n  jar: {libraries: [{uri: %q}]}", "file://"+handler)

@@ -54,8 +54,8 @@ var table = []Connector{
 		Name: "kafka", Factories: []string{"kafka", "upsert-kafka"},
 		Classes: []string{"org.apache.flink.connector.kafka.source.KafkaSource", "org.apache.flink.connector.kafka.sink.KafkaSink"},
 		releases: []release{
-			{flink: flink120, jars: append(kafka("3.4.0-1.20", "3.4.0"), guava...)},
-			{flink: flink20, jars: []string{apacheFlink + "sql-connector-kafka:4.0.1-2.0", zstd}, unshaded: kafka("4.0.1-2.0", "3.9.1")},
+			{flink: flink120, jars: append(kafka("3.4.0-1.20", kafkaClient3), guava...)},
+			{flink: flink20, jars: []string{apacheFlink + "sql-connector-kafka:4.0.1-2.0", zstd}, unshaded: kafka("4.0.1-2.0", kafkaClient3)},
 			{flink: since21, jars: []string{apacheFlink + "sql-connector-kafka:5.0.0-2.2", zstd}, unshaded: kafka("5.0.0-2.2", "4.2.0")},
 		},
 	},
@@ -150,6 +150,8 @@ const (
 	hadoop   = "hadoop"
 	debezium = "1.9.8.Final"
 	postgres = "org.postgresql:postgresql:42.7.15"
+	// kafkaClient3 is the first of version 3 that cannot send a batch to the wrong topic after a timeout (KAFKA-19012).
+	kafkaClient3 = "3.9.2"
 	// zstd is the one usual codec that Flink does not bring.
 	zstd = "com.github.luben:zstd-jni:1.5.6-10"
 )
@@ -183,7 +185,7 @@ func changeCapture(database string, more ...string) []string {
 		family(apacheFlink, "3.6.0-2.2", "connector-"+database+"-cdc", "connector-debezium", "cdc-base", "cdc-common", "cdc-runtime", "cdc-flink2-compat"),
 		family("io.debezium:debezium-", debezium, "connector-"+database, "api", "core", "embedded"),
 		family("org.apache.kafka:connect-", "3.2.0", "api", "json", "runtime", "transforms"),
-		[]string{"org.apache.kafka:kafka-clients:3.9.1", apacheFlink + "shaded-guava:31.1-jre-17.0", "com.zaxxer:HikariCP:4.0.3", "commons-codec:commons-codec:1.15"},
+		[]string{"org.apache.kafka:kafka-clients:" + kafkaClient3, apacheFlink + "shaded-guava:31.1-jre-17.0", "com.zaxxer:HikariCP:4.0.3", "commons-codec:commons-codec:1.15"},
 		jackson, guava, more,
 	)
 }
