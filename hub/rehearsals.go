@@ -8,7 +8,8 @@ import (
 
 func (h *Hub) newRehearsals() *rehearsals.Service {
 	return rehearsals.New(rehearsals.Config{
-		Store: h.store, Targets: h.fleet.FailoverTargets, Encode: wire.OrderBytes, Schema: jobs.OrderSchema, Logger: h.log,
+		Store: h.store, Targets: h.fleet.FailoverTargets, Versions: h.fleet.FailoverVersions,
+		Encode: wire.OrderBytes, Schema: jobs.OrderSchema, Logger: h.log,
 		Agent: func(clusterUID string) rehearsals.Agent {
 			l := h.sessions.Brief(clusterUID)
 

@@ -144,3 +144,17 @@ func TestAFailoverTargetIsRehearsedInsideItsWindow(t *testing.T) {
 		f.runsIn("clicks", "north")
 	})
 }
+
+func TestAFailoverTargetIsRehearsedOnTheVersionsOfItsJobs(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("clicks", "north", func(s *flink.Spec) { s.FlinkVersion, s.Checkpointing.Interval = "1.20", "1m" })
+		sleep(75 * time.Minute)
+		f.shows("cluster check south --last -o json", `"Passed"`, `"1.20"`)
+		f.start("views", "north", func(s *flink.Spec) { s.Checkpointing.Interval = "1m" })
+		sleep(15 * time.Minute)
+		f.shows("cluster check south --last -o json", `"Passed"`, `"2.3"`)
+		if n := strings.Count(f.run("audit"), "rehearsal.start"); n != 2 {
+			t.Errorf("%d rehearsals began, want one for each version", n)
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink/place"
@@ -9,19 +10,32 @@ import (
 
 // FailoverTargets gives, by the uid of each cluster, the tenants whose jobs can fail over to it.
 func (f *Fleet) FailoverTargets() map[string][]string {
+	targets := map[string][]string{}
+	for uid, tenants := range f.FailoverVersions() {
+		targets[uid] = slices.Sorted(maps.Keys(tenants))
+	}
+	return targets
+}
+
+// FailoverVersions gives, by the uid of each cluster and by tenant, the Flink versions of the jobs that can fail over to it.
+func (f *Fleet) FailoverVersions() map[string]map[string][]string {
 	view := f.Store.View()
-	world, targets := place.New(f.clusters(&view), nil), map[string][]string{}
+	world, versions := place.New(f.clusters(&view), nil), map[string]map[string][]string{}
 	for _, holder := range view.Clusters() {
 		for _, jobUID := range view.JobsOf(holder.UID) {
 			j, _ := view.Job(jobUID)
 			for _, uid := range targetsOf(&view, world, j, holder.UID) {
-				if !j.Deleting && uid != holder.UID && !slices.Contains(targets[uid], j.Tenant) {
-					targets[uid] = append(targets[uid], j.Tenant)
+				if j.Deleting || uid == holder.UID || slices.Contains(versions[uid][j.Tenant], j.Spec.FlinkVersion) {
+					continue
 				}
+				if versions[uid] == nil {
+					versions[uid] = map[string][]string{}
+				}
+				versions[uid][j.Tenant] = append(versions[uid][j.Tenant], j.Spec.FlinkVersion)
 			}
 		}
 	}
-	return targets
+	return versions
 }
 
 // targetsOf lists the clusters that were checked for a job, and those that the hub could choose for it now.

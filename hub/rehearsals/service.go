@@ -32,6 +32,8 @@ type Config struct {
 	Agent func(clusterUID string) Agent
 	// Targets gives, by the uid of each cluster, the tenants whose jobs can fail over to it.
 	Targets func() map[string][]string
+	// Versions gives the Flink versions of those jobs, by cluster and tenant. Nil: weekly rehearsals use the newest.
+	Versions func() map[string]map[string][]string
 	// Encode gives the bytes of an order, which have the version Schema.
 	Encode func(flink.Order) ([]byte, error)
 	Schema int32

@@ -38,9 +38,13 @@ func (s *Service) Start(ctx context.Context, who string, c store.Cluster, tenant
 	r := rehearsal.Rehearsal{ClusterUID: c.UID, Tenant: tenant, UID: hex.EncodeToString(uid), FlinkVersion: version, By: who}
 	audit := store.Audit{Who: who, Verb: "rehearsal.start", Object: c.Name, Tenant: tenant, Detail: "Flink " + version + ", as " + r.UID}
 	_, err = s.cfg.Store.Write(ctx, audit, func(t *store.Txn) error {
-		if last := t.Rehearsal(c.UID, tenant); last.IsUnderWay() {
+		last := t.Rehearsal(c.UID, tenant)
+		if last.IsUnderWay() {
 			r = last
 			return nil
+		}
+		if passes := last.Passes(); len(passes) > 0 { // an empty map would differ from the saved row
+			r.EarlierPasses = passes
 		}
 		r = r.Begin(t.Now())
 		return s.save(t, c, r)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
@@ -34,20 +35,36 @@ func (s *Service) startDue(ctx context.Context) error {
 		return nil
 	}
 	targets := s.Targets()
+	var versions map[string]map[string][]string
+	if len(targets) > 0 && s.cfg.Versions != nil {
+		versions = s.cfg.Versions()
+	}
 	for _, c := range view.Clusters() {
 		agent := s.cfg.Agent(c.UID)
 		if len(targets[c.UID]) == 0 || !allowsWeekly(agent, now) || !isIdle(&view, c, now) {
 			continue
 		}
 		for _, tenant := range targets[c.UID] {
-			_, noVersion := chooseVersion(agent, "")
-			if view.Rehearsal(c.UID, tenant).IsDue(now) && checkAgent(c, agent, tenant) == nil && noVersion == nil {
-				_, err := s.Start(ctx, "hub", c, tenant, "")
+			version, isDue := view.Rehearsal(c.UID, tenant).DueVersion(weeklyVersions(agent, versions[c.UID][tenant]), now)
+			if isDue && checkAgent(c, agent, tenant) == nil {
+				_, err := s.Start(ctx, "hub", c, tenant, version)
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// weeklyVersions are those of the jobs that the cluster has a Flink for. If it has none of them, as for jobs with their own
+// images, its newest still shows whether admission and storage work.
+func weeklyVersions(a Agent, ofJobs []string) []string {
+	versions := slices.DeleteFunc(flink.FlinkVersions(), func(v string) bool {
+		return !slices.Contains(ofJobs, v) || !slices.Contains(a.FlinkVersions, v)
+	})
+	if newest, err := chooseVersion(a, ""); err == nil && len(versions) == 0 {
+		return []string{newest}
+	}
+	return versions
 }
 
 // allowsWeekly reports whether the cluster's owner allows a rehearsal that nobody asked for now.

@@ -23,6 +23,8 @@ type Rehearsal struct {
 
 	// Obstacles has the time at which each was first reported in this phase.
 	Obstacles map[Cause]time.Time `json:",omitempty"`
+	// EarlierPasses are the Passes of the rehearsal before. An older hub drops them, which only repeats some rehearsals.
+	EarlierPasses map[string]time.Time `json:",omitempty"`
 }
 
 // Phase is what a rehearsal waits for.
