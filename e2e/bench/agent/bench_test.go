@@ -5,17 +5,26 @@ package agent
 import (
 	"cmp"
 	"flag"
+	"log"
 	"os"
 	"testing"
 	"time"
 )
 
 var (
-	jobCount = flag.Uint("jobs", 0, "number of jobs; default: 100 for Idle, 1000 for Converge")
+	jobCount = flag.Uint("jobs", 0, "number of jobs; default: 100 for Idle, 1000 for Converge, 300 for Start")
 	duration = flag.Duration("duration", 10*time.Minute, "how long Idle counts requests")
 )
 
-func TestMain(m *testing.M) { os.Exit(Main(m)) }
+func TestMain(m *testing.M) {
+	file := os.Getenv(childConfig)
+	if file == "" {
+		os.Exit(Main(m))
+	}
+	if err := serveWhole(file); err != nil {
+		log.Fatal(err)
+	}
+}
 
 func BenchmarkIdle(b *testing.B) {
 	if *duration <= 0 {

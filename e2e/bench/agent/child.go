@@ -122,8 +122,8 @@ type child struct {
 	now   atomic.Int64 // jobs in sync
 }
 
-// startChild runs the agent until the benchmark ends.
-func startChild(tb testing.TB, c *Cluster, jobs int) *child {
+// agentKubeconfig writes a file with the token of the agent's account.
+func agentKubeconfig(tb testing.TB, c *Cluster) string {
 	api, err := c.Agent(tb.Context())
 	must(tb, err)
 	file := filepath.Join(tb.TempDir(), "kubeconfig")
@@ -133,11 +133,16 @@ func startChild(tb testing.TB, c *Cluster, jobs int) *child {
 		Contexts:  map[string]*clientcmdapi.Context{"x": {Cluster: "c", AuthInfo: "a"}}, CurrentContext: "x",
 	}
 	must(tb, clientcmd.WriteToFile(own, file))
+	return file
+}
+
+// startChild runs the agent until the benchmark ends.
+func startChild(tb testing.TB, c *Cluster, jobs int) *child {
 	self, err := os.Executable()
 	must(tb, err)
 	a := &child{want: jobs, all: make(chan struct{}), ended: make(chan struct{})}
 	// Only stop ends it, which lets it give up its Lease.
-	a.cmd = exec.CommandContext(context.WithoutCancel(tb.Context()), self, file, c.Kubeconfig)
+	a.cmd = exec.CommandContext(context.WithoutCancel(tb.Context()), self, agentKubeconfig(tb, c), c.Kubeconfig)
 	a.cmd.Stderr, a.cmd.Env = os.Stderr, append(os.Environ(), childJobs+"="+strconv.Itoa(jobs))
 	a.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	out, err := a.cmd.StdoutPipe()

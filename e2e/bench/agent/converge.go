@@ -102,10 +102,8 @@ func converge(ctx context.Context, c *Cluster, orders []flink.Order) (took, cpu 
 		if err := a.Record(ctx, orders); err != nil {
 			return err
 		}
-		select {
-		case <-done.all:
-		case <-ctx.Done():
-			return fmt.Errorf("%d of %d jobs are not in sync: %w", done.left(), len(orders), context.Cause(ctx))
+		if err := done.wait(ctx); err != nil {
+			return err
 		}
 		took, cpu = time.Since(start), process.Spent()-before
 		return Until(ctx, shownLimit, func(ctx context.Context) error { return shown(ctx, c, len(orders)) })
@@ -162,6 +160,15 @@ func (a *arrivals) settle(uid string) {
 	a.arrived[uid] = true
 	if len(a.arrived) == a.want {
 		close(a.all)
+	}
+}
+
+func (a *arrivals) wait(ctx context.Context) error {
+	select {
+	case <-a.all:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%d of %d jobs are not in sync: %w", a.left(), a.want, context.Cause(ctx))
 	}
 }
 

@@ -8,6 +8,10 @@
 // job does not get in sync, or the numbers of objects differ. Its ratio is the agent's speed divided by the loop's. The agent
 // saves each step first, and sends 12 requests for 9 objects, so expect 0.75. On a busy machine, read cpu_ratio.
 //
+// Start measures the peak memory of the whole agent, which starts beside 300 runs of SQL jobs. It repeats that with the jars
+// where earlier agents put them. It fails above 384 MiB, or if the agent changes a run. That agent gets no streamed lists, no
+// memory limit for its garbage collector, and no answer from Flink.
+//
 // The agent's real parts run as a ServiceAccount with the rights that its chart grants. A stand-in answers for Flink.
 // Requests are counted from the API server's audit log. No hub takes part: orders go into the agent's records by the
 // call that its session makes for a frame.

@@ -16,6 +16,9 @@ func (s *Server) Own() int64 { return memory(s.cmd.Process.Pid, "RssAnon:") }
 // RSS is the memory of a process in bytes, with the parts of files that it uses.
 func RSS(pid int) int64 { return memory(pid, "VmRSS:") }
 
+// Peak is the most memory that the server has had resident, in bytes; 0 once it has ended.
+func (s *Server) Peak() int64 { return memory(s.cmd.Process.Pid, "VmHWM:") }
+
 func memory(pid int, kind string) int64 {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // ended: 0
 	for line := range strings.Lines(string(text)) {
