@@ -27,6 +27,7 @@ func TestKubectlDeletesObjectsOfARun(t *testing.T) {
 
 	start := env.StopAgent(t, job.Spec.Cluster)
 	before := remove(runObjects, "-l", all)
+	kube.Kubectl(t, job.Spec.Cluster, "delete", "configmaps", "-l", "waterwheel.dev/jar")
 	start()
 	job.WaitRecovered(t, before)
 	if !testing.Short() {
