@@ -198,7 +198,7 @@ long-oracle:
 	for v in $(LONG_VERSIONS); do $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$v"; done
 	[[ $$v == $$first ]] || $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$first"
 long-release:
-	@$(STEPS) package test-package 'bench-hub FLAGS=-quick'
+	@$(STEPS) package test-package 'bench-hub FLAGS=-quick' 'bench-agent BENCH=Start'
 # SPIRE's server needs cgo for SQLite. It compiles faster without optimization.
 long-spire:
 	@$(RETRY) go list -modfile=.ci/tools/long/spire.mod -deps tool >/dev/null
@@ -318,6 +318,14 @@ lint:
 
 ##@ Measure
 
+# Unlike a pom, Gradle's lock file can name several versions of one artifact.
+OSV_SCANNER ?= go run github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.6.0
+.PHONY: scan-connectors
+scan-connectors: ## known vulnerabilities of the connectors' jars; asks osv.dev
+	@dir=$$(mktemp -d); trap 'rm -r "$$dir"' EXIT
+	awk '!/^#/ { print $$1 "=runtimeClasspath" }' flink/connector/sums.txt >"$$dir/gradle.lockfile"
+	$(OSV_SCANNER) scan source --lockfile "$$dir/gradle.lockfile" $(FLAGS)
+
 .PHONY: bench
 bench: ## benchmarks of packages
 	go test -run '^$$' -bench . -benchmem ./...
@@ -331,8 +339,8 @@ bench-hub: ## the hub beside etcd and NATS; FLAGS=-quick, FLAGS=-h lists more
 	go -C e2e/bench run . $(FLAGS)
 
 .PHONY: bench-agent
-bench-agent: ## an agent's requests to its API server with 100 jobs, and how fast it creates 1,000
-	go test -tags apiserver -v -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent
+bench-agent: ## an agent's requests to its API server with 100 jobs, how fast it creates 1,000, and its memory at a start with 300
+	go test -tags apiserver -v -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent $(FLAGS)
 
 # Earlier names of targets.
 .PHONY: image world story ground ground-kind idle converge

@@ -68,3 +68,18 @@ jobs:
           distribution: temurin
           java-version: "17"
       - run: make test-patches
+
+  connectors:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # The scanner can need a newer Go than this module.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          check-latest: true
+      - run: make scan-connectors
