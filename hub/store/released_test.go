@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/rollout"
+	"github.com/waterwheel-io/waterwheel/internal/rehearsal"
 )
 
 // releasedFile unpacks a file that release 6bb4da7f wrote. All have the same four writes, with most fields of each row set.
@@ -23,6 +24,19 @@ func TestTheStoreOfAReleaseOpensWhole(t *testing.T) {
 	s := start(t, Options{Dir: filepath.Dir(releasedFile(t, rowsFile))})
 	defer s.stop(t)
 	checkReleased(t, s)
+}
+
+// Release eebb9ee4 opened the store of 6bb4da7f, added a rehearsal, and set each field of cluster, job, status and notice.
+func TestTheStoreOfSchema7OpensWhole(t *testing.T) {
+	dir := t.TempDir()
+	unpack(t, filepath.Join("testdata", "eebb9ee4", rowsFile+".gz"), filepath.Join(dir, rowsFile))
+	s := start(t, Options{Dir: dir})
+	defer s.stop(t)
+	checkNoFieldIsLost(t, s)
+	checkRowLosesNoField(t, s, tableRehearsals, oneKey(key("c1", "acme")), new(rehearsal.Rehearsal))
+	if r := s.View().Rehearsal("c1", "acme"); r.FlinkVersion != "2.3" || r.State() != rehearsal.Passed {
+		t.Errorf("rehearsal: %+v", r)
+	}
 }
 
 // A hub on PostgreSQL wrote this backup. One of a hub on bbolt is a copy of its file.
@@ -118,17 +132,22 @@ func checkNoFieldIsLost(t *testing.T, s *running) {
 		{tableHistory, oneKey(activityKey("j1")), new(Activity)},
 		{tableHistory, oneKey(remainsKey("j0")), new(Remains)},
 	} {
-		rows, err := s.backend.read(kind.table, kind.keys)
-		if err != nil || len(rows) != 1 {
-			t.Fatalf("%T: %d rows, %v", kind.into, len(rows), err)
-		}
-		_, r, saved, err := decodeValue[any](rows[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		if lost := lostFields("", saved, reencoded(t, r.Header, kind.into)); len(lost) > 0 {
-			t.Errorf("%T loses or changes %v", kind.into, lost)
-		}
+		checkRowLosesNoField(t, s, kind.table, kind.keys, kind.into)
+	}
+}
+
+func checkRowLosesNoField(t *testing.T, s *running, table string, keys keyRange, into any) {
+	t.Helper()
+	rows, err := s.backend.read(table, keys)
+	if err != nil || len(rows) != 1 {
+		t.Fatalf("%T: %d rows, %v", into, len(rows), err)
+	}
+	_, r, saved, err := decodeValue[any](rows[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if lost := lostFields("", saved, reencoded(t, r.Header, into)); len(lost) > 0 {
+		t.Errorf("%T loses or changes %v", into, lost)
 	}
 }
 
