@@ -89,8 +89,8 @@ func TestSQLCasesOfAReleasePass(t *testing.T) {
 	t.Parallel()
 	c := sqlCases{t.TempDir()}
 	framework.Must(t, os.CopyFS(c.dir, os.DirFS("testdata/sqlcases-eebb9ee4")))
-	c.replace(t, "types.yaml", `flinkVersion: "2.3"`, `flinkVersion: "`+flinkVersion+`"`)
-	c.test(t, 0, "-f types.yaml", "ok tests/types/csv (3 rows)", "ok tests/types/jsonl (3 rows)")
+	c.replace(t, "columns.yaml", `flinkVersion: "2.3"`, `flinkVersion: "`+flinkVersion+`"`)
+	c.test(t, 0, "-f columns.yaml", "ok tests/columns/csv (3 rows)", "ok tests/columns/jsonl (3 rows)")
 }
 
 // job writes a manifest whose SQL begins in line 8. It creates a table of clicks, and in each further line a table for one query.
