@@ -28,6 +28,11 @@ func (c Column) IsText() bool {
 	return slices.Contains([]string{"STRING", "VARCHAR", "CHAR"}, c.kind())
 }
 
+// IsBytes reports whether the values of the column are bytes, which files have in Base64.
+func (c Column) IsBytes() bool {
+	return slices.Contains([]string{"BYTES", "VARBINARY", "BINARY"}, c.kind())
+}
+
 func (c Column) isNumber() bool {
 	return slices.Contains([]string{"TINYINT", "SMALLINT", "INT", "BIGINT", "FLOAT", "DOUBLE", "DECIMAL"}, c.kind())
 }

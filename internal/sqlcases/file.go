@@ -135,7 +135,7 @@ func unguarded(text string) string {
 
 func fromCSV(text string, c rows.Column, separator byte) *string {
 	switch {
-	case c.IsText():
+	case c.IsText(), c.IsBytes() && text == "":
 		return new(unguarded(text))
 	case spelledNull.MatchString(text):
 		return nil

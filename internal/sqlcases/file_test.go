@@ -65,6 +65,13 @@ func TestFilesAreReadAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
+func TestEmptyBytesAreNotNull(t *testing.T) {
+	blobs := table{Name: "blobs", Ops: appends, Columns: []rows.Column{{Name: "a", Type: "BYTES"}, {Name: "b", Type: "BYTES"}}}
+	if got, want := read(blobs, "blobs.csv", "a,b\n\"\",\n"), `+I"",,`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestAWrongFileIsNamedWithItsPlace(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"a.csv", "", "a.csv:1:1: the file is empty: its first line must name the columns, as in id,name,amount"},
