@@ -174,8 +174,17 @@ public final class Scrub {
         }
 
         Map<String, Object> told() {
-            return new HashMap<>(
-                    Map.of("path", path.toString(), "damage", result.damage(), "shares", shares, "raw", hasRawState, "opened", isOpened));
+            return new HashMap<>(Map.of(
+                    "path",
+                    path.toString(),
+                    "damage",
+                    result.damage(),
+                    "shares",
+                    shares,
+                    "raw",
+                    hasRawState,
+                    "opened",
+                    isOpened));
         }
     }
 }
