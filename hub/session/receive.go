@@ -307,7 +307,7 @@ func trim(st *flink.Status) {
 		t := &st.Transitions[i]
 		shorten(&t.Situation, (*string)(&t.State), &t.Message, &t.Headline, &t.Node)
 	}
-	shorten(&st.TaskLimit.Table, (*string)(&st.Files.Obstacle))
+	shorten(&st.TaskLimit.Table, (*string)(&st.Files.Obstacle), (*string)(&st.Check.OtherFormat), (*string)(&st.Fence.Reprocessing))
 	for i := range st.Findings {
 		f := &st.Findings[i]
 		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions, &f.Origin)
