@@ -99,6 +99,7 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             }
             StateBackend.KeyedStateBackendParameters<?> parameters =
                     (StateBackend.KeyedStateBackendParameters<?>) args[0];
+            keepLogsInDatabases();
             FileCache cache = prepare(parameters.getEnv(), files);
             if (cache != null) {
                 LocalCheckpoints.declineInRescale(parameters.getStateHandles(), parameters.getKeyGroupRange());
@@ -110,6 +111,14 @@ public final class Backend implements StateBackendFactory<StateBackend> {
             }
             return backend;
         });
+    }
+
+    /**
+     * With this property, Flink has RocksDB log beside the TaskManager, into a file named by the whole path of the database. For the
+     * temporary databases of a rescale that name can be too long, and the restore fails. Logging and web UI have read it by now.
+     */
+    private static void keepLogsInDatabases() {
+        System.clearProperty("log.file");
     }
 
     /** Null: this Flink differs. No run can borrow from a task whose files stay in Flink's own directory. */
