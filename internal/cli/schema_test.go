@@ -266,7 +266,11 @@ func TestRulesAreThoseOfValidation(t *testing.T) {
 			check(f.Max+1, false, false)
 			check(1.5, false, false)
 		}
-		if low, high, is := strings.Cut(f.Range, " to "); is {
+		span, word, hasWord := strings.Cut(f.Range, ", or ")
+		if hasWord {
+			check(word, true, true)
+		}
+		if low, high, is := strings.Cut(span, " to "); is {
 			check(low, true, true)
 			check(high, true, true)
 			check("1ms", false, true)
