@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,11 +39,11 @@ func NewestPatch(ctx context.Context, opts Options) (string, error) {
 	if err := f.mvn(ctx, work, []jar{{group: flinkGroup, artifact: module, version: patches}}, work); err != nil {
 		return "", fmt.Errorf("find the newest patch after flink %s: %w", pinned, err)
 	}
-	found, err := filepath.Glob(filepath.Join(work, module+"-*.jar"))
+	found, err := fs.Glob(os.DirFS(work), module+"-*.jar")
 	if err != nil || len(found) != 1 {
 		return "", errors.Join(err, fmt.Errorf("mvn brought %d jars of %s for %s, want 1", len(found), module, patches))
 	}
-	return strings.TrimSuffix(strings.TrimPrefix(filepath.Base(found[0]), module+"-"), ".jar"), nil
+	return strings.TrimSuffix(strings.TrimPrefix(found[0], module+"-"), ".jar"), nil
 }
 
 // Patched returns the home of a patch release that need not be pinned, for tests. It is the pinned distribution with that

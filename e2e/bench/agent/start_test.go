@@ -55,7 +55,7 @@ func serveWhole(file string) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM) //nolint:forbidigo // a process of its own, without a test
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	return whole.Serve(ctx, cfg, whole.Deps{Logger: slog.Default(), Dial: func(context.Context, string) (net.Conn, error) { return nil, errAbsent }})
 }
