@@ -17,9 +17,7 @@ import (
 const (
 	// stateless is the part that those with state are compared with.
 	stateless = "stateless"
-	// copying is the last release that copies the state in each switch.
-	copying = "6bb4da7f"
-	// largeMiB is the state of that release, and the least one with goals.
+	// largeMiB is the least state with goals.
 	largeMiB = 1024
 )
 
@@ -33,7 +31,7 @@ func stateParts() []part {
 	for _, mib := range sizes {
 		all = append(all, part{name: fmt.Sprintf("state-%dMiB", mib), mib: mib})
 	}
-	all = append(all, part{name: "state-" + copying, release: copying, mib: largeMiB})
+	all = append(all, part{name: "state-" + released, release: released, mib: slices.Max(sizes)})
 	for i := range all {
 		all[i].events = slices.Repeat(round, *rounds)
 	}
@@ -43,9 +41,6 @@ func stateParts() []part {
 // addBallast gives the job state in RocksDB.
 func (tr *trial) addBallast(p part) {
 	o := kafka.BallastOptions{MiB: p.mib, Updates: *updates}
-	if p.release == copying { // else its checkpoints fill the disk
-		o.Settings = map[string]string{"execution.checkpointing.incremental": "true"}
-	}
 	tr.mib, tr.ballast = p.mib, tr.broker.AddBallast(tr.t, tr.env, tr.job, o)
 	if *memory != "" {
 		tr.job.Spec.Sizing += fmt.Sprintf("\n  taskManager: {memory: %s}", *memory)

@@ -9,8 +9,8 @@
 //	standby         JobManager killed and node frozen, with spec.standby
 //	stateless       edit, drain, rescale up and back; -events also offers the kill and the frozen node
 //	state-NMiB      the same with state, one part for each size of -state
-//	state-6bb4da7f  the same with 1 GiB in that release, which copies the state in each switch
-//	released        the edit in release 3fdd00e9; -events asks for its other events
+//	state-eebb9ee4  the same with the largest size, in that release
+//	released        the edit in release eebb9ee4; -events asks for its other events
 //	moves           a cold edit and a move, once each; only this part starts a second cluster
 //
 // An event lasts until its old pods are gone and the job has caught up. A node stays frozen until its pods are replaced, and its
@@ -33,9 +33,8 @@
 //
 // # With state
 //
-// The job gets RocksDB, and a second statement from Kafka to Kafka, exactly once. Release 6bb4da7f also gets incremental
-// checkpoints, or it would fill the disk. Each key holds a count of its records, and 2 KiB that RocksDB cannot compress. The
-// changes of -updates go to 1 % of the keys.
+// The job gets RocksDB, and a second statement from Kafka to Kafka, exactly once. Each key holds a count of its records,
+// and 2 KiB that RocksDB cannot compress. The changes of -updates go to 1 % of the keys.
 //
 // Each event is compared with the same one in stateless. From 1 GiB on, the goals are 1.5 times for an edit and a drain, and 2
 // times for twice the tasks. Each may move 10 % of the state. "State moved" is all bytes read and written within the standstill.

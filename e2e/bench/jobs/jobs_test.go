@@ -20,7 +20,7 @@ import (
 )
 
 // The commit of the last release, and what stands for this checkout in its place.
-const released, current = "3fdd00e9", ""
+const released, current = "eebb9ee4", ""
 
 var (
 	version = flag.String("flink", "2.3", "Flink version, major.minor")

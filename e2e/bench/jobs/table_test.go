@@ -46,7 +46,7 @@ type goal struct {
 // goalWithState compares with the same event without state.
 func (r row) goalWithState(mib int) goal {
 	g := goal{baseline: row{stateless, r.event}}
-	if mib >= largeMiB && !strings.HasSuffix(r.part, copying) {
+	if mib >= largeMiB && !strings.HasSuffix(r.part, released) {
 		g.ratio = map[string]float64{edit.name: 1.5, bothEvicted.name: 1.5, rescale.name: 2}[r.event]
 	}
 	if g.ratio > 0 {
@@ -61,7 +61,7 @@ func (t *table) goal(r row) goal {
 	}
 	switch r {
 	case row{"current", edit.name}:
-		return goal{baseline: row{"released", edit.name}, ratio: 0.6}
+		return goal{baseline: row{"released", edit.name}, ratio: 1.1}
 	case row{"current", taskManagerEvicted.name}, row{"current", jobManagerEvicted.name}, row{"current", bothEvicted.name}:
 		return goal{baseline: row{"current", edit.name}, ratio: 1.2, noneRepeated: true}
 	case row{"current", rescale.name}:
