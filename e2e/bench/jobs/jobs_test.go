@@ -99,7 +99,7 @@ func TestGaps(t *testing.T) {
 	results := &table{}
 	for _, p := range parts() {
 		p.drains, p.events = slices.DeleteFunc(slices.Clone(p.drains), isLeftOut), slices.DeleteFunc(p.events, isLeftOut)
-		needsKubernetes := p.release != current || p.name == "standby"
+		needsKubernetes := p.name == "standby"
 		if len(p.drains)+len(p.events) == 0 || *onHost && needsKubernetes {
 			continue
 		}
@@ -148,7 +148,7 @@ func setup(t *testing.T, release string) (*framework.Env, *kafka.Broker) {
 	options := kafka.Options{Topics: []string{"in", "out"}}
 	if *onHost {
 		bin := t.TempDir()
-		framework.Must(t, host.Build(t.Context(), bin))
+		framework.Must(t, host.BuildRelease(t.Context(), bin, release))
 		return host.New(t, bin, *version), kafka.Start(t, options)
 	}
 	framework.Must(t, kube.UseRelease(t.Context(), release))

@@ -10,9 +10,16 @@ import (
 )
 
 // Build compiles the product's programs into a directory.
-func Build(ctx context.Context, bin string) error {
+func Build(ctx context.Context, bin string) error { return BuildRelease(ctx, bin, "") }
+
+// BuildRelease is Build for a commit, or with none for this checkout.
+func BuildRelease(ctx context.Context, bin, commit string) error {
+	root, err := source.Of(ctx, commit)
+	if err != nil {
+		return err
+	}
 	cmd := run.Command(ctx, "go", "build", "-o", bin+"/", source.Module+"/cmd/...")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build the programs: %w\n%s", err, out)
 	}
