@@ -35,7 +35,7 @@ func (f Fallback) For(spec Spec) Fallback {
 	var out Fallback
 	if f.Good != nil && NeedsNewRun(f.Good.Spec, spec) {
 		out.Good = new(*f.Good)
-		out.Good.Spec.StateChange = StateChange{} // it was for the state before that version, and older agents refuse the field
+		out.Good.Spec = out.Good.Spec.WithoutConsent()
 	}
 	if f.Running != nil && NeedsNewRun(f.Running.Spec, spec) && (f.Resume || f.IsRefused()) {
 		out.Running, out.Refused = f.Running, SpecRefusal{Reason: f.Refused.Reason, Message: f.Refused.Message}

@@ -28,3 +28,23 @@ func (s Spec) SettleTime() time.Duration {
 	}
 	return d
 }
+
+// WithoutConsent is the spec of a version that a job returns to. Its consents were for the state before it.
+func (s Spec) WithoutConsent() Spec {
+	s.StateChange, s.AllowNonRestoredState = StateChange{}, false
+	return s
+}
+
+// RolledBackFrom is the spec that a rollback applies in place of another. It gives up state only in ways that both specs allow.
+// runs: the job still runs with it.
+func (s Spec) RolledBackFrom(now Spec, runs bool) Spec {
+	back := s.WithoutConsent().At(now)
+	back.AllowNonRestoredState = s.AllowNonRestoredState && now.AllowNonRestoredState
+	if runs || s.StateChange == now.StateChange {
+		back.StateChange = s.StateChange // a released agent needs it until that run has saved
+	}
+	if !runs && !s.Stateful() {
+		back.UpgradeMode = now.UpgradeMode
+	}
+	return back
+}

@@ -197,6 +197,7 @@ type Job struct {
 	Restart     int32        // how often a restart was asked for
 	RestartFrom string       // the snapshot that the last restart named; empty: none, the newest proven one counts
 	Unsaved     bool         `json:",omitzero"` // the last restart takes no savepoint
+	History     History      `json:",omitzero"` // RestartFrom and Unsaved follow from it, for released agents
 	Requests    []Request    `json:",omitempty"`
 	Overrides   []Override   `json:",omitempty"` // that applied when the job last left a cluster: the next one begins with them
 	Fallback    Fallback     `json:",omitzero"`
@@ -237,8 +238,9 @@ type Order struct {
 	Term        int32
 	Spec        Spec
 	Restart     int32
-	RestartFrom string // of the restart that Restart counts last: where its run starts from, whatever else is on record; see FromNothing
-	Unsaved     bool   // that restart takes no savepoint: the job continues from its newest checkpoint
+	RestartFrom string   // of the restart that Restart counts last: where its run starts from, whatever else is on record; see FromNothing
+	Unsaved     bool     // that restart takes no savepoint: the job continues from its newest checkpoint
+	History     *History `json:",omitempty"` // counts in place of those two; nil: it has no intents, or the hub sends none
 	Requests    []Request
 	Overrides   []Override    `json:",omitempty"` // that applied in the job's last cluster: its first run here begins with them
 	TenantRules []HealingRule `json:",omitempty"` // healing rules of the job's tenant

@@ -114,6 +114,8 @@ type Status struct {
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
+	// History has the outcomes of intents, and no open ones; nil: the agent keeps none.
+	History *History `json:",omitzero"`
 	// Explanation is what Message says, as data. Read it with Explained: it is nil if the agent reports only sentences.
 	Explanation *Explanation `json:",omitzero"`
 }
@@ -162,6 +164,9 @@ func (s Status) Condition(typ string) Condition {
 // Durable reports whether the hub must have this status on disk before it
 // acks it: what cannot be asked again. prev is the last one it took.
 func (s Status) Durable(prev Status) bool {
+	if s.History != nil && prev.History != nil && !slices.Equal(s.History.Intents, prev.History.Intents) {
+		return true
+	}
 	return s.Gone || s.Snapshot.Path != prev.Snapshot.Path && s.Snapshot.Kind == KindSavepoint ||
 		s.State != prev.State && (s.State == Finished || s.State == Failed || s.State == Suspended)
 }
@@ -175,7 +180,7 @@ func (s Status) Equal(o Status) bool {
 	if !s.Explanation.Equal(o.Explanation) || s.Replay != o.Replay || !slices.Equal(s.Findings, o.Findings) || s.TaskLimit != o.TaskLimit {
 		return false
 	}
-	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) {
+	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) || !s.History.Equal(o.History) {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -20,10 +20,10 @@ import (
 var notOfJobs = fields{
 	// Constants of the agent.
 	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state", "Remedy": "kind", "Cause": "id",
-	"FailureGroup": "origin", "Finding": "kind", "StoredSnapshot": "kind",
+	"FailureGroup": "origin", "Finding": "kind", "StoredSnapshot": "kind", "Head": "kind", "VersionVerdict": "kind",
 	// Of the order, of the owner's values or of the node, or computed from them.
 	"FlinkStatus": "job_id image image_digest", "Outdated": "image", "Links": "checkpoints_dir savepoints_dir",
-	"SpecCheck": "id", "Inventory": "copied", "SnapshotResult": "id", "Sign": "request",
+	"SpecCheck": "id", "Inventory": "copied", "SnapshotResult": "id", "Sign": "request", "Intent": "kind outcome change_state change_since",
 	"Decision": "by rule outcome", "FieldChange": "field before after", "Override": "field spec value",
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -369,7 +370,10 @@ func names(m plan.Memory, o flink.Order, others ...flink.Order) (func(string) bo
 	text.WriteString(m.Text())
 	for _, order := range append(others, o) {
 		order.Requests = nil // what is to be deleted is named there
-		order.RestartFrom, order.Spec.StartFrom.Snapshot = flink.NormalizePath(order.RestartFrom), flink.NormalizePath(order.Spec.StartFrom.Snapshot)
+		for _, path := range append(history.NamedBy(order), order.Spec.StartFrom.Snapshot) {
+			text.WriteString(flink.NormalizePath(path) + `"`)
+		}
+		order.History = nil // intents that are over need nothing
 		order.Annotations = maps.Clone(order.Annotations)
 		delete(order.Annotations, flink.OldStateAnnotation) // the memory has it for as long as it is needed
 		b, err := json.Marshal(order)

@@ -38,7 +38,7 @@ func (d *draft) beginHandover(to, by string, spec *flink.Spec, term int32) hando
 func (d *draft) beginJourney(to, by string, term int32) journey {
 	holder := d.job.Holder
 	source := d.clusters[holder.ClusterUID]
-	restart := recovery.CountOn(d.job.Restart, source.Report.Status.RecordedRestart)
+	restart := d.unusedRestart(recovery.CountOn(d.job.Restart, source.Report.Status.RecordedRestart))
 	d.job.Job = d.reported()
 	if term == 0 {
 		term = d.nextTerm()
@@ -47,7 +47,7 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 		ID: retain.FreshID(d.job.Requests, d.now), By: by, Snapshot: source.Report.LastWords.Snapshot.Path, progress: progress{Began: d.now},
 		route: route{From: holder.ClusterUID, To: to, Term: holder.Term, Arrival: term, SourceRestart: restart, TargetRestart: restart + 1},
 	}
-	if from := d.arrivedWith(); from != "" {
+	if from := d.unusedArrival(); from != "" {
 		j.Snapshot = from
 	}
 	j.enter(Preparing, d.now, "")
@@ -63,22 +63,4 @@ func (d *draft) directory(j *journey) string {
 		}
 	}
 	return ""
-}
-
-// ArrivedWith is the snapshot that a move, an undelete or a person gave the job, as long as its cluster has reported no state of
-// the job; empty: there is no such one.
-func (w World) ArrivedWith() string { return draftOf(w).arrivedWith() }
-
-func (d *draft) arrivedWith() string {
-	j, said := d.job, d.holderSaid()
-	hasOwnState := !said.LastWords.Snapshot.IsZero() || said.LastWords.State == flink.Finished || said.Status.Restored.Proven
-	needsState := j.RunningSpec().Stateful() && !flink.IsNothing(j.RestartFrom)
-	switch {
-	case hasOwnState || !needsState:
-		return ""
-	case j.Move == nil:
-	case j.RestartFrom == "" && (j.Restart <= j.Move.SourceRestart || j.Move.Phase == Returning): // an order to stop names none
-		return j.Move.Snapshot
-	}
-	return j.RestartFrom
 }

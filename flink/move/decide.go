@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // World is what the hub knows when it decides about the moves of one job.
@@ -51,13 +52,14 @@ type Cluster struct {
 func (c Cluster) Lost() bool { return c.Removed || c.Banned }
 
 // Agent is what the release of an agent can do. One that is not known counts as the newest.
-type Agent struct{ Known, Fences, Offers, Fallbacks bool }
+type Agent struct{ Known, Fences, Offers, Fallbacks, Histories bool }
 
 // Report is what a cluster last said of the job.
 type Report struct {
 	Term       int32
 	Status     flink.Status
-	LastWords  flink.Status // state, snapshot, directory and time, also if the agent has lost its record since
+	LastWords  flink.Status   // state, snapshot, directory and time, also if the agent has lost its record since
+	Forgotten  *flink.History // of earlier reports: see history.Forgotten
 	RecordLost bool
 	Refused    bool // the job's newest order, with Refusal
 	Refusal    string
@@ -108,6 +110,7 @@ func draftOf(w World) *draft {
 	if w.Rules == nil {
 		w.Rules = Next
 	}
+	w.Job.Job = w.Job.WithHistory(w.Clusters[w.Job.Holder.ClusterUID].Report)
 	return &draft{job: w.Job, clusters: maps.Clone(w.Clusters), history: w.History, sign: w.Sign, now: w.Now, rules: w.Rules, lostAt: w.LostAt}
 }
 
@@ -147,7 +150,10 @@ func (d *draft) order(j flink.Job, cluster string, term int32) {
 	d.writes.Orders = append(d.writes.Orders, Order{Job: j, To: flink.Assignment{JobUID: j.UID, ClusterUID: cluster, Term: term}})
 }
 
-func (d *draft) orderAtHolder() { d.order(d.job.Job, d.job.Holder.ClusterUID, d.job.Holder.Term) }
+func (d *draft) orderAtHolder() {
+	d.job.Job = history.Released(d.job.Job, d.holderSaid().Status)
+	d.order(d.job.Job, d.job.Holder.ClusterUID, d.job.Holder.Term)
+}
 
 // assign makes a cluster the job's holder.
 func (d *draft) assign(cluster string, term int32, why string) {

@@ -3,6 +3,7 @@ package move
 import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	auto "github.com/waterwheel-io/waterwheel/flink/failover"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Advance has the job's move or failover take the next step that follows from the reports. With Check, its check or witness.
@@ -19,6 +20,9 @@ func (e Advance) decide(d *draft) {
 	if !e.Check && d.targetLostItsRecord(*m) {
 		FailOver{To: d.destination(*m), By: m.By}.decide(d)
 		return
+	}
+	if m = new(*m); !d.open().Restart.IsOpen() {
+		m.Wish = Wish{}
 	}
 	next, changed := d.rules(*m, d.facts(*m))
 	if !changed {
@@ -62,7 +66,8 @@ func (d *draft) facts(m Move) Facts {
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
-		Named:               []string{j.Spec.StartFrom.Snapshot, j.RestartFrom},
+		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
+		CalledOff:           calledOff(j.History),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}

@@ -38,12 +38,14 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	if w := j.witness(); w != nil && w.canTakeOver(*j, e.To) {
 		term = w.Arrival
 	}
-	wish, lostTerms := d.openWish(), d.mayHaveLostTerms()
+	wish, lostTerms := d.wish(), d.mayHaveLostTerms()
 	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
-	f.Chosen, f.Wish, f.LostTerms = e.From, wish, lostTerms
+	if f.Wish, f.LostTerms = wish, lostTerms; e.From != "" {
+		f.choose(d, e.From, e.By)
+	}
 	heard := d.clusters[f.From].Report.LastWords
 	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.searches(), f.Snapshot)
-	if d.arrivedWith() == "" {
+	if d.unusedArrival() == "" {
 		f.SnapshotAt = heard.Snapshot.CompletedAt
 	}
 	if beat := d.now.Add(-d.sign.Age); d.sign.State != "" && beat.After(f.StopsAt) {
@@ -62,13 +64,14 @@ type Correct struct {
 	To, By string
 	Spec   *flink.Spec // the job has it once it starts at the target
 	From   *string     // a snapshot, flink.FromNothing, or empty for the newest
+	Who    string      // has chosen From
 }
 
 func (e Correct) decide(d *draft) {
 	j, f := &d.job, d.job.Move.asFailover()
-	f.By, f.Spec, f.Chosen = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec), *cmp.Or(e.From, &f.Chosen)
+	f.By, f.Spec = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec)
 	if f.retry(d.now); e.From != nil {
-		f.Wish = Wish{}
+		f.choose(d, *e.From, e.Who)
 	}
 	if e.To != "" && e.To != f.To {
 		d.dismiss(tombstone(j.Job), f.To, f.Arrival)
@@ -184,6 +187,7 @@ func (f *failover) carryOut(d *draft) {
 	f.takeReports(d)
 	switch target := d.clusters[f.To]; {
 	case f.Phase == Preparing:
+		f.followChoice(d)
 		f.Fences, f.Storage = target.Agent.Fences && f.Below != "", ""
 		if target.ReadsCopy {
 			f.Storage = flink.StorageCopy
@@ -194,6 +198,9 @@ func (f *failover) carryOut(d *draft) {
 		}
 		f.standBy(d, f.Spec, r)
 	case f.Phase == Starting:
+		if f.Chosen == "" { // the search has found the state after it
+			d.close(d.open().Restart, flink.IntentNotKnown)
+		}
 		f.arrive(d)
 		f.Spec = nil // the job cannot go back, and may arrive again from another snapshot
 		if f.From != f.To {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
@@ -75,11 +76,13 @@ func (h *handover) noteOldState(d *draft) {
 func (h *handover) arrive(d *draft) {
 	j := &d.job
 	h.switchSpec(d, h.To)
-	j.Restart, j.RestartFrom, j.Unsaved = h.TargetRestart, h.startsFrom(), false
 	j.Requests = slices.DeleteFunc(slices.Clone(j.Requests), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
+	from := h.startsFrom()
 	if !j.RunningSpec().Stateful() {
-		j.RestartFrom = ""
+		from = ""
 	}
+	h.TargetRestart = d.unusedRestart(h.TargetRestart)
+	d.bringState(h.Arrival, h.TargetRestart, from, h.Chosen != "")
 	d.assign(h.To, h.Arrival, "moved here")
 }
 
@@ -99,12 +102,13 @@ func (h *handover) switchSpec(d *draft, cluster string) {
 		j.Fallback = j.SourceFallback
 		h.Spec, j.Spec = new(j.Spec), *h.Spec
 	}
+	j.History = history.Follow(j.History, history.Edit{Generation: j.Generation, Spec: j.Spec, Who: h.By, At: d.now})
 }
 
 // stayAtSource ends a handover whose target never got the job.
 func (h *handover) stayAtSource(d *draft) {
-	if d.job.RestartFrom == "" && d.said(h.From, h.Term).Status.Run == 0 {
-		d.job.RestartFrom = d.arrivedWith()
+	if choice := d.open().Restart; choice.ID.Restart > d.job.Restart { // it was for the target
+		d.close(choice, flink.IntentOvertaken)
 	}
 	d.orderAtHolder()
 	d.order(tombstone(d.job.Job), h.To, h.Arrival)

@@ -109,7 +109,7 @@ func (j *journey) awaitCleanUp(f Facts) {
 
 // standBy tells the target to run nothing, and to have a run ready. spec is that of the job there; nil: the one it has.
 func (j *journey) standBy(d *draft, spec *flink.Spec, r flink.Request) {
-	job := d.job.Job
+	job := withoutStart(d.job.Job)
 	job.Fallback = interrupted(job)
 	if spec != nil {
 		job.Fallback = fallbackAtTarget(job, *spec)
@@ -120,7 +120,7 @@ func (j *journey) standBy(d *draft, spec *flink.Spec, r flink.Request) {
 	}
 	job.Generation++ // as it has when it comes
 	job.Spec.Cluster, job.Spec.State = d.clusters[j.To].Name, flink.StateSuspended
-	job.Restart, job.RestartFrom, job.Unsaved = j.TargetRestart, "", false
+	job.Restart = j.TargetRestart
 	r.ID, r.Verb, r.NotAfter = j.request(), flink.StandBy, d.now.Add(standsBy)
 	job.Requests = []flink.Request{r}
 	d.order(job, j.To, j.Arrival)

@@ -78,8 +78,6 @@ func (m *plannedMove) awaitStop(f Facts) {
 		m.Snapshot = cmp.Or(s.Snapshot.Path, m.Snapshot) // a job that never started here keeps the snapshot that it came with
 		if !f.Stateful {
 			m.Snapshot = ""
-		} else if s.Run <= m.Wish.AfterRun {
-			m.Chosen = m.Wish.From
 		}
 		m.enter(Starting, f.Now, "")
 	case s.State == flink.Finished:
@@ -133,17 +131,22 @@ func (m *plannedMove) carryOut(d *draft) {
 			d.annotateLastOrder(flink.FetchAnnotation, "true")
 		}
 	case Releasing:
-		m.Wish = d.openWish()
+		m.Wish = d.wish()
 		j.Fallback = interrupted(j.Job)
-		j.Unsaved = false
+		if open := d.open().Restart; open.Kind == flink.IntentStartUnsaved {
+			d.close(open, flink.IntentOvertaken)
+		}
 		d.order(m.withSavepointFormat(d, d.pause(m.From, m.SourceRestart)), m.From, m.Term)
 		if d.said(m.To, m.Arrival).Status.Check.Fetched {
 			d.annotateLastOrder(flink.FetchAnnotation, "true")
 		}
 	case Starting:
+		if !m.takesRestartAlong(d) {
+			m.Chosen = d.open().Restart.From
+		}
 		m.arrive(d)
-		if source := d.said(m.From, m.Term).Status; source.Files.Final && sameSnapshot(source.Snapshot.Path, j.RestartFrom) {
-			d.annotateLastOrder(flink.BorrowAnnotation, j.RestartFrom)
+		if source := d.said(m.From, m.Term).Status; source.Files.Final && sameSnapshot(source.Snapshot.Path, m.startsFrom()) {
+			d.annotateLastOrder(flink.BorrowAnnotation, m.startsFrom())
 		}
 	case Returning:
 		d.order(d.pause(m.To, m.TargetRestart), m.To, m.Arrival)
@@ -151,30 +154,22 @@ func (m *plannedMove) carryOut(d *draft) {
 		d.order(tombstone(j.Job), m.From, m.Term)
 	case Undoing:
 		if j.Holder.ClusterUID != m.To {
-			m.keepWish(d)
 			m.stayAtSource(d)
 			return
 		}
 		m.switchSpec(d, m.From)
-		j.Restart, j.RestartFrom = m.TargetRestart+1, m.Snapshot
-		d.assign(m.From, d.nextTerm(), "came back")
+		term := d.nextTerm()
+		d.bringState(term, m.TargetRestart+1, m.Snapshot, false)
+		d.assign(m.From, term, "came back")
 		d.order(tombstone(j.Job), m.To, m.Arrival)
 	case Moved, Failed:
 	}
 }
 
-// keepWish gives a person's choice back to the source, which the order to stop has replaced. If the source may have carried it out
-// unseen, a second time would repeat output: then the move says that it is dropped.
-func (m *plannedMove) keepWish(d *draft) {
-	said := d.said(m.From, m.Term)
-	switch st := said.Status; {
-	case m.Wish.From == "" || st.Run > m.Wish.AfterRun:
-	case st.RecordedRestart >= m.SourceRestart && !said.RecordLost:
-		d.job.Restart, d.job.RestartFrom = d.job.Restart+1, m.Wish.From
-		d.job.Wish = Wish{From: m.Wish.From, Restart: d.job.Restart, AfterRun: st.Run}
-	default:
-		m.Why += ". The restart " + fromWords(m.Wish.From) + " may not have been carried out"
-	}
+// takesRestartAlong reports whether an open restart stays open at the target. Otherwise the job arrives with the state that it names.
+func (m *plannedMove) takesRestartAlong(d *draft) bool {
+	agent := d.clusters[m.To].Agent
+	return agent.Known && agent.Histories && d.job.History.Head.Kind != flink.HeadMayBeOlder
 }
 
 // withSavepointFormat tells the source which snapshots the target is proven to read.
@@ -216,8 +211,9 @@ const ArrivedAnnotation = "waterwheel.dev/arrived-with"
 // pause counts a restart, and returns the job as it is to stop with its state kept. The order names no snapshot: with the new count,
 // a job that has worked since would go back to it. A restored hub finds it in ArrivedAnnotation.
 func (d *draft) pause(cluster string, restart int32) flink.Job {
-	arrivedWith := d.arrivedWith()
-	d.job.Restart, d.job.RestartFrom = restart, ""
+	arrivedWith := d.unusedArrival()
+	d.job.Job = withoutStart(d.job.Job)
+	d.job.Restart = restart
 	j := d.job.Job
 	if agent := d.clusters[cluster].Agent; agent.Known && agent.Offers {
 		if j.Spec.State != flink.StateSuspended {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 )
@@ -38,7 +39,7 @@ const ReplaceableAnnotation = "waterwheel.dev/replaceable-checkpoint"
 
 // StartsFromReplaceable reports whether the job is to start from a checkpoint that a failover found, and the lost cluster may discard.
 func (j Job) StartsFromReplaceable() bool {
-	m, replaceable := foundBy(j.searches(), j.RestartFrom)
+	m, replaceable := foundBy(j.searches(), history.LastNamed(j.Job))
 	return replaceable && m.Ready
 }
 
@@ -85,8 +86,9 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 	if st.State != flink.Failed || st.Situation != string(plan.StartImpossible) || st.RecordedRestart < j.Restart {
 		return Move{}, false
 	}
-	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, j.RestartFrom))
-	namedOther := j.RestartFrom != "" && !sameSnapshot(j.RestartFrom, m.Snapshot)
+	named := history.LastNamed(j)
+	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, named))
+	namedOther := named != "" && !sameSnapshot(named, m.Snapshot)
 	untried := !namedOther && m.Unusable != m.Snapshot
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,

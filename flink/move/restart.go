@@ -11,18 +11,6 @@ type Wish struct {
 	Restart, AfterRun int32
 }
 
-// openWish is the person's choice that the job's cluster is not known to have carried out; zero: there is none.
-func (d *draft) openWish() Wish {
-	j, st := d.job, d.holderSaid().Status
-	named := j.Wish.From != "" && j.Wish.Restart == j.Restart
-	refused := st.Condition(flink.ConditionStalled).Reason == reasonSnapshotMissing
-	begun := st.RecordedRestart >= j.Restart && (st.Run > j.Wish.AfterRun || refused)
-	if !named || begun {
-		return Wish{}
-	}
-	return Wish{From: j.Wish.From, Restart: j.Restart, AfterRun: st.Run}
-}
-
 // IsFenced reports whether a status says that a marker has ended the job's term. That is for good: the job needs a new term.
 func IsFenced(st flink.Status) bool { return st.Situation == string(plan.Fenced) }
 
@@ -47,14 +35,12 @@ type Restarted struct {
 	Named bool // a person has named its snapshot
 }
 
-func (e Restarted) decide(d *draft) {
+func (Restarted) decide(d *draft) {
 	j, st := &d.job, d.holderSaid().Status
-	if j.Wish = (Wish{}); e.Named {
-		j.Wish = Wish{From: j.RestartFrom, Restart: j.Restart, AfterRun: st.Run}
-	}
+	j.Wish = d.wish() // for a released hub
 	if j.FailsOver() {
 		f := j.Move.asFailover()
-		f.Chosen, f.TargetRestart = j.RestartFrom, j.Restart
+		f.Chosen, f.TargetRestart = j.Wish.From, j.Restart
 		j.Move = new(f.stored())
 	} else if IsFenced(st) {
 		d.assign(j.Holder.ClusterUID, d.nextTerm(), "its term was fenced")
@@ -72,10 +58,9 @@ func (ResumeFenced) decide(d *draft) {
 	if j.Deleting || !j.failoverWasCanceled() || !IsFenced(d.holderSaid().Status) {
 		return
 	}
-	from := d.openWish().From
 	j.Job = d.reported()
 	j.Fallback = interrupted(j.Job)
-	j.Restart, j.RestartFrom, j.Unsaved, j.UpdatedAt = j.Restart+1, from, false, d.now
+	j.Restart, j.UpdatedAt = j.Restart+1, d.now
 	d.writes.Note = "in a new term, since its failover was canceled"
-	Restarted{Named: from != ""}.decide(d)
+	Restarted{}.decide(d)
 }

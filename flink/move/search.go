@@ -64,7 +64,7 @@ func (f *failover) chooseState(facts Facts) {
 		return
 	}
 	state := found{path: f.Snapshot, at: f.SnapshotAt}
-	if f.wishStands(have, sign) {
+	if f.wishStands(have, sign) && !f.LostTerms { // a restored hub may have lost its refusal
 		f.Chosen = f.Wish.From
 	}
 	if f.Chosen == "" {
@@ -148,6 +148,9 @@ func (f *failover) newestState(facts Facts) found {
 	case f.Wish.From != "" && !sameSnapshot(sign.Origin, f.Wish.From):
 		state.doubt = "it is not known whether the restart " + fromWords(f.Wish.From) + " was carried out"
 		return state
+	case savedNothing && f.startedInVain(sign, facts.CalledOff):
+		state.doubt = "its last run tried the restart " + fromWords(sign.Origin) + ", which has ended since"
+		return state
 	case savedNothing && sign.Origin != "": // it has given up what the run before it saved later
 		state = f.originOf(sign, facts.Named, state.path == "")
 		state.place = place{term: watched, run: sign.Run}
@@ -162,6 +165,11 @@ func (f *failover) newestState(facts Facts) found {
 		state.doubt = f.notStored()
 	}
 	return state
+}
+
+// startedInVain reports whether the last run started from what no open intent names, and is not the job's state.
+func (f *failover) startedInVain(sign flink.LifeSign, calledOff string) bool {
+	return calledOff != "" && sameSnapshot(sign.Origin, calledOff) && !sameSnapshot(sign.Origin, cmp.Or(f.Snapshot, flink.FromNothing))
 }
 
 // onlyOne is the newest snapshot of a term, by its candidates.

@@ -255,6 +255,8 @@ type Facts struct {
 	Named                  []string // what the job's spec and its last restart say to start from
 	ChangesStorage         bool     // the source may write to another state storage than it last reported
 	MayHaveRunElsewhere    bool     // in a term that the hub has lost
+	// CalledOff is what the last restart named, if that was refused or withdrawn. A run may have tried it all the same.
+	CalledOff string
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.

@@ -45,7 +45,6 @@ func (p *ledger) adopt() (waits []string) {
 func (p *ledger) recordLost() {
 	p.m.Term, p.m.LastRun, p.m.Lost = p.order.Term, int32(p.now.Unix()/60), false
 	p.m.HadSnapshot = p.order.Spec.Stateful()
-	p.m.StartedFrom = p.order.Restart // what that named is behind it
 	p.refuse(nil, flink.ReasonRecordLost, advisingAnySnapshot(ownWords(recordLost)))
 }
 
@@ -114,9 +113,7 @@ func (p *ledger) recordOf(s flink.RunObserved) *RunRecord {
 		// It may have been stopped with a savepoint, which the directory of its first stop tells.
 		rec.StopDir = p.stopDir(rec)
 	}
-	if rec.Restart == p.order.Restart {
-		p.m.StartedFrom = rec.Restart // it was started by that restart: what that named is behind it
-	}
+	p.m.StartedFrom = rec.Restart // it has carried out what was asked until then
 	// Whether a snapshot was taken cannot be known, unless this was the first run ever and its directory tells.
 	p.m.HadSnapshot = s.Run.Run > 1
 	if j != nil && j.Restored != nil {

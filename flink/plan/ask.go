@@ -2,9 +2,11 @@ package plan
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Questions are what the next observation must answer beyond what exists.
@@ -67,8 +69,9 @@ func Ask(o flink.Order, m Memory) Questions {
 	if c != nil && c.End != nil && !c.End.Listed {
 		q.Dead = &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(o.Tenant), Storage: m.storedAfar(c) && m.Next != nil}
 	}
-	if o.RestartFrom != "" && !o.StartsEmpty() && m.StartedFrom != o.Restart {
-		q.SnapshotPath = o.RestartFrom
+	open := history.OpenIn(history.OfOrder(m.History, o, c != nil, time.Time{}))
+	if isUnderWay := live(c) && c.Intents.Start == open.Naming().ID; open.NamedPath() != "" && !isUnderWay {
+		q.SnapshotPath = open.Naming().From
 		return q
 	}
 	from := m.Resume.inForce(o).Spec.StartFrom.Snapshot

@@ -3,8 +3,8 @@
 // the memory to save before the act, and when to look again.
 //
 // Next is total and pure: every input has an answer, and the same input has the
-// same answer. Losing the hub is no input to it. It imports flink and the
-// standard library only.
+// same answer. Losing the hub is no input to it. Package history
+// decides from which state a run starts.
 //
 // steps.go has the precedence: lists of steps, the first that has an answer
 // decides. Each step reads the facts, changes the memory by methods of the

@@ -95,10 +95,7 @@ func (p *facts) launchOf(r *RunRecord) flink.Launch {
 
 // snapshotSchemes are those of the snapshots that a run may start from. A run is warmed before its snapshot is chosen.
 func (p *facts) snapshotSchemes(r *RunRecord) []string {
-	paths := []string{r.Intended, p.m.Snapshot.Path}
-	if p.namesStart() {
-		paths = append(paths, p.order.RestartFrom)
-	}
+	paths := []string{r.Intended, p.m.Snapshot.Path, p.namedPath()}
 	if c := p.m.Current; c != nil {
 		paths = append(paths, c.Spec.StateStorage.Root)
 	}

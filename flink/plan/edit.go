@@ -37,7 +37,7 @@ func findNamedSnapshot(p *pass, _ *RunRecord) *Plan {
 	if !p.namesStart() {
 		return nil
 	}
-	return p.findSnapshot(p.order.RestartFrom, "restart --from", p.goingOn())
+	return p.findSnapshot(p.namedPath(), "restart --from", p.goingOn())
 }
 
 func refuseOlderFlink(p *pass, c *RunRecord) *Plan {
@@ -125,7 +125,8 @@ func (p *facts) replacing(c *RunRecord) Situation {
 // outdatedNext reports whether a successor is not of the version that is to run next.
 func (p *facts) outdatedNext(n *RunRecord) bool {
 	v := p.wanted()
-	return n.Run.Term != p.order.Term || n.startedAs() != v.Wanted || !flink.SameRun(n.Spec, v.Spec)
+	isOtherVersion := n.startedAs() != v.Wanted || !flink.SameRun(n.Spec, v.Spec)
+	return n.Run.Term != p.order.Term || isOtherVersion || n.Intents != p.intentsFor(n.Spec)
 }
 
 // coldSwitch stops the current run first; its successor is warmed after its end.

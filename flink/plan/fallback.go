@@ -57,7 +57,7 @@ func (r Resume) inForce(o flink.Order) flink.Order {
 		o.Generation, o.Spec = all[0].Generation, all[0].At(o.Spec)
 	}
 	if good := o.Fallback.Good; good != nil && good.Generation == o.Generation {
-		o.Spec.AllowNonRestoredState = false // that consent was for the state before it, not for that of a later version
+		o.Spec = o.Spec.WithoutConsent()
 	}
 	return o
 }
@@ -141,6 +141,7 @@ func (p *facts) mayHaveSettled() bool {
 
 func (p *ledger) putInForce(own flink.Order) {
 	p.order = p.m.Resume.inForce(own)
+	p.hasOtherCandidate = p.order.Generation != own.Generation && len(p.m.Resume.candidates(own)) > 1
 	p.keepRoot()
 	p.learnSlots()
 	p.order.Spec.Base = p.baseOfOrder()

@@ -30,7 +30,7 @@ func (p *facts) editNeedsSavepoint(c *RunRecord) bool {
 		return false
 	}
 	takesState := p.outdated(c) && p.order.Spec.Stateful() && !p.namesStart()
-	return takesState && !mayReadRowsOf(c.Spec.ProgramDigest(), p.order.Spec)
+	return takesState && !mayReadRowsOf(c.Spec.ProgramDigest(), p.consenting(p.order.Spec))
 }
 
 // whyNoSavepoint is why a run cannot be stopped with a savepoint now; empty: it may be.
@@ -56,7 +56,7 @@ func (p *ledger) refuseRowsInFlight(c *RunRecord) bool {
 	if why == "" {
 		return false
 	}
-	change := inFlightChange(c.Spec.ProgramDigest(), p.order.Spec)
+	change := inFlightChange(c.Spec.ProgramDigest(), p.consenting(p.order.Spec))
 	change.Keep = change.Keep && !hasOtherVertices(p.m.Next, p.look(c).REST.Job.Vertices)
 	p.refuse(nil, inFlightRefused, ofRowsInFlight(why, bounded(p.m.Savepoint.LastErr)))
 	p.offer(change, p.order.Generation)
@@ -107,5 +107,5 @@ func (p *ledger) noteWrittenBy(r *RunRecord) {
 // place of a failed version may: the job is down otherwise, and Flink refuses another graph.
 func (p *facts) refusesRowsInFlight(r *RunRecord) bool {
 	returningProgram := r.Spec.SQL == "" && p.refused() && p.differs(r)
-	return r.WrittenBy != "" && !returningProgram && !mayReadRowsOf(r.WrittenBy, r.Spec)
+	return r.WrittenBy != "" && !returningProgram && !mayReadRowsOf(r.WrittenBy, p.consenting(r.Spec))
 }

@@ -30,7 +30,8 @@ func (p *ledger) succeed(path, why string) {
 // handedIn records that a run's job is handed in, before that is done.
 func (p *ledger) handedIn(r *RunRecord) {
 	if r.Phase != PhaseSubmitted {
-		r.Replay.Expected = p.m.Replay.noteSubmission(r)
+		r.Intents.Consent = p.intentsFor(r.Spec).Consent
+		r.Replay.Expected = p.m.Replay.noteSubmission(r, p.consenting(r.Spec).StateChange)
 		r.Phase, r.PhaseSince, r.Attempts, r.LastErr, r.Graph = PhaseSubmitted, p.now, 0, "", nil
 	}
 }
@@ -64,6 +65,7 @@ func (p *ledger) endUnread(c *RunRecord, k EndKind, cause *flink.Cause) {
 // endDone records the end of a run whose job had finished, and whose program is not to go on. Flink removed the checkpoints
 // of the job.
 func (p *ledger) endDone(c *RunRecord) {
+	p.hasStarted()
 	p.end(c, EndCanceled, nil)
 	c.End.Listed, p.m.Snapshot = true, flink.Snapshot{}
 }
@@ -85,9 +87,6 @@ func (p *ledger) cancelAsked(c *RunRecord) {
 		c.CancelSince = p.now
 	}
 }
-
-// namedIsBehind has the next run start from the job's own newest, and not from what a restart named.
-func (p *ledger) namedIsBehind() { p.m.StartedFrom = p.order.Restart }
 
 // countReplacement counts once that a run which works is to be replaced. The first time is at once.
 func (p *ledger) countReplacement(c *RunRecord) {
@@ -143,10 +142,9 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	}
 	r.Sources.GoesBack = p.goesBack(r)
 	p.m.Writer = p.writerOf(path, r)
-	r.Emptied = path == "" && p.emptied()
 	p.forgetInstability(r)
 	p.noteReads(r)
 	p.noteWrittenBy(r)
 	p.notePredecessor(r)
-	p.startNamed(r)
+	p.beginIntents(r)
 }

@@ -35,7 +35,8 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
-	StartedFrom int32 // the restart whose named snapshot a run has started from
+	History     flink.History `json:",omitzero"` // of its head only what the fields above cannot say: see facts.head
+	StartedFrom int32         // the restart count that a released agent must not carry out
 
 	Said Said // what was said last, for the times in conditions and transitions
 }

@@ -5,74 +5,30 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
-// namesStart reports whether a restart named the snapshot that the next run starts
-// from, and no run has started from it yet: that counts more than anything on record.
-// A restart that cannot be done names nothing.
+// namesStart reports whether an intent names the state of the next run. Not so while the run that was made for it may have saved.
 func (p *facts) namesStart() bool {
-	return p.order.RestartFrom != "" && p.m.StartedFrom != p.order.Restart && !p.refused()
+	i, c := p.open().Naming(), p.m.Current
+	isUnderWay := c != nil && c.Intents.Start == i.ID && (c.End == nil || !c.End.Listed)
+	return i.IsOpen() && !isUnderWay
 }
 
-// startNamed records that a run starts from the snapshot that the restart named.
-// By the user's word that is the newest from now on.
-func (p *ledger) startNamed(r *RunRecord) {
-	// The named snapshot can be the job's own newest. If the restart waited on, the next edit would take the job back to it.
-	if p.refused() && r.Intended != "" && flink.SamePath(r.Intended, p.namedPath()) {
-		p.namedIsBehind()
-	}
-	if !p.namesStart() || r.Restart != p.order.Restart || !flink.SamePath(r.Intended, p.namedPath()) {
-		return
-	}
-	// The state of an earlier term is no way back: the job has run in another cluster since.
-	if c := p.m.Current; c != nil && c.End != nil && c.End.Listed && c.Run.Term == r.Run.Term {
-		r.Instead, r.InsteadKnown = p.m.Snapshot, true
-	}
-	p.m.StartedFrom = p.order.Restart
-	if r.Emptied = p.order.StartsEmpty(); r.Emptied {
-		r.HadState = p.m.HadSnapshot
-		p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{}, false // as if it never ran
-		return
-	}
-	p.startedFrom(r.Intended)
-}
-
-// dropMissingNamed ends a restart that was refused for its missing or unusable snapshot, when an edit follows and the job knows its own
-// state. Otherwise that edit and all later ones would be refused for the same snapshot.
-func (p *ledger) dropMissingNamed() {
-	c, f, k := p.m.Current, p.m.Refused, p.seen.SnapshotCheck
-	missing := p.namesStart() && (k != nil && flink.SamePath(k.Path, p.order.RestartFrom) && k.Err == "" && !k.Exists || p.forbidsNamed())
-	knowsState := c != nil && c.Run.Term == p.order.Term && (c.End == nil || c.End.Listed && !p.m.Snapshot.IsZero())
-	if f == nil || f.Restart != p.order.Restart {
-		return
-	}
-	unusable := p.namesStart() && (f.Reason == snapshotDamaged || f.Reason == formatRefused)
-	if knowsState && (missing || unusable) {
-		p.namedIsBehind()
-	}
-}
-
-// namedPath is where the restart has its run start from; empty: from nothing.
-func (p *facts) namedPath() string {
-	if p.order.StartsEmpty() {
-		return ""
-	}
-	return flink.NormalizePath(p.order.RestartFrom)
-}
+// namedPath is where that intent has its run start from; empty: from nothing.
+func (p *facts) namedPath() string { return p.open().NamedPath() }
 
 // namedWords says where the restart has its run start from.
 func (p *facts) namedWords() string {
-	if p.order.StartsEmpty() {
+	if p.namedPath() == "" {
 		return "without state"
 	}
-	return "from " + brief(flink.NormalizePath(p.order.RestartFrom))
+	return "from " + brief(p.namedPath())
 }
 
-// askedBy says who named the start, if that is known to be a restart. A move or a failover names the first start of its term too.
+// askedBy says who named the start, if that is known to be a restart.
 func (p *facts) askedBy() string {
-	c := p.m.Current
-	restarted := c != nil && c.Run.Term == p.order.Term && c.Restart != p.order.Restart
-	if p.arrived() && !restarted {
+	if p.open().Naming().IsArrival() && p.arrived() {
 		return ""
 	}
 	return asRestartAsks
@@ -81,38 +37,13 @@ func (p *facts) askedBy() string {
 // arrived reports whether the job may have run before its term here.
 func (p *facts) arrived() bool { return p.order.Term > 1 }
 
-// emptied reports whether the last run started empty because a restart asked for it, and left nothing: the next one
-// starts empty too, whatever the spec names for a first start.
-func (p *facts) emptied() bool {
-	c := p.m.Current
-	return c != nil && c.Emptied && p.m.Snapshot.IsZero() && !p.m.HadSnapshot
-}
-
-// takeBackNamed forgets that a run was to start from the snapshot that a restart
-// named, since its job was never handed in: if that restart still counts last, the
-// next run starts from there, else from the job's own newest.
-func (p *ledger) takeBackNamed(r *RunRecord) {
-	if r.Phase == PhaseSubmitted || !flink.SamePath(p.m.Snapshot.Path, r.Intended) {
-		return
-	}
-	if !r.InsteadKnown { // then nobody knows the newest any more, but that there was one
-		if r.HadState {
-			p.m.HadSnapshot, p.m.StartedFrom = true, 0
-		}
-		return
-	}
-	p.m.Snapshot, p.m.StartedFrom = r.Instead, 0
-	p.m.HadSnapshot = p.m.HadSnapshot || !r.Instead.IsZero()
-}
-
-// backToOwn takes back the job's own newest snapshot after a start from one that a
-// restart named came to nothing, and says so.
-func (p *ledger) backToOwn(c *RunRecord) flink.Explanation {
-	if c.Instead.IsZero() || !c.RunningAt.IsZero() || c.Newest > 0 || !flink.SamePath(p.m.Snapshot.Path, c.Intended) {
+// ownStateStays says which state a job still has whose run could not start by its restart; empty: that is not the case.
+func (p *facts) ownStateStays(c *RunRecord) flink.Explanation {
+	own := or(p.open().Arrival.From, p.m.Snapshot.Path)
+	if own == "" || history.Find(p.m.History, c.Intents.Start).Kind != flink.IntentStartFrom {
 		return flink.Explanation{}
 	}
-	p.m.Snapshot, p.m.HadSnapshot = c.Instead, true
-	return ownWords(restartFromOwn, kindOfSnapshot(c.Instead.Path))
+	return ownWords(restartFromOwn, kindOfSnapshot(own))
 }
 
 // toNamed says, of a run that is stopped, what its savepoint is for when a restart named another snapshot.
@@ -131,7 +62,7 @@ func (p *facts) toNamed() string {
 // looked at from here is left to Flink. nil: it is there. again: it is not, and the order is refused.
 func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 	switch k, forbidden := p.seen.SnapshotCheck, p.seen.ForbidsPath(named, path); {
-	case flink.SamePath(path, p.order.RestartFrom) && p.order.StartsEmpty():
+	case path == "":
 	case forbidden != "": // for this cluster it does not exist
 		p.refuse(nil, "SnapshotMissing", ownWords("%s", forbidden))
 		return again
@@ -139,7 +70,7 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:
 		missing := ownWords(noSnapshotThere, named, path)
-		if flink.SamePath(path, p.order.RestartFrom) && p.m.Current == nil { // it came with a move: the job has no state of its own here
+		if p.namesStart() && p.m.Current == nil { // it came with a move: the job has no state of its own here
 			missing = advisingAnySnapshot(missing)
 		}
 		p.refuse(nil, "SnapshotMissing", missing)
@@ -168,7 +99,7 @@ func (p *pass) askPerson(c *RunRecord, sit Situation, why flink.Explanation) *Pl
 
 // notNamed says why the snapshot that a restart named is not started from.
 func (p *facts) notNamed() string {
-	if !p.refused() || p.order.RestartFrom == "" || p.m.StartedFrom == p.order.Restart {
+	if !p.refused() || p.m.Refused.Ended.IsZero() {
 		return ""
 	}
 	return notStarted + p.m.Refused.explained(p.order).Detail

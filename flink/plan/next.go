@@ -102,8 +102,9 @@ func (p *pass) learn() *Plan {
 		return p.wait(Unheard, flink.Unknown, time.Second, runsUnknown, strings.Join(waits, " and "))
 	}
 	p.keepRoot()
+	p.followOrder()
 	p.note()
-	p.holdReplayConsent()
+	p.followConsent()
 	p.noteBases()
 	p.learnSlots()
 	p.order.Spec.Base = p.baseOfOrder()
@@ -133,6 +134,8 @@ type facts struct {
 	seen  flink.Observed
 	m     Memory
 	now   time.Time
+
+	hasOtherCandidate bool // a refusal is not the last word: see Resume
 }
 
 // ledger is what changes the memory: by what was seen, and by what was decided.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // note takes facts from the observation into memory.
@@ -108,7 +109,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	p.noteSnapshot(c, *j)
 	p.noteFence(c, *j)
 	p.noteSources(c, *j)
-	c.Replay.Told = p.m.Replay.noteAnswers(c, *j, p.now)
+	c.Replay.Told = p.m.Replay.noteAnswers(c, history.Find(p.m.History, c.Intents.Consent), *j, p.now)
 	switch {
 	case flink.JobTerminal(j.State) && j.Cause.IsFence():
 		p.endFenced(c)
@@ -293,6 +294,7 @@ func (p *ledger) saved(c *RunRecord, path string) {
 // noteFinished records that a job is done. Flink removes its checkpoints, and an
 // older savepoint is behind what it made visible: nothing is left to go on from.
 func (p *ledger) noteFinished(c *RunRecord) {
+	p.hasStarted()
 	p.end(c, EndFinished, mainFailure(c, p.look(c)))
 	p.m.Snapshot, p.m.Earlier = flink.Snapshot{}, flink.Snapshot{}
 }

@@ -20,7 +20,7 @@ func (p *ledger) noteReads(r *RunRecord) {
 		return
 	case old != nil && flink.SamePath(from, old.Path):
 		r.Reads = old.Version
-	case c == nil, r.Restart == p.order.Restart && flink.SamePath(from, p.order.RestartFrom):
+	case c == nil, p.namesStart():
 		return // a snapshot that somebody named may come from anywhere
 	case flink.SamePath(from, c.Intended):
 		r.Reads = c.Reads

@@ -49,13 +49,15 @@ func endRemains(p *pass, c *RunRecord) *Plan {
 
 // findNewest waits for the dead run's newest checkpoint, or says why it cannot be told.
 func findNewest(p *pass, c *RunRecord) *Plan {
-	if c.End.Listed || p.fresh() || p.namesStart() {
+	if hasRunElsewhere := p.open().Arrival.IsOpen() && p.namesStart(); c.End.Listed || p.fresh() || hasRunElsewhere {
 		return nil
 	}
 	n := p.seen.Newest
 	switch {
 	case n == nil, n.Run != c.Run, c.HA && p.now.Sub(c.End.GoneAt) < readAfter:
 		return p.wait(p.lossSituation(c), p.endState(), quick, findsNewest, c.Run, p.why(c))
+	case p.namesStart(): // the job's own state matters only if that restart fails
+		return nil
 	case c.HAFault != "":
 		return p.askPerson(c, Situation(c.HAFault), ownWords(newestUnknown))
 	case c.HA && c.End.Kind == EndStopped:
@@ -120,8 +122,8 @@ func ofResume(from, inDetail string) flink.Explanation {
 
 func (p *facts) ofNamedResume() flink.Explanation {
 	from := "without state"
-	if !p.order.StartsEmpty() {
-		from = "from " + kindOfSnapshot(p.order.RestartFrom)
+	if p.namedPath() != "" {
+		from = "from " + kindOfSnapshot(p.namedPath())
 	}
 	return ofResume(from+p.askedBy(), p.namedWords()+p.askedBy())
 }
@@ -189,8 +191,8 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 }
 
 // wayToState says from which state a job can continue that could not start from its snapshot.
-func (p *ledger) wayToState(c *RunRecord) flink.Explanation {
-	if own := p.backToOwn(c); own.Why != "" {
+func (p *facts) wayToState(c *RunRecord) flink.Explanation {
+	if own := p.ownStateStays(c); own.Why != "" {
 		if _, damaged := failure.Damage(c.End.Cause); damaged {
 			return followedBy(own, p.otherSnapshot(c))
 		}

@@ -36,4 +36,4 @@ func (p *facts) forbidsArrival(r *flink.Request) string {
 }
 
 // forbidsNamed reports whether the cluster's owner does not allow the snapshot that a restart names.
-func (p *facts) forbidsNamed() bool { return p.seen.ForbidsPath("", p.order.RestartFrom) != "" }
+func (p *facts) forbidsNamed() bool { return p.seen.ForbidsPath("", p.namedPath()) != "" }

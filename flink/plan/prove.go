@@ -192,6 +192,7 @@ func prove(p *pass, c *RunRecord) *Plan {
 // old run goes now, and what the job starts from next is this run's or what it came from.
 func (p *ledger) proven(c *RunRecord) {
 	p.isBack(c)
+	p.hasStarted()
 	c.Phase, c.PhaseSince, c.Attempts, c.LastErr, c.Denied, c.NotRunning = PhaseProven, p.now, 0, "", nil, time.Time{}
 	c.Good, c.AtWork = true, time.Time{}
 	c.Life.Proven = true

@@ -31,6 +31,7 @@ type RunRecord struct {
 	Unasked    bool // it follows a run of the same order that ran once: nobody asked for anything new
 
 	Equipment flink.Equipment `json:",omitzero"` // zero: not known
+	Intents   Intents         `json:",omitzero"`
 
 	Origin
 	Acts

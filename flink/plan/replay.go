@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -60,7 +61,7 @@ func (r *ReplayRecord) question(c *RunRecord) *ReplayQuestion {
 
 // noteSubmission takes what the check of a run has said, before its job is submitted. Notes end with the next edit of the SQL.
 // It reports whether the start is expected to begin a replay.
-func (r *ReplayRecord) noteSubmission(c *RunRecord) (replays bool) {
+func (r *ReplayRecord) noteSubmission(c *RunRecord, consent flink.StateChange) (replays bool) {
 	if c.Spec.SQL == "" {
 		*r = ReplayRecord{}
 		return false
@@ -68,7 +69,7 @@ func (r *ReplayRecord) noteSubmission(c *RunRecord) (replays bool) {
 	if program := (flink.Spec{SQL: c.Spec.SQL}).ProgramDigest(); program != r.Program {
 		r.Program, r.Status = program, flink.ReplayStatus{Progress: r.Status.Progress}
 	}
-	g, consent := c.Graph, c.Spec.StateChange
+	g := c.Graph
 	hasNewConsent := consent.State == flink.StateReplay && consent.ID != r.Status.Progress.ID && !c.Good
 	replays = hasNewConsent && c.Intended != "" && (g == nil || g.Replay.Accepted)
 	if g != nil && (replays || g.FromNowOn != "") {
@@ -78,14 +79,14 @@ func (r *ReplayRecord) noteSubmission(c *RunRecord) (replays bool) {
 }
 
 // noteAnswers takes what REST says of the job of the current run. It reports whether that job has named its replay by now.
-func (r *ReplayRecord) noteAnswers(c *RunRecord, j flink.JobObserved, now time.Time) (told bool) {
+func (r *ReplayRecord) noteAnswers(c *RunRecord, consent flink.Intent, j flink.JobObserved, now time.Time) (told bool) {
 	switch progress := &r.Status.Progress; {
 	case j.Replay.Start != nil && !c.Replay.Told:
 		r.noteStart(c, *j.Replay.Start, now)
 		return true
 	case c.Replay.Expected && !c.Replay.Told && r.CatchUp.Run != c.Run:
 		// Its tasks can write rows and fail between two looks.
-		*progress = flink.ReplayProgress{ID: c.Spec.StateChange.ID, BeganAt: now.UTC(), Records: -1, Left: -1}
+		*progress = flink.ReplayProgress{ID: or(consent.For, c.Spec.StateChange.ID), BeganAt: now.UTC(), Records: -1, Left: -1}
 		r.Inherited, r.CatchUp = false, catchUp{Run: c.Run}
 	case c.Replay.Told && progress.UnderWay() && !j.Replay.Counted.At.IsZero():
 		if isBehind := r.CatchUp.measure(progress, j, now); isBehind {
@@ -120,4 +121,22 @@ func (r *ReplayRecord) noteStart(c *RunRecord, told flink.ReplayStart, now time.
 	if isOver := told.ID == "" || known.ID != "" || now.Sub(told.BeganAt) > inheritedReplayLasts; isOver {
 		r.Status.Progress.CaughtUpAt = now.UTC()
 	}
+}
+
+// withObstacle adds to the reasons of a refusal why no replay is offered.
+func withObstacle(reasons string, replay flink.ReplayOffer) string {
+	return joinWords(reasons, ". ", replay.Obstacle)
+}
+
+// fromNowOnWords are sentences to append to the answer of a check of an order; empty: all tables are right.
+func fromNowOnWords(g *flink.Graph, o flink.Order) string {
+	if g == nil || g.FromNowOn == "" {
+		return ""
+	}
+	words := fmt.Sprintf(trialFromNowOn, g.FromNowOn)
+	// A spec has only one stateChange, and a request must not replace the consent that the edit needs.
+	if !g.Replay.Offered || g.Replay.Accepted || g.Accepted != "" {
+		return withObstacle(words, g.Replay)
+	}
+	return words + fmt.Sprintf(trialOffersReplay, o.Spec.ReplayRequest(o.UID, o.Generation), o.Name)
 }

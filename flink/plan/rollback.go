@@ -48,6 +48,7 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 
 func (p *ledger) hasSettled(c *RunRecord) {
 	p.m.Writer = nil
+	p.noteVerdict(c.startedAs(), flink.VersionSettled, c.Run)
 	if s := p.m.Stable; s == nil || s.Wanted != c.startedAs() {
 		p.m.Stable = &StableRecord{Version: c.version()}
 	}
@@ -108,11 +109,11 @@ func (p *facts) returns() bool {
 	return p.returnsToPredecessor(c) || p.unsettled(c) || p.namedFailed(c)
 }
 
-// namedFailed reports whether a run could not start from the snapshot that a restart named, while the job has a newer state
-// of its own. By then that is the newest again, see backToOwn.
+// namedFailed reports whether a run could not start from the snapshot that a restart named, while the job has a state of its own.
 func (p *facts) namedFailed(c *RunRecord) bool {
-	named := c.Restart == p.order.Restart && p.order.RestartFrom != "" && !p.order.StartsEmpty()
-	return named && c.RunningAt.IsZero() && !c.Instead.IsZero() && flink.SamePath(p.m.Snapshot.Path, c.Instead.Path) && p.order.Spec.ReturnsWhenFailing()
+	f := p.m.Refused
+	mayBeOfState := f.Run == c.Run && (f.isForState() || f.Reason == "StartFailed")
+	return mayBeOfState && p.ownStateStays(c).Why != "" && p.order.Spec.ReturnsWhenFailing()
 }
 
 // before is the version that the job returns to.
@@ -126,9 +127,7 @@ func (p *facts) before() Version {
 		return v
 	}
 	v := p.m.Stable.Version
-	if !v.Spec.RequestsReplay() { // the runner has carried a request out, and without it a rollback would count as a new one
-		v.Spec.StateChange = flink.StateChange{} // it was for the state before that version
-	}
+	v.Spec = v.Spec.WithoutConsent()
 	return v
 }
 
@@ -213,7 +212,8 @@ func returnAtOnce(p *pass, _ *RunRecord) *Plan {
 
 func (p *ledger) returnsToStable() {
 	p.m.Failures, p.m.RetryAt = 0, time.Time{}
-	if s := p.m.Stable; p.m.Snapshot.IsZero() && s != nil && !s.Snapshot.IsZero() {
+	hasNoState := p.m.Snapshot.IsZero() && p.head().Kind != flink.HeadMayBeOlder
+	if s := p.m.Stable; hasNoState && s != nil && !s.Snapshot.IsZero() {
 		p.m.Snapshot, p.m.HadSnapshot = s.Snapshot, true
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
@@ -46,6 +47,7 @@ func (p *pass) act(sit Situation, st flink.JobState, a Action, format string, ar
 // say makes the plan: status, conditions, transitions, memory.
 func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	p.noteLeftovers()
+	p.noteVerdicts()
 	p.m.Said = p.was.copied() // of what is said in one pass the last counts
 	msg, s = p.tellWaiting(sit, msg, s)
 	sit, msg, s = p.blameLostNode(sit, msg, s)
@@ -64,6 +66,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	status := flink.Status{
 		RecordedGeneration: p.order.Generation, RecordedRestart: p.order.Restart, State: st, Term: p.order.Term,
 		Situation: string(sit), Message: msg, AsOf: p.seen.At, Snapshot: p.m.Snapshot, Explanation: &about,
+		History: history.ForStatus(p.history()),
 	}
 	if c := p.m.Current; c != nil {
 		p.describe(&status, c)

@@ -70,10 +70,10 @@ func (p *ledger) tooWide(n *RunRecord) bool {
 // keepsState reports whether the run that follows c starts from state that c had, or came from.
 func (p *facts) keepsState(c *RunRecord) bool {
 	if p.namesStart() {
-		from := p.order.RestartFrom
+		from := p.namedPath()
 		uid, part, _ := flink.PartOf(from)
 		wrote := flink.AddressOf(from).IsCheckpointOf(c.Run) || (flink.Stored{Name: part}).Writer(uid) == c.Run
-		return wrote || flink.SamePath(from, c.Intended)
+		return wrote || from != "" && flink.SamePath(from, c.Intended)
 	}
 	return !p.fresh()
 }

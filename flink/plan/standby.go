@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // standBy brings up a run of a job that comes here from another cluster, and checks whether it can take the job over. It stays
@@ -38,7 +39,10 @@ func (p *ledger) arrives() {
 	if c == nil || c.End == nil || !c.End.Gone || c.Run.Term >= p.order.Term || p.toStandBy() == nil {
 		return
 	}
-	p.m = Memory{Versions: Versions{Resume: p.m.Resume}, Term: p.m.Term, LastRun: p.m.LastRun, Place: p.m.Place, Left: p.m.Left, Said: p.m.Said}
+	p.m = Memory{
+		Versions: Versions{Resume: p.m.Resume}, Term: p.m.Term, LastRun: p.m.LastRun, Place: p.m.Place, Left: p.m.Left, Said: p.m.Said,
+		History: flink.History{Intents: p.m.History.Intents},
+	}
 }
 
 // getReady warms and checks a run that stands by.
@@ -127,7 +131,7 @@ func (p *pass) cannotStandBy(r *flink.Request, why string) *Plan {
 // cannotTakeState records that a run cannot take over because of the job's state, with all reasons.
 func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
 	p.standsBy(r, false, "")
-	p.m.Trial.Message, p.m.Trial.RefusedChange = ofLostState(n).Detail, n.Graph.Change
+	p.m.Trial.Message, p.m.Trial.RefusedChange = ofLostState(n).Detail, history.Offered(p.m.History, n.Graph.Change, flink.IntentID{})
 	p.m.Trial.RefusedChange.SQL = n.Graph.Change.ID != "" && n.Spec.SQL != ""
 	p.dropNext()
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 func restUnmade(p *pass, _ *RunRecord) *Plan {
@@ -63,40 +64,38 @@ func (p *pass) room(need int64) *Plan {
 // limit is what sets the place's room, for people.
 func (p *facts) limit() string { return or(p.seen.Room.Limit, agentCapacity) }
 
-// startPath decides where the next run starts from. It has an answer while that is not known, or must be asked of a person.
+// startPath says where the next run starts from. It has an answer while that is not known, or must be asked of a person.
 func (p *pass) startPath() (path, why string, pl *Plan) {
-	c := p.m.Current
-	spec := p.wanted().Spec
-	stateless := !spec.Stateful()
-	switch {
-	case p.namesStart() && (p.m.Next == nil || p.forbidsNamed()):
-		if pl := p.findSnapshot(p.order.RestartFrom, "restart --from", flink.Starting); pl != nil {
-			return "", "", pl
+	next := p.nextStart()
+	switch next.Basis {
+	case history.ByIntent:
+		if why = p.namedWords() + p.askedBy(); p.m.Next == nil || p.forbidsNamed() {
+			pl = p.findSnapshot(next.From, "restart --from", flink.Starting)
 		}
-		fallthrough
-	case p.namesStart():
-		return p.namedPath(), p.namedWords() + p.askedBy(), nil
-	case p.emptied():
-		return "", c.StartReason, nil
-	case p.fresh():
-		return "", fromNothingByMode, nil
-	case stateless && c != nil && c.Phase != PhaseProven && c.Intended == "" && p.m.HadSnapshot && p.m.Snapshot.Run != c.Run:
-		return "", c.StartReason, nil // the user's word stands; only the attempt failed
-	case !p.m.Snapshot.IsZero():
-		return p.m.Snapshot.Path, "from " + brief(p.m.Snapshot.Path), nil
-	case p.m.HadSnapshot && stateless:
-		return "", fromNothingLeft, nil
-	case p.m.HadSnapshot:
-		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ownWords(noSnapshotLeft)))
-		return "", "", p.impossible()
-	case spec.StartFrom.Snapshot != "":
-		from := spec.StartFrom.Snapshot
-		if pl := p.findSnapshot(from, "spec.startFrom.snapshot", flink.Starting); pl != nil {
-			return "", "", pl
-		}
-		return flink.NormalizePath(from), fromSpec, nil
+	case history.Emptied:
+		why = "without state" + asRestartAsks
+	case history.ByMode:
+		why = fromNothingByMode
+	case history.FromHead:
+		why = "from " + brief(next.From)
+	case history.NoneLeft:
+		why = fromNothingLeft
+	case history.AskPerson:
+		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ofNoState(p.head())))
+		pl = p.impossible()
+	case history.FromSpec:
+		why, pl = fromSpec, p.findSnapshot(p.wanted().Spec.StartFrom.Snapshot, "spec.startFrom.snapshot", flink.Starting)
+	case history.FirstRun:
+		why = fromNothingYet
 	}
-	return "", fromNothingYet, nil
+	return next.From, why, pl
+}
+
+func ofNoState(head flink.Head) flink.Explanation {
+	if head.Snapshot == "" {
+		return ownWords(noSnapshotLeft)
+	}
+	return ledBy(newestUnknown, naming(lastSeenIs+head.Snapshot))
 }
 
 // impossible says why nothing runs and what would change that.

@@ -2,10 +2,10 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Reasons of versions that are refused because of the job's state, before they have written anything.
@@ -31,7 +31,7 @@ func ofChange(spec flink.Spec, reasons string, change flink.RefusedChange) flink
 func (p *ledger) offer(change flink.RefusedChange, generation int32) {
 	if change.ID != "" {
 		change.Generation, change.SQL = generation, p.order.Spec.SQL != ""
-		p.m.Refused.Change = change
+		p.m.Refused.Change, p.m.History = change, history.RefusedFor(p.m.History, p.m.Refused.Ended, change.ID)
 	}
 }
 
@@ -41,7 +41,7 @@ func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedCha
 	if !waitsForPerson || !p.refused() {
 		return flink.RefusedChange{}
 	}
-	change := p.m.Refused.Change
+	change := history.Offered(p.m.History, p.m.Refused.Change, p.m.Refused.Ended)
 	if change.ID != "" && p.order.Spec.SQL != "" {
 		change.SQL = true // release 6bb4da7f did not record it
 	}
@@ -58,7 +58,7 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	}
 	reason, why, about, change := stateRefused, d.Cause.Message, ofChange(c.Spec, d.Cause.Message, d.Change), d.Change
 	if d.Kind == flink.RefusedInFlight {
-		reason, why, about, change = inFlightRefused, rowsInFlight, ofRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, c.Spec)
+		reason, why, about, change = inFlightRefused, rowsInFlight, ofRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, p.consenting(c.Spec))
 	}
 	if d.Kind == flink.RefusedFormat {
 		reason, about = formatRefused, ofOtherFormat(d.Format)
@@ -68,23 +68,17 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 		p.refuseReturn(c, why, change)
 		return p.impossible()
 	}
-	p.refuse(c, reason, followedBy(about, p.postponeNamed(c)))
+	p.refuse(c, reason, followedBy(about, p.ownStateStays(c)))
 	p.offer(change, c.Generation)
 	return p.impossible()
 }
 
-func isForState(d flink.Refusal) bool {
-	return d.Change.ID != "" || d.Kind == flink.RefusedInFlight || d.Kind == flink.RefusedFormat
+func (f *RefusedRecord) isForState() bool {
+	return f.Reason == stateRefused || f.Reason == inFlightRefused || f.Reason == formatRefused
 }
 
-// postponeNamed has a restart wait whose snapshot a run could not take, as it waits after a check. Until the change is allowed
-// the job continues from its own state.
-func (p *ledger) postponeNamed(c *RunRecord) flink.Explanation {
-	own := p.backToOwn(c)
-	if own.Why != "" {
-		p.m.StartedFrom = 0
-	}
-	return own
+func isForState(d flink.Refusal) bool {
+	return d.Change.ID != "" || d.Kind == flink.RefusedInFlight || d.Kind == flink.RefusedFormat
 }
 
 // replacesAllowableChange reports whether a run is in place of a refused version that a person can allow. That way stays open if
@@ -133,6 +127,6 @@ func (p *ledger) notePredecessor(r *RunRecord) {
 // all the same: it would still run if a check had found the fault.
 func (p *facts) returnsToPredecessor(c *RunRecord) bool {
 	f, before := p.m.Refused, p.m.Predecessor
-	forState := f != nil && f.Run == c.Run && slices.Contains([]string{stateRefused, inFlightRefused, formatRefused}, f.Reason)
+	forState := f != nil && f.Run == c.Run && f.isForState()
 	return forState && before != nil && flink.NeedsNewRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
 }

@@ -77,12 +77,12 @@ func (p *facts) saves() bool {
 // namesOwn reports whether a restart names a checkpoint of the run that works: Flink deletes it when the job ends with a
 // savepoint, and keeps it when the job is canceled.
 func (p *facts) namesOwn(c *RunRecord) bool {
-	return p.namesStart() && flink.AddressOf(p.order.RestartFrom).IsCheckpointOf(c.Run)
+	return p.namesStart() && flink.AddressOf(p.namedPath()).IsCheckpointOf(c.Run)
 }
 
 // goesUnsaved reports whether a restart that is still to be done has a run stopped without a savepoint.
 func (p *facts) goesUnsaved(c *RunRecord) bool {
-	return p.order.Unsaved && c.Restart != p.order.Restart && !p.order.Deleted
+	return p.open().Restart.Kind == flink.IntentStartUnsaved && c.Intents.Start != p.open().Restart.ID && !p.order.Deleted
 }
 
 // loses reports whether canceling a run's job would delete the checkpoints that the next run is to start from: its program
@@ -175,7 +175,7 @@ func (p *facts) stopState() flink.JobState {
 // checkpoint of this very run, the next one takes its newest: an older one may be gone when the run has ended.
 func (p *pass) unsaved(c *RunRecord) *Plan {
 	if p.namesOwn(c) {
-		p.namedIsBehind()
+		p.closeIntent(p.open().Restart, flink.IntentOvertaken)
 		return p.cancel(c, cancelsToOwn, c.Run, p.m.Savepoint.LastErr)
 	}
 	return p.cancel(c, cancelsToNamed, c.Run, p.m.Savepoint.LastErr, p.namedWords())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Trial is the spec that somebody had tried last beside the run that works, and what came of it.
@@ -52,7 +53,7 @@ func (p *facts) toTry() *flink.Request {
 func (p *pass) trying(r flink.Request) *pass {
 	t := &pass{ledger: ledger{p.facts}, was: p.was, had: p.had, trial: &flink.Check{ID: r.ID}}
 	t.order.Generation++ // as it would have when it is applied
-	t.order.Spec, t.order.RestartFrom, t.order.Unsaved = r.Spec.Tuned(p.m.Tuning.Overrides), "", false
+	t.order.Spec = r.Spec.Tuned(p.m.Tuning.Overrides)
 	t.order.Annotations = maps.Clone(t.order.Annotations)
 	delete(t.order.Annotations, flink.ReturnsToAnnotation)
 	t.order.Spec.Switch, t.order.Spec.Base = flink.SwitchWarm, t.baseOfOrder()
@@ -64,6 +65,7 @@ func (p *pass) trying(r flink.Request) *pass {
 func (p *ledger) beginTrial() {
 	p.m = p.m.clone()
 	p.m.Refused, p.m.Starts, p.m.Retried, p.m.Wanted = nil, Starts{}, Wanted{}, p.asked()
+	p.followSpec()
 }
 
 // cameTo reports whether a trial has an answer, and writes it down.
@@ -72,7 +74,7 @@ func (p *pass) cameTo() bool {
 	case t.Done:
 	case p.refused():
 		t.Done, t.Message = true, p.m.Refused.Message
-		t.RefusedChange = p.m.Refused.Change
+		t.RefusedChange = history.Offered(p.m.History, p.m.Refused.Change, flink.IntentID{})
 		t.RefusedChange.Generation = 0 // no generation has its spec
 	case p.m.Failures > 0:
 		t.Done, t.Message = true, fmt.Sprintf(trialFailed, p.m.GaveUp)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // retained is how many checkpoints Flink keeps of a run unless its configuration says otherwise.
@@ -12,6 +13,7 @@ const retained = 3
 
 // takeNewest takes a snapshot as the job's newest. The one before it is remembered as long as Flink keeps it.
 func (p *ledger) takeNewest(s flink.Snapshot) {
+	p.hasStarted()
 	was := p.m.Snapshot
 	switch dropped := was.Run == s.Run && was.Kind == flink.KindCheckpoint && s.Kind == flink.KindCheckpoint && s.ID-was.ID >= retained; {
 	case flink.SamePath(was.Path, s.Path):
@@ -31,7 +33,7 @@ func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 	_, part, _ := flink.PartOf(c.Intended)
 	term := flink.Stored{Name: part}.Term()
 	isOfEarlierTerm := term > 0 && term < p.order.Term // after a restart the order no longer names it
-	cameWithIt := p.arrived() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, p.order.RestartFrom))
+	cameWithIt := p.arrived() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, history.LastStart(p.m.History).From))
 	switch before, damaged := failure.Damage(c.End.Cause); {
 	case c.Intended == "":
 		return ways

@@ -72,6 +72,9 @@ func (p *facts) goesOn() bool {
 	if c == nil || c.End == nil || !c.Good || !p.refused() || !p.differs(c) {
 		return false
 	}
+	if p.namesStart() && p.m.Refused.needsSnapshot() {
+		return false // no version has a state to start from
+	}
 	if c.End.Kind == EndStopped && c.Replaced || p.isHopeless(c) || p.keepsEvictedVersion() && c.End.Kind != EndFinished {
 		return true // stopped only to be replaced, or tried again
 	}
@@ -79,7 +82,9 @@ func (p *facts) goesOn() bool {
 }
 
 // outdated reports whether a run is to be replaced: the order asks for something else, and that can start.
-func (p *facts) outdated(r *RunRecord) bool { return p.differs(r) && !p.refused() }
+func (p *facts) outdated(r *RunRecord) bool {
+	return (p.differs(r) || r.Intents.Start != p.open().Restart.ID) && !p.refused()
+}
 
 // differs reports whether a run was started from something else than the order now asks for.
 func (p *facts) differs(r *RunRecord) bool {
@@ -103,7 +108,8 @@ func (p *facts) fresh() bool {
 // on a word of the user that stands no more: upgradeMode was stateless then. A run
 // of an older spec that goes on keeps that spec's word.
 func (p *facts) wordGone(r *RunRecord) bool {
-	return r.Intended == "" && p.m.HadSnapshot && r.Spec.Stateful()
+	startsEmptyByMode := r.Intended == "" && p.open().Restart.Kind != flink.IntentStartEmpty
+	return startsEmptyByMode && p.m.HadSnapshot && r.Spec.Stateful()
 }
 
 // newRun hands out the next run number and records the intent to start it.
@@ -127,7 +133,7 @@ func (p *ledger) newRun() *RunRecord {
 	}
 	return &RunRecord{
 		Run:        flink.Run{UID: p.order.UID, Term: p.order.Term, Run: p.m.LastRun},
-		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good,
+		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good, Intents: p.intentsFor(v.Spec),
 		Unasked: unasked, Phase: PhaseWarming, Since: p.now, PhaseSince: p.now, Equipment: p.seen.Room.Equipment,
 		Job: Job{Progress: progress}, Recovery: Recovery{Crashes: crashesBefore(c)}, Lessons: learned,
 	}
@@ -137,6 +143,7 @@ func (p *ledger) newRun() *RunRecord {
 // nil for none.
 func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 	var told flink.Run
+	ended := p.endRestart(flink.IntentRefused)
 	if r != nil {
 		r.Good, told = false, r.Run
 	}
@@ -144,7 +151,7 @@ func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 		e = followedBy(e, ownWords(withNewImage, image)) // not known to be the cause
 	}
 	p.m.Refused = &RefusedRecord{
-		Run:        told,
+		Run: told, Ended: ended,
 		Generation: p.order.Generation, Restart: p.order.Restart, Tuned: p.m.Tuning.Version,
 		Reason: reason, Message: e.Detail, At: p.now, Gives: p.seen.Room.Gives,
 		Explanation: &flink.Explanation{Why: e.Why, Quote: e.Quote, Remedies: e.Remedies},
@@ -170,7 +177,6 @@ func (f *RefusedRecord) needsSnapshot() bool {
 // resetForOrder drops what was held against an older order, or against a place that
 // was smaller, and lets a run of an equal spec stand for the new generation.
 func (p *ledger) resetForOrder() {
-	p.dropMissingNamed()
 	if w := p.asked(); p.m.Wanted != w {
 		if w.Restart != p.m.Wanted.Restart {
 			p.m.Dropped = nil // the registry may have them again
@@ -192,8 +198,11 @@ func (p *ledger) resetForOrder() {
 			p.m.Refused, p.m.Retried, p.m.RetryAt = nil, p.m.Wanted, time.Time{}
 		}
 	}
-	if c := p.m.Current; c != nil && c.startedAs() != p.asked() && !p.differs(c) &&
-		(c.End == nil || c.End.Kind == EndFinished) {
+	c := p.m.Current
+	if c == nil || c.End != nil && c.End.Kind != EndFinished {
+		return
+	}
+	if p.skipEndedRestarts(c); c.startedAs() != p.asked() && !p.differs(c) {
 		slots := c.Spec.Slots
 		c.Generation, c.Tuned, c.Spec = p.order.Generation, p.m.Tuning.Version, p.order.Spec
 		c.Spec.Slots = slots
@@ -212,6 +221,8 @@ type RefusedRecord struct {
 	Run        flink.Run `json:",omitzero"` // that showed it; zero: none did
 	RetryAt    time.Time `json:",omitzero"` // not zero: its cause can pass, see retryAt
 	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
+	// Ended is the restart that has ended by it; zero: none has.
+	Ended flink.IntentID `json:",omitzero"`
 	// Change is set if it is refused because of the job's state.
 	Change flink.RefusedChange `json:",omitzero"`
 	// Explanation has the parts of Message; nil: a released agent recorded it. It is never changed.

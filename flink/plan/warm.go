@@ -239,7 +239,6 @@ func (p *pass) abandon(r *RunRecord, why string) *Plan {
 		p.dropNext()
 		return p.wait(Switching, p.goingOn(), quick, gaveUpRun, r.Run, why)
 	}
-	p.takeBackNamed(r)
 	p.endUnread(r, EndAbandoned, &flink.Cause{Message: why})
 	if r.End.Gone {
 		return p.wait(Ended, p.endState(), quick, gaveUpRun, r.Run, why)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // StoppedAnnotation is on an order that suspends a running job for a move. It tells that order from a user's suspension.
@@ -29,6 +30,9 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 		UID: o.UID, Tenant: o.Tenant, Name: o.Name, Labels: o.Labels, Annotations: maps.Clone(o.Annotations),
 		Generation: o.Generation, Spec: o.Spec, Restart: o.Restart, RestartFrom: o.RestartFrom, Unsaved: o.Unsaved,
 		Requests: o.Requests, Overrides: o.Overrides, Fallback: o.Fallback, CreatedAt: have.CreatedAt,
+	}
+	if o.History != nil { // without one, what the backup knows of intents is out of date
+		j.History = history.Merge(have.History, flink.History{Versions: o.History.Versions, Intents: o.History.Intents})
 	}
 	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
 	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()

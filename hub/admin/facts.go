@@ -66,7 +66,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
-		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.At(job.Spec), job.Spec)
+		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)
 	}
 	if n := known.row.Nack; n != nil {
 		known.Nack = &report.Nack{Code: n.Code, Text: n.Text, Permanent: n.Class == feed.ClassPermanent, At: n.At}

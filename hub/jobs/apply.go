@@ -233,7 +233,7 @@ func (s *Service) create(t *store.Txn, j store.Job, c store.Cluster) (store.Job,
 	a := flink.Assignment{JobUID: j.UID, ClusterUID: c.UID, Term: 1, Since: t.Now(), Why: why}
 	t.PutAssignment(a)
 	t.Note(fmt.Sprintf("created generation 1 as %s on cluster %s, term 1", j.UID, c.Name) + allowedText(flink.Spec{}, j.Spec, flink.Status{}))
-	return s.write(t, j, a)
+	return s.write(t, withConsent(t, j), a)
 }
 
 func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard flink.Status) (store.Job, error) {
@@ -241,7 +241,7 @@ func (s *Service) configure(t *store.Txn, j store.Job, want flink.Job, heard fli
 }
 
 func (s *Service) configured(t *store.Txn, j store.Job, want flink.Job, heard flink.Status) store.Job {
-	what := "labels and annotations"
+	j, what := s.store.WithHistory(t, j), "labels and annotations"
 	if diff := flink.Diff(j.Spec, want.Spec); !flink.SpecEqual(j.Spec, want.Spec) {
 		j.Fallback = s.edited(j, want.Spec, heard)
 		j.Generation, j.ReturnsTo = recovery.CountOn(j.Generation, heard.RecordedGeneration), t.RollsBackTo()
@@ -252,7 +252,7 @@ func (s *Service) configured(t *store.Txn, j store.Job, want flink.Job, heard fl
 	}
 	j.Labels, j.Annotations, j.Spec, j.UpdatedAt = want.Labels, want.Annotations, want.Spec, t.Now()
 	t.Note("configured " + what)
-	return j
+	return withConsent(t, j)
 }
 
 // verbOfEdit tells a change of nothing but the state from other edits.

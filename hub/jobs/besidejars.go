@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -13,7 +14,7 @@ const keptIn = "/jars/uploads"
 // besideSnapshots are the directories for jars of the jobs that wrote a job's snapshots. A restored hub may know no others.
 func (s *Service) besideSnapshots(j store.Job) (directories []string) {
 	row, _ := s.store.Status(j.UID)
-	for _, path := range []string{j.RestartFrom, row.LastWords().Snapshot.Path, j.Spec.StartFrom.Snapshot} {
+	for _, path := range append(history.NamedByJob(j.Job), row.LastWords().Snapshot.Path, j.Spec.StartFrom.Snapshot) {
 		uid, _, ok := flink.PartOf(path)
 		if dir := flink.AddressOf(path).JobDirectory(uid); ok && !dir.IsZero() && !slices.Contains(directories, dir.String()+keptIn) {
 			directories = append(directories, dir.String()+keptIn)
@@ -31,7 +32,7 @@ func (s *Service) LostJar(j store.Job) (uri string) {
 		}
 		ran, _ := s.store.History(j)(row.Status.ObservedGeneration)
 		hasRunWithIt := row.Status.Run > 0 && slices.Contains(flink.UploadChecksums(ran), jar.SHA256)
-		isUndeleted := row.Status.Run == 0 && j.RestartFrom != ""
+		isUndeleted := row.Status.Run == 0 && len(history.NamedByJob(j.Job)) > 0
 		if isBesideSnapshot := (hasRunWithIt || isUndeleted) && len(s.besideSnapshots(j)) > 0; !isBesideSnapshot {
 			return jar.URI
 		}

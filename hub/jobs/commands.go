@@ -20,7 +20,7 @@ type decided struct {
 
 // admit decides a command for a job. to names its cluster, if it has one.
 func (s *Service) admit(t *store.Txn, j store.Job, c command.Command, to ...string) (d decided, err error) {
-	d.World, d.Command = command.WorldOf(t, s.store, j), c
+	d.World, d.Command = command.WorldOf(t, s.store, s.store.WithHistory(t, j)), c
 	d.Restore = changeable(t, j, "")
 	for _, name := range to {
 		d.To = new(s.targetOf(t, j, name))

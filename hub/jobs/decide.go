@@ -65,14 +65,10 @@ func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
 	cluster, _ := r.Cluster(uid)
 	order, hasOrder := r.Order(uid, j.UID)
 	row, _ := s.store.StatusOf(uid, j.UID)
-	last := row.LastWords()
 	c := move.Cluster{
 		Name: cluster.Name, Removed: cluster.State == store.ClusterRemoved, Banned: cluster.Banned,
 		ReadsCopy: j.CopyIn(uid), HasOrder: hasOrder, HasTombstone: order.Deleted,
-		Report: move.Report{
-			Term: row.Term, Status: row.Status, RecordLost: row.Before != nil,
-			LastWords: flink.Status{State: last.State, Snapshot: last.Snapshot, Links: flink.Links{CheckpointsDir: last.CheckpointsDir}, AsOf: last.AsOf},
-		},
+		Report: row.Report(),
 	}
 	if row.Nack != nil {
 		c.Report.Refused, c.Report.Refusal = true, row.Nack.Text
@@ -80,6 +76,7 @@ func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
 	c.Agent.Fences, c.Agent.Known = s.offers(uid, j.UID, feed.Fences)
 	c.Agent.Offers, _ = s.offers(uid, j.UID, feed.Offers)
 	c.Agent.Fallbacks, _ = s.offers(uid, j.UID, feed.Fallbacks)
+	c.Agent.Histories, _ = s.offers(uid, j.UID, feed.Histories)
 	return c
 }
 

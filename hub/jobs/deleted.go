@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -15,17 +16,17 @@ import (
 // dropDeleted drops a job that a person has deleted, and keeps what an undelete needs. hasEnded: its agent has said so, or it never
 // had one. It returns the words for the audit record that name the job's last snapshot.
 func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named string) {
-	holder := holderOf(t, j)
+	j, holder := s.store.WithHistory(t, j), holderOf(t, j)
 	row, _ := s.store.Status(j.UID)
 	last, hasRun := row.LastWords().Snapshot, row.Status.Run > 0 || row.Before != nil
 	deleted := store.DeletedJob{
 		UID: j.UID, Tenant: j.Tenant, Name: j.Name, Cluster: holder.Name, At: t.Now(), Snapshot: last.Path,
 		Doubt: doubtOf(j, hasEnded, hasRun, last),
 	}
-	if !hasRun && !flink.IsNothing(j.RestartFrom) { // it has not run since an undelete or a move
-		deleted.Snapshot = cmp.Or(j.RestartFrom, last.Path)
-	}
-	if m := j.Move; hasOnlyLostState(m, holder.UID, last) {
+	head := j.History.Head
+	deleted.Snapshot = cmp.Or(s.world(t, j, t.Now()).ArrivedWith(), last.Path, head.Snapshot)
+	cameByFailover := j.Move != nil && j.Move.IsFailover() && j.Move.To == holder.UID
+	if m := j.Move; cameByFailover && !history.HasSavedIn(j.History, m.ArrivalTerm()) {
 		_, hasOrder := t.Order(m.From, j.UID)
 		hasNotEnded := hasOrder && m.From != m.To // the lost cluster has not reported the job's end
 		wasGivenUp, canDiscardState := m.Phase == move.Failed, hasNotEnded && !m.Final && j.Spec.Stateful()
@@ -39,20 +40,22 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
 		deleted.Doubt = store.DoubtDamaged
 	}
-	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: j.Spec}
-	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() { // the state is that of the version which ran
-		kept.Spec = f.Running.Spec.At(j.Spec)
-	}
+	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
 	return newestText(deleted.Snapshot)
 }
 
-// hasOnlyLostState reports whether a job has saved nothing in the target of its failover. The target's last snapshot can be from an
-// earlier stay of the job.
-func hasOnlyLostState(m *move.Move, holderUID string, last flink.Snapshot) bool {
-	_, part, _ := flink.PartOf(last.Path)
-	return m != nil && m.IsFailover() && m.To == holderUID && (flink.Stored{Name: part}).Term() < m.ArrivalTerm()
+// specThatRan is the spec of the version that has a job's state.
+func (s *Service) specThatRan(j store.Job, holderUID string) flink.Spec {
+	ran, known := s.store.History(j)(history.NextOf(j.Job).Ran)
+	if running := s.store.Reported(j, holderUID).Fallback.Running; !known && running != nil { // a restored hub lacks earlier specs
+		ran, known = running.Spec, true
+	}
+	if !known || !flink.NeedsNewRun(ran, j.Spec) {
+		return j.Spec
+	}
+	return ran.RolledBackFrom(j.Spec, true)
 }
 
 func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doubt {
@@ -122,13 +125,15 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 			return err
 		}
 		j := newJob(t, uid, c.want)
-		j.KeptJars = remains.KeptJars
+		j.KeptJars, j.History = remains.KeptJars, history.Undeleted(remains.Job.History)
 		if deleted.Snapshot != "" && want.Spec.Stateful() {
-			j.Restart, j.RestartFrom = 1, deleted.Snapshot
+			i := history.NewStart(1, deleted.Snapshot, flink.IntentByUndelete)
+			i.Term, i.Who, i.At = 1, who, t.Now()
+			j.Restart, j.History = 1, history.Arrived(j.History, i)
 		}
 		t.ForgetDeletedJob(deleted.UID)
 		job, err = s.create(t, j, o.home)
-		t.Note(fmt.Sprintf("%s as %s on cluster %s%s", deleted.UID, uid, o.home.Name, restartText(j.RestartFrom, false)))
+		t.Note(fmt.Sprintf("%s as %s on cluster %s%s", deleted.UID, uid, o.home.Name, restartText(history.OpenIn(j.History).Arrival.From, false)))
 		return err
 	})
 	if err != nil {

@@ -19,7 +19,8 @@ import (
 
 // Heard notes a report about a job for SaveFallbacks. It does not block.
 func (s *Service) Heard(uid string) {
-	if row, _ := s.store.Status(uid); row.Status.RecordedGeneration == 1 && row.Term == 1 && !move.IsFenced(row.Status) {
+	row, _ := s.store.Status(uid)
+	if isFirstOrder := row.Status.RecordedGeneration == 1 && row.Status.RecordedRestart == 0; isFirstOrder && row.Term == 1 && !move.IsFenced(row.Status) {
 		return // it has no earlier version
 	}
 	s.mu.Lock()
@@ -46,7 +47,7 @@ func (s *Service) SaveFallbacks(ctx context.Context, failed func(error)) {
 		s.reported = map[string]bool{}
 		s.mu.Unlock()
 		for _, uid := range slices.Sorted(maps.Keys(uids)) {
-			if err := errors.Join(s.saveFallback(ctx, uid), s.followUpFailover(ctx, uid)); err != nil && ctx.Err() == nil {
+			if err := errors.Join(s.saveEndedRestart(ctx, uid), s.saveFallback(ctx, uid), s.followUpFailover(ctx, uid)); err != nil && ctx.Err() == nil {
 				failed(err)
 				s.Heard(uid)
 				timer.Reset(movesRetry)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
@@ -147,10 +148,12 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 	}
 	j.Unclear, j.OldState, j.LastTerm, j.UpdatedAt = "", order.OldState(), max(j.LastTerm, a.Term), t.Now()
 	if order.Annotations[move.ReplaceableAnnotation] != "" {
-		j.Replaceable = order.RestartFrom
+		j.Replaceable = history.LastNamed(j.Job)
 	}
-	if from := order.Annotations[move.ArrivedAnnotation]; from != "" {
-		j.RestartFrom = from // for its next order; AcceptUnclear knows whether it has run since
+	if from := order.Annotations[move.ArrivedAnnotation]; from != "" && order.History == nil {
+		arrival := history.NewStart(order.Restart-1, from, flink.IntentByMove) // the order to stop has counted one more
+		arrival.Term = order.Term
+		j.History = history.With(j.History, arrival)
 	}
 	if stopped {
 		j.Unclear = recovery.StoppedForMove

@@ -4,7 +4,9 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // tell writes the order that a cluster gets about a job.
@@ -27,6 +29,9 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	order := flink.OrderFor(t.JobIn(cluster, store.Job{Job: j, SecretsChosen: saved.SecretsChosen}), a)
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
+	}
+	if has, known := s.offers(a.ClusterUID, j.UID, feed.Histories); has && known && !j.Deleting {
+		order.History = history.ForOrder(j.History)
 	}
 	s.annotateFailover(t, a.ClusterUID, &order, j.Spec.Failover)
 	s.annotateVersion(t, a.ClusterUID, &order)

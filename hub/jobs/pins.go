@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -20,7 +21,7 @@ const unpinEvery = 10 * time.Second
 
 // pin protects the snapshots of other jobs that a job starts from, in the write that names them.
 func (s *Service) pin(t *store.Txn, j store.Job) error {
-	for _, path := range []string{j.Spec.StartFrom.Snapshot, j.RestartFrom} {
+	for _, path := range append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot) {
 		uid, name, ok := flink.PartOf(path)
 		if !ok || uid == j.UID {
 			continue
@@ -64,7 +65,7 @@ func (s *Service) neededPins(holders pinHolders, owner store.Job) []store.Pin {
 			return false
 		}
 		row, _ := s.store.Status(j.UID)
-		paths := []string{j.Spec.StartFrom.Snapshot, j.RestartFrom, row.LastWords().Snapshot.Path, row.Status.Restored.Intended}
+		paths := append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot, row.LastWords().Snapshot.Path, row.Status.Restored.Intended)
 		if old := row.Status.OldState(); old != nil {
 			paths = append(paths, old.Path)
 		}
@@ -163,7 +164,7 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 		}
 		added[flink.OldStateAnnotation] = string(text)
 	}
-	if o.RestartFrom != "" && movable(t, j).StartsFromReplaceable() {
+	if len(history.NamedBy(*o)) > 0 && movable(t, j).StartsFromReplaceable() {
 		added[move.ReplaceableAnnotation] = "true"
 	}
 	if len(added) > 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -65,16 +66,22 @@ func damagedStart(name, from string, heard flink.Status) []flink.Fault {
 // restartInPlace asks the cluster that has a job for a new run.
 func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
 	j, from, unsaved := &d.Job, d.From, d.Unsaved
-	if first, isPending := s.firstStart(t, d); isPending {
+	if s.pendingStart(t, d) != "" {
 		return nil
-	} else if first != "" {
-		from, unsaved = first, false
+	}
+	if from == "" && history.NamesOnlyState(j.History) && d.Heard.State == flink.Failed {
+		from, unsaved = history.OpenIn(j.History).Restart.From, false
 	}
 	*j = s.store.Reported(*j, d.Holder.UID)
 	j.Fallback = restarted(j.Fallback, from, d.Heard)
 	j.Restart = recovery.CountOn(j.Restart, d.Heard.RecordedRestart)
-	j.RestartFrom, j.Unsaved, j.ReturnsTo = from, unsaved, 0
-	j.UpdatedAt = t.Now()
+	j.History, j.ReturnsTo, j.UpdatedAt = history.Restarted(j.History, j.Spec, t.Now()), 0, t.Now()
+	if from != "" || unsaved {
+		j.Restart = max(j.Restart, history.LastStart(j.History).ID.Restart+1) // a canceled failover may have taken a count
+		i := history.NewStart(j.Restart, from, flink.IntentByPerson)
+		i.Who, i.At, i.AfterRun = d.By, t.Now(), s.tuned(t, *j).Run
+		j.History = history.With(j.History, i)
+	}
 	if from != "" {
 		j.Predecessor = ""
 	}
@@ -82,13 +89,15 @@ func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
 	return s.saveEvent(t, d)
 }
 
-// firstStart is the snapshot that a plain restart has to name again, since the job has no other state; empty: there is none.
-// isPending: that start may be further than the hub knows, and a second one would take the job back. So the restart does nothing.
-func (s *Service) firstStart(t *store.Txn, d *decided) (from string, isPending bool) {
-	if d.Action == command.Accepted && d.From == "" {
-		from = s.world(t, d.Job, t.Now()).ArrivedWith()
+// pendingStart is the snapshot of the job's first start in its cluster, if a plain restart has nothing to add to that; else empty.
+// A released agent may be further than the hub knows, and would start from it a second time.
+func (s *Service) pendingStart(t *store.Txn, d *decided) string {
+	open, said := history.OpenIn(d.Job.History), s.tuned(t, d.Job)
+	isFirstStart := open.Naming().IsArrival() || history.NamesOnlyState(d.Job.History) && !said.Restored.Proven
+	if isPlain := d.Action == command.Accepted && d.From == ""; !isPlain || !isFirstStart || said.State == flink.Failed {
+		return ""
 	}
-	return from, from != "" && s.tuned(t, d.Job).State != flink.Failed
+	return open.Naming().From
 }
 
 func checkFrom(from string) error {

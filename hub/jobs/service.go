@@ -204,6 +204,7 @@ func (s *Service) rewrite(t *store.Txn, j store.Job) (store.Job, error) {
 
 // write puts a job and the order that follows from it.
 func (s *Service) write(t *store.Txn, j store.Job, a flink.Assignment) (store.Job, error) {
+	j = s.store.WithHistory(t, j)
 	t.PutJob(j)
 	if err := s.tell(t, j.Job, a); err != nil {
 		return store.Job{}, err

@@ -182,9 +182,6 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 			j.LastTerm = max(j.LastTerm, move.LastTermAfterLoss(a, t.Now()))
 			next = fmt.Sprintf("cluster %s gets it again, and waits until you name the state to start from: see `waterwheel why %s`", u.Cluster, name)
 		}
-		if said, _ := s.store.Status(j.UID); j.Unclear == recovery.StoppedForMove && !said.Status.Snapshot.IsZero() {
-			j.RestartFrom = "" // it has a state of its own
-		}
 		t.Note(string(j.Unclear))
 		j.Unclear, j.UpdatedAt = "", t.Now()
 		_, err := s.rewrite(t, j)

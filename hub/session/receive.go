@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
@@ -316,6 +317,7 @@ func trim(st *flink.Status) {
 		shorten(&st.Sources[i].Topic, &st.Sources[i].Slot, &st.Sources[i].Vertex)
 	}
 	trimExplanation(st.Explanation)
+	trimHistory(st.History)
 	for i := range st.Links.Logs {
 		shorten(&st.Links.Logs[i])
 	}
@@ -347,6 +349,29 @@ func trimExplanation(e *flink.Explanation) {
 		shorten((*string)(&e.Remedies[i].Kind), &e.Remedies[i].Target)
 	}
 }
+
+// trimHistory cuts texts only: package wire has cut the lists.
+func trimHistory(h *flink.History) {
+	if h == nil {
+		return
+	}
+	*h = *history.ForStatus(*h)
+	shorten((*string)(&h.Head.Kind), &h.Head.Snapshot)
+	var words []*string // they go into later orders
+	for n := range h.Versions {
+		words = append(words, (*string)(&h.Versions[n].Kind))
+	}
+	for n := range h.Intents {
+		i := &h.Intents[n]
+		words = append(words, (*string)(&i.Kind), (*string)(&i.Outcome), &i.For, &i.Change.ID, &i.Change.State, &i.Change.Since)
+	}
+	for _, word := range words {
+		*word = bounded(*word, historyWord)
+	}
+}
+
+// historyWord is longer than each word, id and time of a history.
+const historyWord = 40
 
 // trimFence cuts texts only: package wire has cut the lists.
 func trimFence(f *flink.Fence, s *flink.LifeSign) {

@@ -152,6 +152,7 @@ func (s *Store) run(b *batch, r request) reply {
 		return reply{err: err}
 	}
 	t := newTxn(b.txn, &b.head, time.Now().UTC().Round(0), s.mac)
+	t.who = r.audit.Who
 	t.rollback, _ = r.ctx.Value(rollbackKey{}).(rollbackOf)
 	err := r.fn(t)
 	if err == nil && t.err == nil && len(t.edits) == 0 && !t.auditOnly {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // observed is the newest that agents said of jobs. It has no revisions. What concerns one job is in one of many shards, and is
@@ -89,7 +90,7 @@ func (s *Store) hasLostRecord(r, kept *StatusRow) bool {
 		return false
 	}
 	j, _ := s.View().Job(r.JobUID)
-	hasNamedState := j.RestartFrom != "" && r.Status.RecordedRestart > kept.Status.RecordedRestart
+	hasNamedState := history.LastNamed(j.Job) != "" && r.Status.RecordedRestart > kept.Status.RecordedRestart
 	return !hasNamedState
 }
 
@@ -117,6 +118,7 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		r.Status.Settled = fallback.Settled(w.newest.Status.Settled, r.Status.Settled)
 		r.Status = r.Status.Inheriting(w.newest.Status)
 	}
+	r.Forgotten = history.Forgotten(r.Status.History, kept.Status.History, kept.Forgotten)
 	if r.Nack == nil {
 		r.Nack = kept.Nack
 	}

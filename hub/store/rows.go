@@ -249,6 +249,8 @@ type StatusRow struct {
 	Nack       *Nack  // the agent's refusal of the newest order, nil: none
 	// Before is what was known until the agent said that it has no record of the job; nil: it did not say so.
 	Before *LastWords `json:",omitempty"`
+	// Forgotten is the history of earlier reports, if this one knows less.
+	Forgotten *flink.History `json:",omitempty"`
 	// Away are the numbers of the decisions that the agent made while the hub had no connection to it. In memory only.
 	Away []int32 `json:"-"`
 	// Failures came with the report. PutStatuses moves them into the job's Activity.

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-memdb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // writtenSchema is the version of everything this package writes: frames, tables, indexed fields. A golden store of each released
@@ -190,7 +191,7 @@ func indexedOf(value any) indexed {
 			flagPlaced.when(v.Spec.Placed()) |
 			flagSupplied.when(v.isSupplied()) |
 			flagPinned.when(len(v.Pins) > 0) |
-			flagNamesSnapshot.when(v.Spec.StartFrom.Snapshot != "" || v.RestartFrom != "")}
+			flagNamesSnapshot.when(v.Spec.StartFrom.Snapshot != "" || len(history.NamedByJob(v.Job)) > 0)}
 	}
 	return indexed{}
 }

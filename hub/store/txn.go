@@ -37,6 +37,7 @@ type Txn struct {
 	former   []string // the tenants that a cluster had before this write changed them
 	err      error
 
+	who       string
 	auditOnly bool       // it takes a revision without any row
 	rollback  rollbackOf // zero: it is none
 }
@@ -83,6 +84,9 @@ func (t *Txn) PutTenant(v Tenant) { t.put(tableTenants, v.Name, v, nil) }
 
 // PutCluster adds or replaces a cluster. Subscribers of the cluster are woken: it may have been banned.
 func (t *Txn) PutCluster(v Cluster) { t.put(tableClusters, v.UID, v, nil) }
+
+// Who is the caller that the audit log names for the write.
+func (t *Txn) Who() string { return t.who }
 
 // PutToken adds or replaces a join token.
 func (t *Txn) PutToken(v Token) { t.put(tableTokens, v.Hash, v, nil) }

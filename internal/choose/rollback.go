@@ -24,11 +24,7 @@ func Rollback(j *flinkv1.Job, versions []*adminv1.JobVersion, to *int32) (manife
 		return nil, 0, fmt.Errorf("job %s has no earlier version: see waterwheel history %[1]s", name)
 	}
 	manifest = wire.Declared(j)
-	spec := restored(j, versions, target)
-	if runs := target.GetGeneration() == j.GetStatus().GetObservedGeneration(); !runs {
-		spec.StateChange = flink.StateChange{} // it was for the state before that version
-	}
-	manifest.SetSpec(wire.SpecToProto(spec))
+	manifest.SetSpec(wire.SpecToProto(restored(j, versions, target)))
 	return manifest, target.GetGeneration(), nil
 }
 
@@ -54,7 +50,7 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 // restored is the spec that runs the program of an earlier version where the job is now.
 func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
 	last := wire.SpecFromProto(to.GetSpec())
-	spec := last.At(wire.SpecFromProto(j.GetSpec()))
+	spec := last.RolledBackFrom(wire.SpecFromProto(j.GetSpec()), to.GetGeneration() == j.GetStatus().GetObservedGeneration())
 	for _, v := range versions[slices.Index(versions, to)+1:] {
 		next := wire.SpecFromProto(v.GetSpec())
 		moved := next.Cluster != last.Cluster || !next.Placement.Equal(last.Placement)

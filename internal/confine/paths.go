@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // withheldPath stands for a path that may not leave. It is not empty, since the hub would read that as a job without state.
@@ -33,6 +34,10 @@ func (f *Filter) Paths(o flink.Order, st flink.Status) flink.Status {
 	path := func(text string) string { return g.path(o.UID, text) }
 	st.Snapshot.Path = path(st.Snapshot.Path)
 	st.Restored.Intended, st.Restored.Actual = path(st.Restored.Intended), path(st.Restored.Actual)
+	if st.History != nil {
+		st.History = new(*st.History)
+		st.History.Head.Snapshot = path(st.History.Head.Snapshot)
+	}
 
 	have := &st.Inventory
 	have.Sign.Origin = path(have.Sign.Origin)
@@ -68,7 +73,9 @@ func (g *given) take(o flink.Order, links flink.Links) {
 	}
 	g.name = o.Name
 	home(links.SavepointsDir)
-	name(o.RestartFrom)
+	for _, path := range history.NamedBy(o) {
+		name(path)
+	}
 	if old := o.OldState(); old != nil {
 		name(old.Path)
 	}

@@ -68,11 +68,8 @@ func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 	st.Flink.FeaturesOff = st.Flink.FeaturesOff.Known()
 	st.Links.FlinkUI, st.Links.Logs = "", nil
 	st.Snapshot.Kind = oneOf(st.Snapshot.Kind, flink.KindCheckpoint, flink.KindSavepoint)
-	for _, id := range []*string{&st.RefusedChange.ID, &st.Check.RefusedChange.ID, &st.Replay.Progress.ID} {
-		if *id != "" && !flink.IsChangeID(*id) {
-			*id = withheld
-		}
-	}
+	withholdOtherIDs(&st.RefusedChange.ID, &st.Check.RefusedChange.ID, &st.Replay.Progress.ID)
+	st.History = historyOf(st.History)
 	st.Fence.Reprocessing, st.Check.OtherFormat = st.Fence.Reprocessing.Known(), st.Check.OtherFormat.Known()
 	st.Fence, st.Inventory.Sign = fence(st.Fence), sign(st.Inventory.Sign)
 	st.Inventory.Scrub.Damage, st.Inventory.Stored = damage(st.Inventory.Scrub.Damage), slices.Clone(st.Inventory.Stored)

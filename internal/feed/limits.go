@@ -34,6 +34,8 @@ const (
 	Rollouts uint64 = 8192
 	// Replays is the feature of an agent that can replay the sources of SQL.
 	Replays uint64 = 16384
+	// Histories is the feature of an agent that carries out each intent of a job's history once.
+	Histories uint64 = 32768
 	// Rehearsals is the feature of an agent that reports the steps of a rehearsal, and deletes its state.
 	Rehearsals uint64 = 1 << 20
 

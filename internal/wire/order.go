@@ -33,6 +33,10 @@ func CheckSchema(schema int32) error {
 // order. Deleted and Policy are not part of it: the row itself carries them.
 // It fails only for text that is not UTF-8, which validation refuses before.
 func OrderBytes(o flink.Order) ([]byte, error) {
+	annotations, err := annotationsOf(o)
+	if err != nil {
+		return nil, fmt.Errorf("encoding history of job %s: %w", o.UID, err)
+	}
 	body, err := proto.MarshalOptions{Deterministic: true}.Marshal(agentv1.Order_builder{
 		Uid:        o.UID,
 		Tenant:     o.Tenant,
@@ -48,7 +52,7 @@ func OrderBytes(o flink.Order) ([]byte, error) {
 		Requests:       requestsToProto(o.Requests),
 		Overrides:      overridesToProto(o.Overrides),
 		TenantRules:    RulesToProto(o.TenantRules),
-		Annotations:    o.Annotations,
+		Annotations:    annotations,
 		Fallback:       fallbackToProto(o.Fallback),
 		SealedValues:   sealedToProto(o.SealedValues()),
 	}.Build())
@@ -89,7 +93,7 @@ func OrderFromBytes(body []byte) (flink.Order, error) {
 	if unknown := unknownFields(p.ProtoReflect(), "order"); len(unknown) > 0 {
 		return o, fmt.Errorf("order of job %q: %s: %w", p.GetUid(), strings.Join(unknown, ", "), ErrUnknown)
 	}
-	if err := checkWords(o); err != nil {
+	if err := errors.Join(checkWords(o), takeHistory(&o)); err != nil {
 		return o, fmt.Errorf("order of job %q: %w", o.UID, err)
 	}
 	return o, nil

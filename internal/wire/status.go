@@ -74,6 +74,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	}
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
 	p.RefusedChange, p.Explanation = RefusedChangeToProto(s.RefusedChange), explanationToProto(s.Explanation)
+	p.History = HistoryToProto(s.History)
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
 	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
@@ -126,6 +127,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 		Parallelism: f.GetParallelism(), Checkpoints: int64(f.GetCheckpoints()), Version: f.GetVersion(), StartTime: moment(f.GetStartTime()),
 		Image: f.GetImage(), ImageDigest: f.GetImageDigest(), FeaturesOff: flink.FeaturesOffOf(f.GetFeaturesOff()),
 	}
+	s.History = HistoryFromProto(p.GetHistory())
 	s.SettledRestart, s.Outdated = p.GetSettledRestart(), OutdatedFromProto(p.GetOutdated())
 	if n := p.GetSnapshot(); n.GetPath() != "" {
 		id, _ := strconv.ParseInt(n.GetId(), 10, 64) // an unreadable number is no number: the path is what counts

@@ -105,7 +105,7 @@ func (w World) restart(action Action, c Command) (move.Event, error) {
 		heard.RecordedGeneration == j.Generation && heard.RecordedRestart >= j.Restart
 	switch {
 	case action == CorrectsFailover:
-		return move.Correct{From: &c.From}, nil
+		return move.Correct{From: &c.From, Who: c.By}, nil
 	case action == BecomesFailover:
 		return move.FailOver{To: w.Holder.UID, By: c.By, From: c.From}, nil
 	case c.From == "" && leftNoState:

@@ -1,0 +1,117 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// Open are the intents that can still act; a zero one: there is none.
+type Open struct{ Restart, Arrival, Consent flink.Intent }
+
+// OpenIn is the part of Next that does not depend on the order.
+func OpenIn(h flink.History) (open Open) {
+	for _, i := range h.Intents {
+		switch {
+		case !i.IsOpen():
+		case i.IsConsent():
+			open.Consent = i
+		case i.IsArrival():
+			open.Arrival = i
+		default:
+			open.Restart = i
+		}
+	}
+	return open
+}
+
+// Naming is the intent that names the state of the next run; zero: none does.
+func (o Open) Naming() flink.Intent {
+	if o.Restart.From != "" {
+		return o.Restart
+	}
+	return o.Arrival
+}
+
+// NamedPath is the snapshot of that intent; empty: it names none.
+func (o Open) NamedPath() string {
+	if from := o.Naming().From; from != "" && !flink.IsNothing(from) {
+		return flink.NormalizePath(from)
+	}
+	return ""
+}
+
+// Basis is why a run starts from some state.
+type Basis int
+
+// The bases, in the order in which Next asks for them.
+const (
+	ByIntent  Basis = iota // see Open.Naming
+	Emptied                // a person has given up the job's state, and it has saved nothing since
+	ByMode                 // a stateless job starts empty with each generation
+	FromHead               // the job's newest state
+	NoneLeft               // a stateless job has no state left, and needs none
+	AskPerson              // no run starts until a person names a state
+	FromSpec               // spec.startFrom
+	FirstRun               // the job has no state yet
+)
+
+// Start says how the next run of a job starts.
+type Start struct {
+	Open
+	Basis Basis
+	From  string // empty: without state
+	// Verdict is what came of the order's own version; empty: it has not been judged.
+	Verdict flink.VerdictKind
+	Ran     int32 // the generation that ran last with the job's state; 0: not known
+	Worked  int32 // the newest generation before the order's that ran, and was not given up; 0: none is known
+}
+
+// Next says how the next run of an order starts. It reads Generation, Restart and Spec of the order.
+func Next(h flink.History, o flink.Order) Start {
+	s := Start{Open: OpenIn(h), Ran: h.Head.Generation}
+	s.Basis, s.From = stateOf(h.Head, s.Open, o)
+	for _, v := range slices.Backward(h.Versions) {
+		if s.Verdict == "" && v.Generation == o.Generation && v.Restart == o.Restart {
+			s.Verdict = v.Kind
+		}
+		if v.Generation < o.Generation && v.Kind != flink.VersionRefused {
+			s.Worked = max(s.Worked, v.Generation)
+		}
+	}
+	return s
+}
+
+// NextOf is Next for a job as the hub has it.
+func NextOf(j flink.Job) Start {
+	return Next(j.History, flink.Order{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})
+}
+
+func stateOf(head flink.Head, open Open, o flink.Order) (Basis, string) {
+	stateless, isNewGeneration := !o.Spec.Stateful(), head.Generation != 0 && head.Generation != o.Generation
+	switch {
+	case open.Naming().IsOpen():
+		return ByIntent, open.NamedPath()
+	case head.Kind == flink.HeadEmptied:
+		return Emptied, ""
+	case stateless && isNewGeneration:
+		return ByMode, ""
+	case head.Kind == flink.HeadKnown:
+		return FromHead, head.Snapshot
+	case head.Kind != flink.HeadNone && stateless:
+		return NoneLeft, ""
+	case head.Kind != flink.HeadNone:
+		return AskPerson, ""
+	case o.Spec.StartFrom.Snapshot != "":
+		return FromSpec, flink.NormalizePath(o.Spec.StartFrom.Snapshot)
+	}
+	return FirstRun, ""
+}
+
+// Judged is a history with a verdict.
+func Judged(h flink.History, v flink.Verdict) flink.History {
+	if slices.ContainsFunc(h.Versions, func(have flink.Verdict) bool { return compareVersions(have, v) == 0 && laterVerdict(have, v) == have }) {
+		return h
+	}
+	return Merge(h, flink.History{Versions: []flink.Verdict{v}})
+}

@@ -1,0 +1,115 @@
+package move
+
+import (
+	"cmp"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
+)
+
+// WithHistory is the job with all that the last report of its holder adds to its history.
+func (j Job) WithHistory(r Report) flink.Job {
+	term, said := j.Holder.Term, flink.Status{}
+	if r.Term == term {
+		said = r.Status
+		said.Term = term
+	}
+	j.History = j.releasedHistory(said, r.RecordLost && !r.LastWords.Snapshot.IsZero())
+	j.History = history.Heard(j.Job, term, r.Forgotten)
+	j.History = history.Heard(j.Job, term, r.Status.History)
+	j.History = history.Follow(j.History, history.Edit{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})
+	if said.History == nil && r.Term == term {
+		j.History = history.OfReport(j.Job, said)
+	}
+	if lostItsRecord(said) {
+		j.History.Head.Kind = flink.HeadMayBeOlder
+	}
+	return history.Released(j.Job, said)
+}
+
+// ArrivedWith is the snapshot that a move, an undelete or a person gave the job, as long as its cluster has reported no state of
+// the job; empty: there is no such one.
+func (w World) ArrivedWith() string {
+	d := draftOf(w)
+	if history.NamesOnlyState(d.job.History) {
+		return d.open().Restart.From
+	}
+	return d.unusedArrival()
+}
+
+func (d *draft) open() history.Open { return history.OpenIn(d.job.History) }
+
+// unusedArrival is the snapshot that the job came with, if no run is known to have started since.
+func (d *draft) unusedArrival() string {
+	i := history.Last(d.job.History, flink.Intent.IsArrival)
+	isForgotten := i.Outcome == flink.IntentNotKnown && d.job.History.Head.Run == 0 && d.holderSaid().LastWords.Snapshot.IsZero()
+	if isUnused := i.IsOpen() || isForgotten; !isUnused || i.Kind != flink.IntentStartFrom {
+		return ""
+	}
+	return i.From
+}
+
+// wish is the open restart, for a search in the state storage; zero: there is none.
+func (d *draft) wish() Wish {
+	i, st := d.open().Restart, d.holderSaid().Status
+	if i.From == "" {
+		return Wish{}
+	}
+	isStarting := st.Run > 0 && !st.Restored.Proven && flink.SamePath(cmp.Or(st.Restored.Intended, flink.FromNothing), i.From)
+	if isStarting && st.RecordedRestart >= i.ID.Restart {
+		st.Run--
+	}
+	return Wish{From: i.From, Restart: i.ID.Restart, AfterRun: st.Run}
+}
+
+func (d *draft) close(i flink.Intent, outcome flink.IntentOutcome) {
+	d.job.History = history.Close(d.job.History, i, outcome, d.now)
+}
+
+// unusedRestart is a restart count, or the next one that no intent has.
+func (d *draft) unusedRestart(restart int32) int32 {
+	return max(restart, history.LastStart(d.job.History).ID.Restart+1)
+}
+
+// choose records which state a person wants a failover to start from; empty: the newest.
+func (f *failover) choose(d *draft, from, who string) {
+	d.close(d.open().Restart, flink.IntentOvertaken)
+	if f.Chosen, f.Wish = from, (Wish{}); from != "" {
+		i := history.NewStart(d.unusedRestart(f.TargetRestart), from, flink.IntentByPerson)
+		i.Who, i.At = who, d.now
+		d.job.History = history.With(d.job.History, i)
+	}
+}
+
+// followChoice is for a failover that asks its target again. A choice that has ended is dropped, and one that the job could not
+// start from is shown as open.
+func (f *failover) followChoice(d *draft) {
+	switch last := history.LastStart(d.job.History); {
+	case f.Chosen == "" || d.open().Restart.IsOpen():
+	case last.IsRestart() && last.HasEnded():
+		f.Chosen = ""
+	default:
+		f.choose(d, f.Chosen, last.Who)
+	}
+	f.TargetRestart = d.unusedRestart(f.TargetRestart)
+}
+
+// bringState records the state that a term begins with; empty: none. isChosen: it is what the open restart asks for.
+func (d *draft) bringState(term, restart int32, from string, isChosen bool) {
+	j, open := &d.job, d.open()
+	d.close(open.Arrival, flink.IntentOvertaken)
+	i := history.NewStart(restart, from, flink.IntentByMove)
+	if i.Term, i.At = term, d.now; isChosen {
+		i.By, i.Who = flink.IntentByPerson, open.Restart.Who
+		d.close(open.Restart, flink.IntentDone)
+	}
+	j.Restart, j.History = restart, history.Arrived(j.History, i)
+}
+
+// calledOff is Facts.CalledOff.
+func calledOff(h flink.History) string {
+	if i := history.Last(h, flink.Intent.IsRestart); history.IsCalledOff(h, i.ID.Restart) {
+		return i.From
+	}
+	return ""
+}

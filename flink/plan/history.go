@@ -1,0 +1,208 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
+)
+
+// Package history decides from which state a run starts, and with which consent. This file gives it the facts.
+
+// Intents are those that a run is made for. Each is zero again once it is done.
+type Intents struct {
+	Start, Consent flink.IntentID `json:",omitzero"`
+}
+
+func (p *facts) open() history.Open { return history.OpenIn(p.m.History) }
+
+// intentsFor are the intents that a new run of a spec carries out.
+func (p *facts) intentsFor(spec flink.Spec) Intents {
+	open := p.open()
+	if spec.StateChange != open.Consent.Change {
+		return Intents{Start: open.Restart.ID}
+	}
+	return Intents{Start: open.Restart.ID, Consent: open.Consent.ID}
+}
+
+// consenting is a spec as the launcher is to know it: it allows a change only while that consent is open.
+func (p *facts) consenting(spec flink.Spec) flink.Spec {
+	spec.StateChange = p.open().Allowed(spec.StateChange)
+	return spec
+}
+
+// head is the job's own state. The memory has its snapshot in the fields of earlier releases.
+func (p *facts) head() flink.Head {
+	m, c, h := &p.m, p.m.Current, p.m.History.Head
+	switch told := p.order.History; {
+	case c == nil && m.HadSnapshot: // its record is lost
+		return flink.Head{Kind: flink.HeadMayBeOlder}
+	case c == nil && told != nil:
+		return history.Unconfirmed(told.Head)
+	case c == nil:
+		return h
+	case c.End != nil && !c.End.Listed:
+		h.Kind, h.Snapshot = flink.HeadMayBeOlder, or(m.Snapshot.Path, h.Snapshot)
+	case !m.Snapshot.IsZero():
+		h.Kind, h.Snapshot = flink.HeadKnown, m.Snapshot.Path
+	case h.Kind == flink.HeadMayBeOlder:
+	case m.HadSnapshot:
+		h.Kind = flink.HeadFinished
+	case c.Emptied:
+		h.Kind = flink.HeadEmptied
+	}
+	if h.Term, h.Run, h.Number = c.Run.Term, c.Run.Run, c.Checkpoint.ID; c.End != nil && c.End.Listed {
+		h.Number = history.AtItsEnd
+	}
+	if c.Phase == PhaseProven || m.Snapshot.Run == c.Run {
+		h.Generation = c.Generation
+	}
+	return h
+}
+
+func (p *facts) history() flink.History {
+	h := p.m.History
+	h.Head = p.head()
+	return h
+}
+
+// nextStart says how the next run starts.
+func (p *facts) nextStart() history.Start {
+	h, v := p.history(), p.wanted()
+	if p.goesOn() {
+		h.Head.Generation = v.Generation // a return is no edit, so a stateless job keeps what it has
+	}
+	return history.Next(h, flink.Order{Generation: v.Generation, Restart: v.Restart, Spec: v.Spec})
+}
+
+// onlyStandsBy reports whether the job is not here yet. What comes of that is no part of its history.
+func (p *facts) onlyStandsBy() bool {
+	return slices.ContainsFunc(p.order.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy })
+}
+
+// followOrder takes the intents of the order into the history.
+func (p *ledger) followOrder() {
+	c, known := p.m.Current, p.m.History
+	if p.onlyStandsBy() {
+		known.Intents = nil
+	}
+	hasState := c != nil && c.Run.Term == p.order.Term || c == nil && p.m.HadSnapshot
+	p.m.History = history.OfOrder(known, p.order, hasState, p.now)
+	if p.onlyStandsBy() {
+		p.m.History.Intents = slices.DeleteFunc(p.m.History.Intents, func(i flink.Intent) bool { return !i.IsConsent() })
+	}
+	p.followReleasedConsent()
+	p.followSpec()
+	open := p.open()
+	for _, i := range []flink.Intent{open.Restart, open.Arrival, open.Consent} {
+		if p.lostItsRecord() {
+			p.closeIntent(i, flink.IntentNotKnown)
+		} else if i.IsOpen() && history.Find(known, i.ID).ID.IsZero() {
+			p.catchUpOn(i)
+		}
+	}
+}
+
+func (p *ledger) followSpec() {
+	o := p.order
+	p.m.History = history.Follow(p.m.History, history.Edit{
+		Generation: o.Generation, Restart: o.Restart, Spec: o.Spec, ReturnsTo: o.ReturnsTo(), At: p.now,
+	})
+}
+
+// followConsent ends a consent whose run has saved, and gives the order the open one. A refused version keeps its own: a request for
+// a replay is all that tells it from the one before.
+func (p *ledger) followConsent() {
+	if c := p.m.Current; c != nil && p.m.Snapshot.Run == c.Run {
+		p.closeIntent(history.Find(p.m.History, c.Intents.Consent), flink.IntentDone)
+		c.Intents.Consent = flink.IntentID{}
+	}
+	if open := p.open().Consent; open.IsOpen() || !p.refused() {
+		p.order.Spec.StateChange = open.Change
+	}
+}
+
+func (p *ledger) closeIntent(i flink.Intent, outcome flink.IntentOutcome) {
+	p.m.History = history.Close(p.m.History, i, outcome, p.now)
+	if !i.IsConsent() && !p.open().Naming().IsOpen() {
+		p.m.StartedFrom = p.order.Restart
+	}
+}
+
+// beginIntents is called while the run before r is the current one. An arrival is done at once. A restart leaves the job's own state
+// as it is, until its run is known to have started.
+func (p *ledger) beginIntents(r *RunRecord) {
+	head, naming := p.head(), p.open().Naming()
+	r.Intents, r.Emptied = p.intentsFor(r.Spec), head.Kind == flink.HeadEmptied
+	p.m.History.Head = flink.Head{Generation: head.Generation}
+	switch {
+	case naming.IsArrival():
+		p.carriedOut(r, naming)
+	case naming.IsOpen() && head.Kind == flink.HeadMayBeOlder:
+		p.m.History.Head, p.m.StartedFrom = head, p.order.Restart
+		p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{}, true
+	case naming.IsOpen():
+		r.Instead, r.InsteadKnown, r.HadState, p.m.StartedFrom = p.m.Snapshot, true, p.m.HadSnapshot, p.order.Restart
+	}
+}
+
+// hasStarted records that the current run has carried out its restart, even one that was withdrawn meanwhile.
+func (p *ledger) hasStarted() {
+	if c := p.m.Current; c != nil && !c.Intents.Start.IsZero() {
+		p.carriedOut(c, history.Find(p.m.History, c.Intents.Start))
+		c.Intents.Start = flink.IntentID{}
+	}
+}
+
+// carriedOut makes what an intent has named the job's state.
+func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
+	if p.closeIntent(i, flink.IntentDone); i.From == "" {
+		return
+	}
+	if arrival := p.open().Arrival; arrival.Term <= r.Run.Term {
+		p.closeIntent(arrival, flink.IntentOvertaken)
+	}
+	p.m.History.Head, r.Emptied = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == ""
+	if p.m.Snapshot, p.m.HadSnapshot = (flink.Snapshot{}), false; !r.Emptied {
+		p.startedFrom(r.Intended)
+	}
+}
+
+// endRestart ends the open restart by a refusal, and returns its id. A snapshot stays named for a job that has no other state, which
+// would start empty otherwise.
+func (p *ledger) endRestart(outcome flink.IntentOutcome) flink.IntentID {
+	open, c := p.open(), p.m.Current
+	hasWorked := c != nil && c.Good
+	if p.hasOtherCandidate || !hasWorked && history.NamesOnlyState(p.history()) {
+		return flink.IntentID{}
+	}
+	p.closeIntent(open.Restart, outcome)
+	return open.Restart.ID
+}
+
+// skipEndedRestarts lets a run stand for the restarts that ended without effect, so that nothing is stopped for them later.
+func (p *ledger) skipEndedRestarts(c *RunRecord) {
+	for !p.refused() && c.Restart < p.order.Restart && history.IsCalledOff(p.m.History, c.Restart+1) {
+		c.Restart++
+	}
+}
+
+// noteVerdicts records which version runs and which is refused. A refusal for good ends the consent of its spec.
+func (p *ledger) noteVerdicts() {
+	if c := p.m.Current; live(c) && c.Phase == PhaseProven {
+		p.noteVerdict(c.startedAs(), flink.VersionRan, c.Run)
+	}
+	if !p.refused() || p.onlyStandsBy() {
+		return
+	}
+	p.noteVerdict(p.asked(), flink.VersionRefused, flink.Run{Term: p.m.Term, Run: p.m.LastRun})
+	if open := p.open().Consent; open.Change == p.order.Spec.StateChange && p.retryAt().IsZero() && !p.hasOtherCandidate {
+		p.closeIntent(open, flink.IntentRefused)
+	}
+}
+
+func (p *ledger) noteVerdict(w Wanted, kind flink.VerdictKind, by flink.Run) {
+	p.m.History = history.Judged(p.m.History, flink.Verdict{
+		Generation: w.Generation, Restart: w.Restart, Tuned: w.Tuned, Kind: kind, Term: by.Term, Run: by.Run,
+	})
+}
