@@ -115,3 +115,8 @@ func Judged(h flink.History, v flink.Verdict) flink.History {
 	}
 	return Merge(h, flink.History{Versions: []flink.Verdict{v}})
 }
+
+// IsGivenUp reports whether a version was refused, and has not run since.
+func IsGivenUp(h flink.History, version flink.Verdict) bool {
+	return slices.ContainsFunc(h.Versions, func(v flink.Verdict) bool { return compareVersions(v, version) == 0 && v.Kind == flink.VersionRefused })
+}

@@ -202,7 +202,11 @@ func (p *ledger) noteVerdicts() {
 }
 
 func (p *ledger) noteVerdict(w Wanted, kind flink.VerdictKind, by flink.Run) {
-	p.m.History = history.Judged(p.m.History, flink.Verdict{
-		Generation: w.Generation, Restart: w.Restart, Tuned: w.Tuned, Kind: kind, Term: by.Term, Run: by.Run,
-	})
+	v := w.verdict()
+	v.Kind, v.Term, v.Run = kind, by.Term, by.Run
+	p.m.History = history.Judged(p.m.History, v)
+}
+
+func (w Wanted) verdict() flink.Verdict {
+	return flink.Verdict{Generation: w.Generation, Restart: w.Restart, Tuned: w.Tuned}
 }

@@ -145,6 +145,6 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	p.forgetInstability(r)
 	p.noteReads(r)
 	p.noteWrittenBy(r)
-	p.notePredecessor(r)
+	p.keepPredecessor(r)
 	p.beginIntents(r)
 }

@@ -171,7 +171,11 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 		return false // once RUNNING: it comes back from its newest checkpoint, with back-off
 	}
 	v := failure.ClassifyCause(e.Cause, failure.AtRestore)
-	if refusesState := v.Kind == failure.Permanent && !v.OfSnapshot() && !v.Outside(); refusesState && p.replacesAllowableChange(c) {
+	refusesState := v.Kind == failure.Permanent && !v.OfSnapshot() && !v.Outside()
+	if refusesState && p.turnToPredecessor(c) {
+		return true
+	}
+	if refusesState && p.replacesAllowableChange(c) {
 		p.refuseReturn(c, bounded(e.Cause.String()), p.m.Refused.Change)
 		return true
 	}

@@ -196,7 +196,7 @@ func (p *ledger) proven(c *RunRecord) {
 	c.Phase, c.PhaseSince, c.Attempts, c.LastErr, c.Denied, c.NotRunning = PhaseProven, p.now, 0, "", nil, time.Time{}
 	c.Good, c.AtWork = true, time.Time{}
 	c.Life.Proven = true
-	p.m.Previous, p.m.Predecessor = nil, nil
+	p.m.Previous = nil
 	p.forgetOld(c)
 	p.forgetLoss(c)
 	switch {

@@ -47,7 +47,7 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 }
 
 func (p *ledger) hasSettled(c *RunRecord) {
-	p.m.Writer = nil
+	p.m.Writer, p.m.Predecessor = nil, nil
 	p.noteVerdict(c.startedAs(), flink.VersionSettled, c.Run)
 	if s := p.m.Stable; s == nil || s.Wanted != c.startedAs() {
 		p.m.Stable = &StableRecord{Version: c.version()}
@@ -79,6 +79,7 @@ func (s *StableRecord) precedes(c *RunRecord) bool {
 // standInFailed records that the job returns from such a run.
 func (p *ledger) standInFailed(c *RunRecord) {
 	c.Good, p.m.Refused.Run, p.m.Refused.At = false, c.Run, p.now
+	p.noteVerdict(c.startedAs(), flink.VersionRefused, c.Run)
 }
 
 // onTrial reports whether a run's version has not settled, while there is one to return to.

@@ -64,6 +64,9 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 		reason, about = formatRefused, ofOtherFormat(d.Format)
 	}
 	p.end(c, EndAbandoned, &flink.Cause{Message: why})
+	if p.turnToPredecessor(c) {
+		return again
+	}
 	if p.differs(c) { // it was to run in place of a refused version
 		p.refuseReturn(c, why, change)
 		return p.impossible()
@@ -110,23 +113,40 @@ func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChan
 	p.offer(change, generation)
 }
 
-// notePredecessor remembers the version that ran before a run. It is called while the run before is the current one.
-func (p *ledger) notePredecessor(r *RunRecord) {
+// keepPredecessor remembers the version that has the job's state. It is called while the run before r is the current one.
+func (p *ledger) keepPredecessor(r *RunRecord) {
 	c := p.m.Current
-	if c == nil || !c.Good {
+	if c == nil || !c.Good || p.m.Predecessor != nil {
 		return
 	}
-	p.m.Predecessor = nil
-	isStable := p.m.Stable != nil && !flink.NeedsNewRun(p.m.Stable.Spec, c.Spec)
-	if !isStable && flink.NeedsNewRun(c.Spec, r.Spec) {
+	if isStable := p.m.Stable != nil && !flink.NeedsNewRun(p.m.Stable.Spec, c.Spec); !isStable && flink.NeedsNewRun(c.Spec, r.Spec) {
 		p.m.Predecessor = new(c.version())
 	}
 }
 
-// returnsToPredecessor reports whether a run was refused the state of a version that has not settled. That version continues
-// all the same: it would still run if a check had found the fault.
+// returnsToPredecessor reports whether a run could not take the state of a version that has not settled. That version continues
+// all the same: it has not failed.
 func (p *facts) returnsToPredecessor(c *RunRecord) bool {
-	f, before := p.m.Refused, p.m.Predecessor
-	forState := f != nil && f.Run == c.Run && f.isForState()
-	return forState && before != nil && flink.NeedsNewRun(before.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+	f := p.m.Refused
+	isMisfit := f != nil && f.Run == c.Run && (f.isForState() || f.Misfit)
+	return isMisfit && p.canReturnToPredecessor(c)
+}
+
+func (p *facts) canReturnToPredecessor(c *RunRecord) bool {
+	v := p.m.Predecessor
+	if v == nil || history.IsGivenUp(p.m.History, v.verdict()) {
+		return false
+	}
+	return flink.NeedsNewRun(v.Spec, c.Spec) && p.order.Spec.ReturnsWhenFailing()
+}
+
+// turnToPredecessor is for a run in place of a refused order that cannot take the job's state. It reports whether the version that
+// has written that state is next.
+func (p *ledger) turnToPredecessor(c *RunRecord) bool {
+	if !p.refused() || !p.differs(c) || !p.canReturnToPredecessor(c) {
+		return false
+	}
+	p.standInFailed(c)
+	p.m.Refused.Misfit = true
+	return true
 }

@@ -1106,8 +1106,8 @@ type JobSpec_builder struct {
 	Jar   *Jar
 	// 1 to 1024. Default 1.
 	Parallelism int32
-	// How a change stops the old run: savepoint (default), last-state (no savepoint; the next run starts from the newest
-	// checkpoint) or stateless.
+	// How a change stops the old run: savepoint (default), last-state (the next run starts from the newest checkpoint, where
+	// that is proven to keep all state) or stateless.
 	UpgradeMode   string
 	StateStorage  *StateStorage
 	Checkpointing *Checkpointing
@@ -3332,6 +3332,7 @@ type JobStatus struct {
 	xxx_hidden_TaskLimit            *TaskLimit             `protobuf:"bytes,41,opt,name=task_limit,json=taskLimit"`
 	xxx_hidden_Sources              *[]*Source             `protobuf:"bytes,42,rep,name=sources"`
 	xxx_hidden_ReadAnewAt           *timestamppb.Timestamp `protobuf:"bytes,43,opt,name=read_anew_at,json=readAnewAt"`
+	xxx_hidden_History              *History               `protobuf:"bytes,44,opt,name=history"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3685,6 +3686,13 @@ func (x *JobStatus) GetReadAnewAt() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *JobStatus) GetHistory() *History {
+	if x != nil {
+		return x.xxx_hidden_History
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3861,6 +3869,10 @@ func (x *JobStatus) SetReadAnewAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ReadAnewAt = v
 }
 
+func (x *JobStatus) SetHistory(v *History) {
+	x.xxx_hidden_History = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -4022,6 +4034,13 @@ func (x *JobStatus) HasReadAnewAt() bool {
 	return x.xxx_hidden_ReadAnewAt != nil
 }
 
+func (x *JobStatus) HasHistory() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_History != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -4114,6 +4133,10 @@ func (x *JobStatus) ClearReadAnewAt() {
 	x.xxx_hidden_ReadAnewAt = nil
 }
 
+func (x *JobStatus) ClearHistory() {
+	x.xxx_hidden_History = nil
+}
+
 type JobStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4195,6 +4218,8 @@ type JobStatus_builder struct {
 	Sources []*Source
 	// When the job's sources of Kafka and change capture last started without a saved position. Absent: not known.
 	ReadAnewAt *timestamppb.Timestamp
+	// The job's state, its versions and its requests.
+	History *History
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4245,6 +4270,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_TaskLimit = b.TaskLimit
 	x.xxx_hidden_Sources = &b.Sources
 	x.xxx_hidden_ReadAnewAt = b.ReadAnewAt
+	x.xxx_hidden_History = b.History
 	return m0
 }
 
@@ -10273,7 +10299,7 @@ var File_waterwheel_flink_v1_job_proto protoreflect.FileDescriptor
 
 const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\n" +
-	"\x1dwaterwheel/flink/v1/job.proto\x12\x13waterwheel.flink.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1cgoogle/protobuf/struct.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xdf\x01\n" +
+	"\x1dwaterwheel/flink/v1/job.proto\x12\x13waterwheel.flink.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1cgoogle/protobuf/struct.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!waterwheel/flink/v1/history.proto\"\xdf\x01\n" +
 	"\x03Job\x12\x1f\n" +
 	"\vapi_version\x18\x01 \x01(\tR\n" +
 	"apiVersion\x12\x12\n" +
@@ -10463,7 +10489,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xda\x11\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x92\x12\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -10515,7 +10541,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"task_limit\x18) \x01(\v2\x1e.waterwheel.flink.v1.TaskLimitR\ttaskLimit\x125\n" +
 	"\asources\x18* \x03(\v2\x1b.waterwheel.flink.v1.SourceR\asources\x12<\n" +
 	"\fread_anew_at\x18+ \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"readAnewAt\"_\n" +
+	"readAnewAt\x126\n" +
+	"\ahistory\x18, \x01(\v2\x1c.waterwheel.flink.v1.HistoryR\ahistory\"_\n" +
 	"\x06Source\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12+\n" +
 	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
@@ -10930,6 +10957,7 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil), // 71: google.protobuf.Timestamp
 	(*structpb.Struct)(nil),       // 72: google.protobuf.Struct
 	(*durationpb.Duration)(nil),   // 73: google.protobuf.Duration
+	(*History)(nil),               // 74: waterwheel.flink.v1.History
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
@@ -11003,62 +11031,63 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	28,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
 	26,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
 	71,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	71,  // 71: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	71,  // 72: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	30,  // 73: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	71,  // 74: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 75: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	33,  // 76: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	39,  // 77: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	71,  // 78: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	71,  // 79: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	36,  // 80: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	71,  // 81: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	39,  // 82: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	33,  // 83: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 84: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	71,  // 85: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	41,  // 86: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	71,  // 87: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	71,  // 88: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	71,  // 89: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	71,  // 90: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	73,  // 91: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	71,  // 92: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 93: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	73,  // 94: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	46,  // 95: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	71,  // 96: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	71,  // 97: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	34,  // 98: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	71,  // 99: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	55,  // 100: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	54,  // 101: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	52,  // 102: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	50,  // 103: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	71,  // 104: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	51,  // 105: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 106: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	71,  // 107: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	73,  // 108: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	73,  // 109: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	73,  // 110: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	53,  // 111: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	73,  // 112: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	73,  // 113: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	73,  // 114: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	71,  // 115: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	51,  // 116: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 117: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	71,  // 118: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	71,  // 119: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	71,  // 120: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	71,  // 121: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	122, // [122:122] is the sub-list for method output_type
-	122, // [122:122] is the sub-list for method input_type
-	122, // [122:122] is the sub-list for extension type_name
-	122, // [122:122] is the sub-list for extension extendee
-	0,   // [0:122] is the sub-list for field type_name
+	74,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	71,  // 72: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	71,  // 73: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	30,  // 74: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	71,  // 75: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 76: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	33,  // 77: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	39,  // 78: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	71,  // 79: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	71,  // 80: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	36,  // 81: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	71,  // 82: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	39,  // 83: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	33,  // 84: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 85: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	71,  // 86: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	41,  // 87: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	71,  // 88: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	71,  // 89: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	71,  // 90: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	71,  // 91: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	73,  // 92: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	71,  // 93: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 94: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	73,  // 95: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	46,  // 96: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	71,  // 97: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	71,  // 98: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	34,  // 99: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	71,  // 100: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	55,  // 101: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	54,  // 102: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	52,  // 103: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	50,  // 104: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	71,  // 105: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	51,  // 106: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 107: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	71,  // 108: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	73,  // 109: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	73,  // 110: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	73,  // 111: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	53,  // 112: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	73,  // 113: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	73,  // 114: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	73,  // 115: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	71,  // 116: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	51,  // 117: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 118: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	71,  // 119: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	71,  // 120: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	71,  // 121: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	71,  // 122: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	123, // [123:123] is the sub-list for method output_type
+	123, // [123:123] is the sub-list for method input_type
+	123, // [123:123] is the sub-list for extension type_name
+	123, // [123:123] is the sub-list for extension extendee
+	0,   // [0:123] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -11066,6 +11095,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 	if File_waterwheel_flink_v1_job_proto != nil {
 		return
 	}
+	file_waterwheel_flink_v1_history_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
