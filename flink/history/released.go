@@ -34,7 +34,7 @@ func OfOrder(h flink.History, o flink.Order, hasState bool, now time.Time) flink
 
 // NamedBy is Named for an order of any release.
 func NamedBy(o flink.Order) []string {
-	return Named(OfOrder(flink.History{}, o, true, time.Time{}), o.Restart)
+	return NamedByJob(flink.Job{Restart: o.Restart, RestartFrom: o.RestartFrom, History: *cmp.Or(o.History, &flink.History{})})
 }
 
 // NamedByJob is Named for a job that any release has stored.
@@ -91,7 +91,8 @@ func OfReport(j flink.Job, st flink.Status) flink.History {
 	}
 	for _, i := range []flink.Intent{open.Restart, open.Arrival, open.Consent} {
 		isRecorded := st.RecordedRestart >= i.ID.Restart && st.RecordedGeneration >= i.ID.Generation
-		if outcome := outcomeOf(i, h, st); isRecorded && outcome != flink.IntentOpen {
+		outcome := outcomeOf(i, h, st)
+		if hasArrived := i.IsArrival() && outcome == flink.IntentDone; hasArrived || isRecorded && outcome != flink.IntentOpen {
 			h = Close(h, i, outcome, st.AsOf)
 		}
 	}

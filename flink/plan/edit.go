@@ -37,7 +37,7 @@ func findNamedSnapshot(p *pass, _ *RunRecord) *Plan {
 	if !p.namesStart() {
 		return nil
 	}
-	return p.findSnapshot(p.namedPath(), "restart --from", p.goingOn())
+	return p.findSnapshot(p.open().Naming().From, "restart --from", p.goingOn())
 }
 
 func refuseOlderFlink(p *pass, c *RunRecord) *Plan {

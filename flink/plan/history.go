@@ -119,7 +119,17 @@ func (p *ledger) followConsent() {
 	}
 	if open := p.open().Consent; open.IsOpen() || !p.refused() {
 		p.order.Spec.StateChange = open.Change
+	} else if p.refusesOnlyConsent() {
+		p.m.Refused = nil
 	}
+}
+
+// refusesOnlyConsent reports whether the order's spec runs, and all that was refused is a replay that the spec no longer asks for.
+func (p *facts) refusesOnlyConsent() bool {
+	c, last := p.m.Current, history.Last(p.m.History, flink.Intent.IsConsent)
+	hasEndedIt := last.Outcome == flink.IntentRefused && !last.ClosedAt.Before(p.m.Refused.At)
+	specRuns := live(c) && c.Phase == PhaseProven && !p.differs(c)
+	return hasEndedIt && specRuns && c.Spec.StateChange != last.Change
 }
 
 func (p *ledger) closeIntent(i flink.Intent, outcome flink.IntentOutcome) {

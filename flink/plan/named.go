@@ -62,7 +62,7 @@ func (p *facts) toNamed() string {
 // looked at from here is left to Flink. nil: it is there. again: it is not, and the order is refused.
 func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 	switch k, forbidden := p.seen.SnapshotCheck, p.seen.ForbidsPath(named, path); {
-	case path == "":
+	case flink.IsNothing(path) && p.namesStart():
 	case forbidden != "": // for this cluster it does not exist
 		p.refuse(nil, "SnapshotMissing", ownWords("%s", forbidden))
 		return again

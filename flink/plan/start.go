@@ -70,7 +70,7 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	switch next.Basis {
 	case history.ByIntent:
 		if why = p.namedWords() + p.askedBy(); p.m.Next == nil || p.forbidsNamed() {
-			pl = p.findSnapshot(next.From, "restart --from", flink.Starting)
+			pl = p.findSnapshot(next.Naming().From, "restart --from", flink.Starting)
 		}
 	case history.Emptied:
 		why = "without state" + asRestartAsks

@@ -164,7 +164,7 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 		}
 		added[flink.OldStateAnnotation] = string(text)
 	}
-	if len(history.NamedBy(*o)) > 0 && movable(t, j).StartsFromReplaceable() {
+	if o.RestartFrom != "" && movable(t, j).StartsFromReplaceable() {
 		added[move.ReplaceableAnnotation] = "true"
 	}
 	if len(added) > 0 {

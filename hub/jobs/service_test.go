@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -100,7 +101,11 @@ func (w world) order(t *testing.T, uid string) (store.FeedRow, flink.Order) {
 	if err := json.Unmarshal(row.Body, &o); err != nil {
 		t.Fatal(err)
 	}
-	want, err := json.Marshal(flink.OrderFor(j.Job, a))
+	follows := flink.OrderFor(j.Job, a)
+	if !j.Deleting {
+		follows.History = history.ForOrder(j.History)
+	}
+	want, err := json.Marshal(follows)
 	if err != nil || !bytes.Equal(row.Body, want) || row.Version.Revision != j.Revision || row.Term != a.Term ||
 		row.Generation != j.Generation || row.Deleted != j.Deleting || row.Policy != j.Policy {
 		t.Errorf("order %+v %s\nis not what follows from %s", row, row.Body, want)
