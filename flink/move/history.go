@@ -2,6 +2,7 @@ package move
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
@@ -20,6 +21,9 @@ func (j Job) WithHistory(r Report) flink.Job {
 	j.History = history.Follow(j.History, history.Edit{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})
 	if said.History == nil && r.Term == term {
 		j.History = history.OfReport(j.Job, said)
+	}
+	if choice := history.OpenIn(j.History).Restart; choice.ID.Restart > j.Restart && !j.FailsOver() { // a restore has ended its failover
+		j.History = history.Close(j.History, choice, flink.IntentOvertaken, time.Time{})
 	}
 	if lostItsRecord(said) {
 		j.History.Head.Kind = flink.HeadMayBeOlder

@@ -71,6 +71,8 @@ func (p *facts) nextStart() history.Start {
 	h, v := p.history(), p.wanted()
 	if p.goesOn() {
 		h.Head.Generation = v.Generation // a return is no edit, so a stateless job keeps what it has
+	} else if c := p.m.Current; c != nil && h.Head.Generation == 0 {
+		h.Head.Generation = c.Generation
 	}
 	return history.Next(h, flink.Order{Generation: v.Generation, Restart: v.Restart, Spec: v.Spec})
 }
@@ -110,17 +112,20 @@ func (p *ledger) followSpec() {
 	})
 }
 
-// followConsent ends a consent whose run has saved, and gives the order the open one. A refused version keeps its own: a request for
-// a replay is all that tells it from the one before.
+// followConsent ends a consent whose run has saved, and gives the order the open one.
 func (p *ledger) followConsent() {
-	if c := p.m.Current; c != nil && p.m.Snapshot.Run == c.Run {
+	c := p.m.Current
+	if c != nil && p.m.Snapshot.Run == c.Run {
 		p.closeIntent(history.Find(p.m.History, c.Intents.Consent), flink.IntentDone)
 		c.Intents.Consent = flink.IntentID{}
 	}
-	if open := p.open().Consent; open.IsOpen() || !p.refused() {
+	switch open := p.open().Consent; {
+	case open.IsOpen():
 		p.order.Spec.StateChange = open.Change
-	} else if p.refusesOnlyConsent() {
+	case p.refused() && p.refusesOnlyConsent():
 		p.m.Refused = nil
+	case !p.refused() && c != nil && p.order.Spec.RequestsReplay(): // that request is over, so it is no reason for a new run
+		c.Spec.StateChange = p.order.Spec.StateChange
 	}
 }
 

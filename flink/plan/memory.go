@@ -35,8 +35,7 @@ type Memory struct {
 	Outage Outage       `json:",omitzero"`
 	Trial  *Trial       `json:",omitempty"` // nil: no spec was ever tried
 
-	History     flink.History `json:",omitzero"` // of its head only what the fields above cannot say: see facts.head
-	StartedFrom int32         // the restart count that a released agent must not carry out
+	StartedFrom int32 // the restart count that a released agent must not carry out
 
 	Said Said // what was said last, for the times in conditions and transitions
 }

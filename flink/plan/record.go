@@ -31,7 +31,6 @@ type RunRecord struct {
 	Unasked    bool // it follows a run of the same order that ran once: nobody asked for anything new
 
 	Equipment flink.Equipment `json:",omitzero"` // zero: not known
-	Intents   Intents         `json:",omitzero"`
 
 	Origin
 	Acts
@@ -61,8 +60,9 @@ type Origin struct {
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 
-	Fetch FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
-	After flink.StopProof `json:",omitzero"` // of the stop that left that snapshot
+	Intents Intents         `json:",omitzero"`
+	Fetch   FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
+	After   flink.StopProof `json:",omitzero"` // of the stop that left that snapshot
 }
 
 // Acts are what was tried to bring a run up. They begin anew with each phase.

@@ -39,10 +39,8 @@ func (p *ledger) arrives() {
 	if c == nil || c.End == nil || !c.End.Gone || c.Run.Term >= p.order.Term || p.toStandBy() == nil {
 		return
 	}
-	p.m = Memory{
-		Versions: Versions{Resume: p.m.Resume}, Term: p.m.Term, LastRun: p.m.LastRun, Place: p.m.Place, Left: p.m.Left, Said: p.m.Said,
-		History: flink.History{Intents: p.m.History.Intents},
-	}
+	kept := Versions{Resume: p.m.Resume, History: flink.History{Intents: p.m.History.Intents}}
+	p.m = Memory{Versions: kept, Term: p.m.Term, LastRun: p.m.LastRun, Place: p.m.Place, Left: p.m.Left, Said: p.m.Said}
 }
 
 // getReady warms and checks a run that stands by.

@@ -17,6 +17,8 @@ type Versions struct {
 	Resume  Resume          `json:",omitzero"`
 	Bases   []PastBase      `json:",omitempty"` // by generation
 	Dropped []DroppedDigest `json:",omitempty"` // at most maxDropped, the newest last
+	// History has of its head only what the job's snapshot cannot say: see facts.head.
+	History flink.History `json:",omitzero"`
 	// Predecessor has the job's state, until a later version has saved; nil: that is Stable, or the current run's.
 	Predecessor *Version `json:",omitempty"`
 }
@@ -133,7 +135,7 @@ func (p *ledger) newRun() *RunRecord {
 	}
 	return &RunRecord{
 		Run:        flink.Run{UID: p.order.UID, Term: p.order.Term, Run: p.m.LastRun},
-		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good, Intents: p.intentsFor(v.Spec),
+		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good, Origin: Origin{Intents: p.intentsFor(v.Spec)},
 		Unasked: unasked, Phase: PhaseWarming, Since: p.now, PhaseSince: p.now, Equipment: p.seen.Room.Equipment,
 		Job: Job{Progress: progress}, Recovery: Recovery{Crashes: crashesBefore(c)}, Lessons: learned,
 	}
