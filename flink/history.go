@@ -104,7 +104,7 @@ const (
 	IntentByUndelete IntentOrigin = "Undelete"
 )
 
-// IntentOutcome is what came of an intent. Each one but IntentOpen is for good.
+// IntentOutcome is what came of an intent. A closed intent never opens again.
 type IntentOutcome string
 
 // The outcomes. If two copies differ, the later one in this list counts: a withdrawal can come too late.
@@ -116,6 +116,7 @@ const (
 	IntentLeftOpen  IntentOutcome = "LeftOpen" // an earlier release has refused it, and would have carried it out later
 	IntentRefused   IntentOutcome = "Refused"
 	IntentDone      IntentOutcome = "Done"
+	IntentTakenBack IntentOutcome = "TakenBack" // its run was given up before it had saved, so the job has its own state again
 )
 
 // Intent is a request that counts once. People know it as a request.

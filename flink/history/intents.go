@@ -109,7 +109,8 @@ func NamesOnlyState(h flink.History) bool {
 
 // IsCalledOff reports whether a restart count asks for nothing any more, not even for a new run.
 func IsCalledOff(h flink.History, restart int32) bool {
-	return slices.Contains([]flink.IntentOutcome{flink.IntentWithdrawn, flink.IntentLeftOpen, flink.IntentRefused}, StartOf(h, restart).Outcome)
+	calledOff := []flink.IntentOutcome{flink.IntentWithdrawn, flink.IntentLeftOpen, flink.IntentRefused, flink.IntentTakenBack}
+	return slices.Contains(calledOff, StartOf(h, restart).Outcome)
 }
 
 // HasSavedIn reports whether the job has another state than the one that a term began with.

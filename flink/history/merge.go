@@ -75,7 +75,7 @@ func compareIntents(a, b flink.Intent) int {
 // joinIntents fills each field that one copy lacks.
 func joinIntents(a, b flink.Intent) flink.Intent {
 	if byRank(a.Outcome, b.Outcome, flink.IntentOvertaken, flink.IntentNotKnown, flink.IntentWithdrawn, flink.IntentLeftOpen,
-		flink.IntentRefused, flink.IntentDone) < 0 {
+		flink.IntentRefused, flink.IntentDone, flink.IntentTakenBack) < 0 {
 		a.Outcome = b.Outcome
 	}
 	if a.Change != b.Change && a.Change.String() < b.Change.String() {
@@ -108,7 +108,8 @@ func overtakes(later, i flink.Intent) bool {
 	if later.IsConsent() != i.IsConsent() {
 		return false
 	}
-	hasReplacedState := !i.IsConsent() && later.Outcome == flink.IntentDone && later.ID.Restart >= i.ID.Restart
+	hasStarted := later.Outcome == flink.IntentDone || later.Outcome == flink.IntentTakenBack
+	hasReplacedState := !i.IsConsent() && hasStarted && later.ID.Restart >= i.ID.Restart
 	return hasReplacedState || later.IsArrival() == i.IsArrival() && compareIntents(later, i) > 0
 }
 

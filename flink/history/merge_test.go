@@ -16,7 +16,7 @@ var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 // drawCopies plays a job's life at a hub and an agent that seldom hear of each other. It returns each copy that either has had.
 func drawCopies(t *rapid.T) (copies []flink.History) {
 	var hub, agent flink.History
-	outcomes := rapid.SampledFrom([]flink.IntentOutcome{flink.IntentDone, flink.IntentRefused, flink.IntentNotKnown})
+	outcomes := rapid.SampledFrom([]flink.IntentOutcome{flink.IntentDone, flink.IntentRefused, flink.IntentNotKnown, flink.IntentTakenBack})
 	verdicts := rapid.SampledFrom([]flink.VerdictKind{flink.VersionRan, flink.VersionRefused, flink.VersionSettled})
 	anyOpen := func(h flink.History) flink.Intent {
 		open := history.OpenIn(h)

@@ -144,64 +144,6 @@ func (p *ledger) closeIntent(i flink.Intent, outcome flink.IntentOutcome) {
 	}
 }
 
-// beginIntents is called while the run before r is the current one. An arrival is done at once. A restart leaves the job's own state
-// as it is, until its run is known to have started.
-func (p *ledger) beginIntents(r *RunRecord) {
-	head, naming := p.head(), p.open().Naming()
-	r.Intents, r.Emptied = p.intentsFor(r.Spec), head.Kind == flink.HeadEmptied
-	p.m.History.Head = flink.Head{Generation: head.Generation}
-	switch {
-	case naming.IsArrival():
-		p.carriedOut(r, naming)
-	case naming.IsOpen() && head.Kind == flink.HeadMayBeOlder:
-		p.m.History.Head, p.m.StartedFrom = head, p.order.Restart
-		p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{}, true
-	case naming.IsOpen():
-		r.Instead, r.InsteadKnown, r.HadState, p.m.StartedFrom = p.m.Snapshot, true, p.m.HadSnapshot, p.order.Restart
-	}
-}
-
-// hasStarted records that the current run has carried out its restart, even one that was withdrawn meanwhile.
-func (p *ledger) hasStarted() {
-	if c := p.m.Current; c != nil && !c.Intents.Start.IsZero() {
-		p.carriedOut(c, history.Find(p.m.History, c.Intents.Start))
-		c.Intents.Start = flink.IntentID{}
-	}
-}
-
-// carriedOut makes what an intent has named the job's state.
-func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
-	if p.closeIntent(i, flink.IntentDone); i.From == "" {
-		return
-	}
-	if arrival := p.open().Arrival; arrival.Term <= r.Run.Term {
-		p.closeIntent(arrival, flink.IntentOvertaken)
-	}
-	p.m.History.Head, r.Emptied = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == ""
-	if p.m.Snapshot, p.m.HadSnapshot = (flink.Snapshot{}), false; !r.Emptied {
-		p.startedFrom(r.Intended)
-	}
-}
-
-// endRestart ends the open restart by a refusal, and returns its id. A snapshot stays named for a job that has no other state, which
-// would start empty otherwise.
-func (p *ledger) endRestart(outcome flink.IntentOutcome) flink.IntentID {
-	open, c := p.open(), p.m.Current
-	hasWorked := c != nil && c.Good
-	if p.hasOtherCandidate || !hasWorked && history.NamesOnlyState(p.history()) {
-		return flink.IntentID{}
-	}
-	p.closeIntent(open.Restart, outcome)
-	return open.Restart.ID
-}
-
-// skipEndedRestarts lets a run stand for the restarts that ended without effect, so that nothing is stopped for them later.
-func (p *ledger) skipEndedRestarts(c *RunRecord) {
-	for !p.refused() && c.Restart < p.order.Restart && history.IsCalledOff(p.m.History, c.Restart+1) {
-		c.Restart++
-	}
-}
-
 // noteVerdicts records which version runs and which is refused. A refusal for good ends the consent of its spec.
 func (p *ledger) noteVerdicts() {
 	if c := p.m.Current; live(c) && c.Phase == PhaseProven {

@@ -65,7 +65,7 @@ func (p *ledger) endUnread(c *RunRecord, k EndKind, cause *flink.Cause) {
 // endDone records the end of a run whose job had finished, and whose program is not to go on. Flink removed the checkpoints
 // of the job.
 func (p *ledger) endDone(c *RunRecord) {
-	p.hasStarted()
+	p.hasSaved()
 	p.end(c, EndCanceled, nil)
 	c.End.Listed, p.m.Snapshot = true, flink.Snapshot{}
 }

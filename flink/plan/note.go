@@ -294,7 +294,7 @@ func (p *ledger) saved(c *RunRecord, path string) {
 // noteFinished records that a job is done. Flink removes its checkpoints, and an
 // older savepoint is behind what it made visible: nothing is left to go on from.
 func (p *ledger) noteFinished(c *RunRecord) {
-	p.hasStarted()
+	p.hasSaved()
 	p.end(c, EndFinished, mainFailure(c, p.look(c)))
 	p.m.Snapshot, p.m.Earlier = flink.Snapshot{}, flink.Snapshot{}
 }

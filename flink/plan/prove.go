@@ -209,13 +209,15 @@ func (p *ledger) proven(c *RunRecord) {
 }
 
 // startedFrom takes the snapshot that a run came from: the newest that is known until it writes its own.
-func (p *ledger) startedFrom(path string) {
+func (p *ledger) startedFrom(path string) { p.m.Snapshot, p.m.HadSnapshot = snapshotAt(path), true }
+
+func snapshotAt(path string) flink.Snapshot {
 	kind := flink.KindSavepoint
 	id, ok := flink.CheckpointID(path)
 	if ok {
 		kind = flink.KindCheckpoint
 	}
-	p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{Path: path, Kind: kind, ID: id}, true
+	return flink.Snapshot{Path: path, Kind: kind, ID: id}
 }
 
 // told reports whether Flink has said where a job came from, whose tasks were first seen to run at a time: by naming it,

@@ -60,6 +60,8 @@ type Origin struct {
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 
+	// Unsaved is the restart that has replaced Instead, until the job has saved or settled.
+	Unsaved flink.IntentID  `json:",omitzero"`
 	Intents Intents         `json:",omitzero"`
 	Fetch   FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
 	After   flink.StopProof `json:",omitzero"` // of the stop that left that snapshot

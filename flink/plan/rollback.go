@@ -47,7 +47,8 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 }
 
 func (p *ledger) hasSettled(c *RunRecord) {
-	p.m.Writer, p.m.Predecessor = nil, nil
+	p.hasSaved()
+	p.m.Writer = nil
 	p.noteVerdict(c.startedAs(), flink.VersionSettled, c.Run)
 	if s := p.m.Stable; s == nil || s.Wanted != c.startedAs() {
 		p.m.Stable = &StableRecord{Version: c.version()}

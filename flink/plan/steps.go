@@ -93,6 +93,7 @@ var over = []step{
 	restSuspended,
 	countTheFailure, // it may show that the order cannot start
 	refuseFailing,
+	takeBackRestart,
 	returnAtOnce, // to the last good version
 	restHopeless,
 	tellImpossible,

@@ -13,7 +13,7 @@ const retained = 3
 
 // takeNewest takes a snapshot as the job's newest. The one before it is remembered as long as Flink keeps it.
 func (p *ledger) takeNewest(s flink.Snapshot) {
-	p.hasStarted()
+	p.hasSaved()
 	was := p.m.Snapshot
 	switch dropped := was.Run == s.Run && was.Kind == flink.KindCheckpoint && s.Kind == flink.KindCheckpoint && s.ID-was.ID >= retained; {
 	case flink.SamePath(was.Path, s.Path):
@@ -22,7 +22,7 @@ func (p *ledger) takeNewest(s flink.Snapshot) {
 	case !was.IsZero():
 		p.m.Earlier = was
 	}
-	p.m.Snapshot, p.m.HadSnapshot, p.m.Predecessor = s, true, nil
+	p.m.Snapshot, p.m.HadSnapshot = s, true
 }
 
 // otherSnapshot says, of a run that could not read the snapshot it was to start from, how to start from another one. It
