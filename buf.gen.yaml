@@ -33,6 +33,7 @@ plugins:
       - waterwheel.admin.v1.JobActionService
       - waterwheel.admin.v1.StateChangeService
       - waterwheel.admin.v1.FindingService
+      - waterwheel.admin.v1.RequestService
       - waterwheel.admin.v1.HistoryService
       - waterwheel.admin.v1.GraphService
       - waterwheel.admin.v1.ManifestService

@@ -34,6 +34,7 @@ var excused = map[string]string{
 	"DeleteTenant":      "is refused while the tenant has a job",
 	"RebalanceClusters": "moves nothing unless a cluster has many jobs; its moves are those of MoveJob",
 	"StartRehearsal":    "runs a job of its own, and changes no other; rehearsal_test.go has the scenarios",
+	"WithdrawRequests":  "needs an open request; openrequests_test.go has the scenarios",
 	"CheckManifest":     "reads a text, and then is CheckJob",
 	"TryManifest":       "reads a text, and then is TryJob",
 

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // agentReported is what follows from the agent's own report.
@@ -106,7 +107,7 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 	if f.Status.Situation == preflightRefused {
 		canUndo = f.Status.ObservedGeneration < f.Job.Generation
 	}
-	if canUndo && refused.Generation == f.Job.Generation && !earlierVersionNeverWorked(f) {
+	if canUndo && refused.Generation == f.Job.Generation && !hasGivenUpEarlierVersions(f) {
 		ways = flink.Remedies(flink.RemedyRollBack)
 	}
 	for _, way := range refused.Ways() {
@@ -120,11 +121,15 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 	return ways
 }
 
-// earlierVersionNeverWorked reports whether healing has stopped the version before the newest, and no version has ever settled.
-func earlierVersionNeverWorked(f *Facts) bool {
-	s := f.Status
-	isStopped := s.State == flink.Failed && s.Condition(flink.ConditionStalled).Reason == unrecoverable
-	return isStopped && s.ObservedGeneration < f.Job.Generation && len(s.Settled) == 0
+// hasGivenUpEarlierVersions reports whether the version that has the job's state was given up, and no other one has worked.
+func hasGivenUpEarlierVersions(f *Facts) bool {
+	h := f.Status.History
+	if h == nil || len(f.Status.Settled) > 0 {
+		return false
+	}
+	next := history.Next(*h, flink.Order{Generation: f.Job.Generation, Restart: f.Job.Restart})
+	isJudged := slices.ContainsFunc(h.Versions, func(v flink.Verdict) bool { return v.Generation == next.Ran })
+	return next.Worked == 0 && isJudged
 }
 
 // Headline says to a job's owner what an agent's status means for the stream, and why.

@@ -154,6 +154,7 @@ var rules = map[string]rule{
 
 	"/waterwheel.admin.v1.StateChangeService/AllowStateChange":   in(tenantField, access.Operator),
 	"/waterwheel.admin.v1.FindingService/AcknowledgeSkippedRows": in(tenantField, access.Operator),
+	"/waterwheel.admin.v1.RequestService/WithdrawRequests":       in(tenantField, access.Operator),
 
 	// The tenant of a text is known when it is read. Then the rule of the method of JobService applies too.
 	"/waterwheel.admin.v1.ManifestService/GetManifest":     in(tenantField, access.Viewer),

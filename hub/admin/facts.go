@@ -64,6 +64,9 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL
 		known.Status = fallback.Shown(job.Job, st)
 	}
+	if known.Status.RefusedChange.ID != "" { // only its remedies read the history, and a list gathers thousands of jobs
+		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
+	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
 		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)

@@ -83,7 +83,9 @@ func (s *service) timelineFacts(view *store.View, job store.Job) (timeline.Facts
 		return timeline.Facts{}, err
 	}
 	row, _ := s.cfg.Store.Status(job.UID)
-	facts := timeline.Facts{Job: job.Job, Log: activity.Timeline, Moves: job.Moves, Clusters: map[string]string{}, Decisions: row.Status.Decisions}
+	facts := timeline.Facts{
+		Job: s.cfg.Store.WithHistory(view, job).Job, Log: activity.Timeline, Moves: job.Moves, Clusters: map[string]string{}, Decisions: row.Status.Decisions,
+	}
 	for i, spec := range specs {
 		v := timeline.Version{Generation: spec.Generation, At: spec.At, By: spec.By, RollbackTo: spec.RollbackTo, Suspended: spec.Spec.State == flink.StateSuspended}
 		for _, c := range flink.Changes(specs[max(0, i-1)].Spec, spec.Spec) {

@@ -32,8 +32,9 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		return nil, Refusal{Kind: Invalid, Text: summary(faults), Faults: faults}
 	}
 	want, expect := wire.JobFromProto(req.GetJob())
-	before, _ := s.cfg.Store.View().JobByName(orDefault(want.Tenant), want.Name)
-	reported := s.lastReported(before)
+	view := s.cfg.Store.View()
+	before, _ := view.JobByName(orDefault(want.Tenant), want.Name)
+	reported, asked := s.lastReported(before), s.requestsOf(&view, before)
 	var result string
 	job, err := s.cfg.Traces.Change(ctx, "apply", want.Tenant, want.Name, func() (job store.Job, err error) {
 		job, result, err = s.cfg.Apply(ctx, whoIs(ctx), want, expect)
@@ -51,7 +52,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		resp.Notes = append(resp.Notes, leftStateNotes(left, true)...)
 	}
 	if result != "unchanged" {
-		resp.Notes = append(resp.Notes, flink.Notes(want.Spec)...)
+		resp.Notes = slices.Concat(resp.Notes, asked.After(job.History), asked.OfSpec(want.Spec), flink.Notes(want.Spec))
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
 		resp.Notes = append(resp.Notes, preview.SourcesAtEdit(reported, before.Spec, job.Spec, time.Now())...)
 	}

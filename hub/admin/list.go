@@ -84,7 +84,7 @@ func (s *service) showEntry(ctx context.Context, view *store.View, e *entry, lig
 	uid := e.job.GetMetadata().GetUid()
 	if !light {
 		if job, ok := view.Job(uid); ok {
-			return s.showAt(ctx, view, job)
+			return s.showAs(view, job, rightsOf(callerIn(ctx), job.Tenant), false)
 		}
 
 		return nil

@@ -209,6 +209,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterJobActionServiceHandler(server, s)
 	adminv1connect.RegisterStateChangeServiceHandler(server, s)
 	adminv1connect.RegisterFindingServiceHandler(server, s)
+	adminv1connect.RegisterRequestServiceHandler(server, s)
 	adminv1connect.RegisterPreviewServiceHandler(server, s)
 	adminv1connect.RegisterHistoryServiceHandler(server, s)
 	adminv1connect.RegisterManifestServiceHandler(server, s)

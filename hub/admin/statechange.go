@@ -9,6 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/internal/requests"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -16,7 +17,8 @@ import (
 
 // AllowStateChange implements StateChangeService.
 func (s *service) AllowStateChange(ctx context.Context, req *adminv1.AllowStateChangeRequest) (*adminv1.AllowStateChangeResponse, error) {
-	have, err := s.jobNamed(ctx, req.GetTenant(), req.GetName())
+	view := s.cfg.Store.View()
+	job, err := s.namedJob(&view, req.GetTenant(), req.GetName())
 	if err != nil {
 		return nil, err
 	}
@@ -25,9 +27,13 @@ func (s *service) AllowStateChange(ctx context.Context, req *adminv1.AllowStateC
 	if faults := faultsOfWay(way, isRequest, time.Now()); len(faults) > 0 {
 		return nil, Refusal{Kind: Invalid, Text: (&flink.Invalid{Faults: faults}).Error(), Faults: faults}
 	}
+	have, asked := s.showAt(ctx, &view, job), s.requestsOf(&view, job)
 	generation, why := generationToAllow(have, way)
 	if isRequest {
 		generation, why = generationToReplay(have)
+	}
+	if isRepetition := why == "" && asked.HasUsed(way); asked.IsUsedUp(way) && !isRepetition {
+		why = fmt.Sprintf("%s See `waterwheel why %s`", requests.UsedUp(way), job.Name)
 	}
 	if why != "" {
 		return nil, Refusal{Kind: State, Text: why}
@@ -95,23 +101,14 @@ func generationToReplay(j *flinkv1.Job) (generation int32, whyNot string) {
 	return newest, ""
 }
 
-// awaitsVerdict reports whether a cluster has yet to judge the job's newest order. An edit or a restart takes a refusal out of the
-// status, and the same one can come back. A value with its id is harmless meanwhile, since it has no effect on any other change.
-func awaitsVerdict(j *flinkv1.Job) bool {
-	s, newest, restart := j.GetStatus(), j.GetMetadata().GetGeneration(), j.GetMetadata().GetRestart()
-	switch {
-	case isFailingOver(s):
-		return true
-	case newest == 1 && restart == 0: // no earlier order can have been refused
-		return false
-	case s.GetRecordedGeneration() < newest || s.GetRecordedRestart() < restart:
-		return true
-	case s.GetSituation() == string(plan.PreflightRefused):
-		return false
-	}
-	isAtWork := wire.StatusFromProto("", s).Condition(flink.ConditionReconciling).Status == flink.True
+// mayYetBeRefused reports whether a cluster has to judge the job's newest order, or tries it again. A refusal is not in the status
+// then, and the same one can come back. A value with its id is harmless meanwhile, since it has no effect on any other change.
+func mayYetBeRefused(j *flinkv1.Job) bool {
+	verdict, summary := wire.NextOf(j).Verdict, j.GetStatus().GetSummary()
+	hasRun := verdict == flink.VersionRan || verdict == flink.VersionSettled
+	isJudged := hasRun || summary.GetReady() || summary.GetStuck()
 
-	return isAtWork || s.GetObservedGeneration() < newest
+	return !isJudged || isFailingOver(j.GetStatus())
 }
 
 // isFailingOver reports whether a job waits for the target of its failover. That cluster gets the job's next spec.
@@ -125,7 +122,7 @@ func whyNotAllowed(j *flinkv1.Job, way flink.StateChange) string {
 	switch {
 	case refused.ID == "" && way == wire.StateChangeFromProto(j.GetSpec().GetStateChange()):
 		return ""
-	case refused.ID == "" && awaitsVerdict(j):
+	case refused.ID == "" && mayYetBeRefused(j):
 		return ""
 	case refused.ID == "":
 		return fmt.Sprintf("job/%s has no refused change now: see `waterwheel why %[1]s`", name)

@@ -63,10 +63,15 @@ func (s *service) show(ctx context.Context, job store.Job) *flinkv1.Job {
 
 // showAt is a job with its status, as the caller is told it.
 func (s *service) showAt(ctx context.Context, view *store.View, job store.Job) *flinkv1.Job {
-	return s.showAs(view, job, rightsOf(callerIn(ctx), job.Tenant), false)
+	caller := rightsOf(callerIn(ctx), job.Tenant)
+	shown, asked := s.showAs(view, job, caller, false), s.requestsOf(view, job)
+	asked.ForViewer = !caller.Operator
+	showRequests(asked, shown.GetStatus())
+
+	return shown
 }
 
-// showAs is showAt, or the light view of lists: without the spec, and without what only the page of one job shows.
+// showAs is a job in a list or a watch, without its history. The light view also lacks the spec, and what only a job's page shows.
 func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, light bool) *flinkv1.Job {
 	known := s.gather(view, job, caller)
 	if light {
@@ -75,6 +80,7 @@ func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, 
 		job.Moves, job.Homes = nil, nil
 	}
 	r := report.Of(known.Facts)
+	r.Status.History = nil
 	if light {
 		r.Status.Decisions, r.Status.Links, r.Status.Settled = nil, flink.Links{}, nil
 	}

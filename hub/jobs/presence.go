@@ -48,9 +48,11 @@ func (s *Service) jobNow(t *store.Txn, j store.Job, heard flink.Status) *preview
 	holder := holderOf(t, j)
 	unreported := heard.RecordedGeneration == 0 && holder.State != store.ClusterInvited
 	mayHaveRun := unreported || heard.Run > 0 || !heard.Snapshot.IsZero()
+	asked := s.RequestsOf(t, j)
+	j.History = asked.Job.History
 	return &preview.Job{
 		Job: s.store.Reported(j, holder.UID).Job, Status: heard, MayHaveRun: mayHaveRun, MayHaveState: mayHaveRun && mayHaveState(heard),
-		Now: time.Now(),
+		Requests: asked, Now: time.Now(),
 	}
 }
 

@@ -81,6 +81,8 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 			return err
 		case o.same:
 			p = Preview{Result: Unchanged, Outcome: preview.Outcome{Action: preview.Nothing, Check: preview.Check{State: preview.NotNeeded}}}
+			asked := s.RequestsOf(t, o.have)
+			p.Outcome.Warnings = asked.After(asked.Job.History)
 		default:
 			edit := s.editOf(t, o, c)
 			p = Preview{Result: Created, Outcome: edit.Outcome(s.knownCheck(t, edit, o, c))}

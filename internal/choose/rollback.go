@@ -35,10 +35,17 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 		return v != nil && v.GetGeneration() < j.GetMetadata().GetGeneration() &&
 			!flink.SpecEqual(flink.Default(restored(j, versions, v)), flink.Default(wire.SpecFromProto(j.GetSpec())))
 	}
-	if running := version(versions, j.GetStatus().GetObservedGeneration()); differs(running) {
+	next, current := wire.NextOf(j), j.GetStatus().GetObservedGeneration()
+	if next.Ran > 0 && current < j.GetMetadata().GetGeneration() {
+		current = next.Ran // the current run may never have started
+	}
+	if running := version(versions, current); differs(running) {
 		return running
 	}
-	worked := j.GetStatus().GetSettledGenerations() // none: its agent does not say
+	worked := j.GetStatus().GetSettledGenerations() // none: none has settled yet, or its agent does not say
+	if ran := version(versions, next.Worked); len(worked) == 0 && differs(ran) {
+		return ran
+	}
 	for _, v := range slices.Backward(versions) {
 		if differs(v) && (len(worked) == 0 || slices.Contains(worked, v.GetGeneration())) {
 			return v

@@ -23,8 +23,8 @@ func (a *app) allowChangeCmd() *cobra.Command {
   empty   they lose their state; all others keep theirs
   keep    they keep their state, although it is not proven to fit; results can be wrong
 
-The command sets spec.stateChange, which has no effect on any other change. It fails if another change is refused by now.
-To undo the change instead, run "waterwheel rollback JOB".
+The command sets spec.stateChange, which counts once, and has no effect on any other change. It fails if another change is refused
+by now. If --wait fails, it withdraws the consent. To undo the change instead, run "waterwheel rollback JOB".
 
 Without --id, --state replay restarts a job whose SQL is not refused. It replays the statements that are right only since an
 edit, or all if there are none.`,
@@ -38,6 +38,9 @@ edit, or all if there are none.`,
 			way, err := stateChangeOf(flags, name, a.now())
 			if err != nil {
 				return err
+			}
+			if waits := wait.wait || wait.settled; waits && wait.timeout <= 0 {
+				return usagef("--timeout %s: must be greater than 0", wait.timeout)
 			}
 			req := adminv1.AllowStateChangeRequest_builder{Tenant: h.tenant, Name: name, StateChange: wire.StateChangeToProto(way)}
 			resp, err := h.changes.AllowStateChange(cmd.Context(), req.Build())
@@ -53,8 +56,12 @@ edit, or all if there are none.`,
 			if way.ID == "" {
 				way.ID, does = job.GetSpec().GetStateChange().GetId(), "is asked to replay"
 			}
+			if resp.GetApplied().GetResult() == "unchanged" && job.GetStatus().GetStateChangeUsedUp() {
+				does = "has made this change already, so the consent is used up"
+			}
 			say(cmd, "job/%s %s. Its spec has `stateChange: %s` now", name, does, way)
-			return h.followRollout(cmd, job, wait)
+			sayNotes(cmd, resp.GetApplied().GetNotes())
+			return h.followRollout(cmd, job, wait, openedByConsent(job, way)...)
 		}),
 	}
 	cmd.Flags().StringVar(&flags.ID, "id", "", "id of the refused change")

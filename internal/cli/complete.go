@@ -105,7 +105,7 @@ func (a *app) arguments(cmd *cobra.Command) cobra.CompletionFunc {
 }
 
 var (
-	placeholders = map[string]names{"JOB": jobNames, "CLUSTER": clusterNames, "SNAPSHOT": snapshotNames, "NUMBER": decisionNumbers}
+	placeholders = map[string]names{"JOB": jobNames, "CLUSTER": clusterNames, "SNAPSHOT": snapshotNames, "NUMBER": decisionNumbers, "REQUEST": requestIDs}
 	kinded       = map[string]names{"job": jobNames, "move": jobNames, "cluster": clusterNames, "tenant": tenantNames, "webhook": webhookNames}
 )
 

@@ -105,12 +105,14 @@ func (p *sheet) job(ctx context.Context, h *hub, j *flinkv1.Job) {
 	p.field("Deleted", "%s", p.at(m.GetDeletedAt()))
 	p.section("Spec")
 	p.spec(m.GetName(), spec)
+	p.stateChange(spec.GetStateChange(), s.GetStateChangeUsedUp())
 	p.section("Status")
 	p.status(s)
 	if s.HasFailover() {
 		p.field("Failover", "%s. %s%s", failoverMode(j), hasFence(s.GetFence().GetOn()), failoverLimits(s))
 	}
 	p.decisions(j)
+	p.requests(j)
 	p.section("Links")
 	p.links(s.GetLinks())
 	p.storage(ctx, h, j)
@@ -175,7 +177,13 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	if s.GetAllowNonRestoredState() {
 		p.field("Unmatched state", "dropped (allowNonRestoredState)")
 	}
-	if c := s.GetStateChange(); c != nil {
+}
+
+func (p *sheet) stateChange(c *flinkv1.StateChange, isUsedUp bool) {
+	switch {
+	case isUsedUp:
+		p.field("State change", "%s with state: %s is used up, and allows nothing; you can remove it", c.GetId(), c.GetState())
+	case c != nil:
 		p.field("State change", "%s is allowed with state: %s", c.GetId(), c.GetState())
 		p.field("Replay since", "%s", c.GetSince())
 	}

@@ -34,6 +34,7 @@ type hub struct {
 	actions  adminv1connect.JobActionServiceClient
 	changes  adminv1connect.StateChangeServiceClient
 	findings adminv1connect.FindingServiceClient
+	requests adminv1connect.RequestServiceClient
 	previews adminv1connect.PreviewServiceClient
 	history  adminv1connect.HistoryServiceClient
 	graphs   adminv1connect.GraphServiceClient
@@ -141,6 +142,7 @@ func newHub(client *connect.Client) *hub {
 		actions:  adminv1connect.NewJobActionServiceClient(client),
 		changes:  adminv1connect.NewStateChangeServiceClient(client),
 		findings: adminv1connect.NewFindingServiceClient(client),
+		requests: adminv1connect.NewRequestServiceClient(client),
 		previews: adminv1connect.NewPreviewServiceClient(client),
 		history:  adminv1connect.NewHistoryServiceClient(client),
 		graphs:   adminv1connect.NewGraphServiceClient(client),

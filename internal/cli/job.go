@@ -24,7 +24,10 @@ kept, and "waterwheel describe job" lists it.
 
 With --empty, the job starts without any state, as if it had never run. Use it for a Finished job, or if the state is lost.
 
-With --no-savepoint, the job is canceled and continues from its newest checkpoint. Use it when savepoints fail or take too long.`,
+With --no-savepoint, the job is canceled and continues from its newest checkpoint. Use it when savepoints fail or take too long.
+
+Each of these three flags opens a request, which counts once and ends if it is refused. "waterwheel why JOB" lists open requests, and
+"waterwheel withdraw JOB" ends them. If --wait fails, it withdraws its request; if it only times out, the request stays open.`,
 		Example: "  waterwheel restart clicks\n  waterwheel restart clicks --from s3://bucket/state/savepoints/savepoint-1a2b3c\n  waterwheel restart clicks --empty",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
@@ -38,6 +41,8 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 				return usagef("use --no-savepoint without --from and --empty")
 			case cmd.Flags().Changed("from") && from == "":
 				return usagef("--from needs the path of a checkpoint or savepoint")
+			case wait && timeout <= 0:
+				return usagef("--timeout %s: must be greater than 0", timeout)
 			case empty:
 				from = flink.FromNothing // for an older hub, which would start it from the newest snapshot
 			}
@@ -53,7 +58,8 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 			if !wait {
 				return nil
 			}
-			if err := h.arrives(cmd, resp.GetJob(), timeout); err != nil {
+			j := resp.GetJob()
+			if err := h.concludeRequests(cmd, j, openedByRestart(j, req), h.arrives(cmd, j, timeout)); err != nil {
 				return err
 			}
 			say(cmd, "job/%s is up to date", name)

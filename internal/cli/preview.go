@@ -113,7 +113,7 @@ func sayEffects(cmd *cobra.Command, p *adminv1.PreviewJobResponse) {
 		if slices.Contains(p.GetWarnings(), e) {
 			e = "Warning: " + e
 		}
-		say(cmd, "  %s", oneLine(e))
+		say(cmd, "  %s", inContext(cmd, e))
 	}
 }
 
@@ -160,6 +160,6 @@ func (h *hub) previewRestart(cmd *cobra.Command, r *adminv1.RestartJobRequest) e
 // sayNotes shows what the hub added to its answer to a change.
 func sayNotes(cmd *cobra.Command, notes []string) {
 	for _, note := range notes {
-		say(cmd, "  %s", oneLine(note))
+		say(cmd, "  %s", inContext(cmd, note))
 	}
 }

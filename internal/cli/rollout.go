@@ -24,8 +24,8 @@ func (r *rollout) flags(cmd *cobra.Command, jobs string) {
 	cmd.Flags().DurationVar(&r.timeout, "timeout", 5*time.Minute, "how long to wait for "+jobs+"; --settled adds spec.settle and a checkpoint interval to the default")
 }
 
-// followRollout waits for a job that was applied as far as r says, and prints the result.
-func (h *hub) followRollout(cmd *cobra.Command, j *flinkv1.Job, r rollout) (err error) {
+// followRollout waits for a job that was applied as far as r says, and prints the result. opened are the command's requests.
+func (h *hub) followRollout(cmd *cobra.Command, j *flinkv1.Job, r rollout, opened ...string) (err error) {
 	done := "is up to date"
 	switch {
 	case r.settled:
@@ -35,7 +35,7 @@ func (h *hub) followRollout(cmd *cobra.Command, j *flinkv1.Job, r rollout) (err 
 	default:
 		return nil
 	}
-	if err == nil {
+	if err = h.concludeRequests(cmd, j, opened, err); err == nil {
 		say(cmd, "job/%s %s", j.GetMetadata().GetName(), done)
 		h.tellOfReplay(cmd, j)
 	}

@@ -31,7 +31,7 @@ func (a *app) whyCmd() *cobra.Command {
 	}
 }
 
-// explain is the lines of `why`: the headline, what others said, and the remedies.
+// explain is the lines of `why`: the headline, what others said, the remedies, and the open requests.
 func (a *app) explain(j *flinkv1.Job) []string {
 	s := j.GetStatus()
 	summary, isLive := s.GetSummary(), s.GetFreshness() == freshnessLive
@@ -49,7 +49,7 @@ func (a *app) explain(j *flinkv1.Job) []string {
 	for _, note := range clusterNotes(j) {
 		lines = append(lines, a.scoped(note))
 	}
-	for _, block := range [][]string{causeLines(summary.GetCause()), remedyLines(j, a.tenant, a.context)} {
+	for _, block := range [][]string{causeLines(summary.GetCause()), remedyLines(j, a.tenant, a.context), requestLines(j, a.context)} {
 		if len(block) > 0 {
 			lines = append(append(lines, ""), block...)
 		}

@@ -1,6 +1,9 @@
 package preview
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
+)
 
 // RestartRequest is a restart that the hub would accept.
 type RestartRequest struct {
@@ -13,6 +16,7 @@ type RestartRequest struct {
 // OfRestart is what a restart would do.
 func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
 	o := Outcome{Action: Restart, Check: Check{State: NotNeeded}, Warnings: SourcesAtOlderSnapshot(j.Status, r.From)}
+	o.Warnings = append(o.Warnings, j.Requests.After(j.restarted(r).History)...)
 	switch {
 	case r.AsFailover && r.Forbidden == "":
 		o.Action = FailOver
@@ -58,20 +62,20 @@ func OfPendingStart(c Cluster, from string) Outcome {
 }
 
 func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {
-	switch {
+	switch start := history.NextOf(j.restarted(r)); {
 	case r.From != "":
 		o.sayNamedStart(r.From)
-	case o.Action == Start && j.Spec.Stateful():
-		o.sayStart(j, j.Spec)
+	case o.Action == Start:
+		o.sayStart(start)
 	case r.NoSavepoint:
 		o.say("It takes no savepoint, and repeats its work since the newest checkpoint.")
-	case !j.Spec.Stateful(): // only an edit or a resume is the word to start empty
-		o.say("It starts from its newest checkpoint, if it has one.")
+	case !j.Spec.Stateful():
+		o.sayStart(start)
 	default:
 		if !o.saySwitch(j, j.Spec) {
 			o.sayStop(j, j.Spec)
 		}
-		o.say("The new run starts from that state.")
+		o.sayStartAfterStop(j, j.Spec, start)
 	}
 }
 
@@ -135,6 +139,7 @@ func OfMove(j *Job, from, to Cluster, forbidden string) Outcome {
 	o.addShortages(j.RunningSpec(), to)
 	o.sayMove(j.RunningSpec(), from, to)
 	o.saySwitch(j, j.RunningSpec())
+	o.Warnings = append(o.Warnings, j.Requests.After(j.History)...)
 	o.say("Not checked yet: whether %s can run the job.", to.Name)
 	o.sayOutage(j)
 	return o

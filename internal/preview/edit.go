@@ -2,9 +2,11 @@ package preview
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Edit is a spec that would be applied.
@@ -100,6 +102,7 @@ func (e Edit) Outcome(check Check) Outcome {
 	if e.From == nil {
 		o.addDelays(e.Job, e.Cluster)
 	}
+	e.warnOfRequests(&o)
 	needsRun := o.Action == Start || o.Action == Restart || o.Action == Move
 	if needsRun && e.Forbidden != "" {
 		o.refuse(e.Cluster, e.Forbidden)
@@ -113,12 +116,21 @@ func (e Edit) Outcome(check Check) Outcome {
 		o.addShortages(e.Want, e.Cluster)
 	}
 	e.sayAction(&o)
+	e.sayNextRun(&o)
+	if o.Action == Restart {
+		e.sayRollback(&o)
+	}
 	e.sayCheck(&o)
 	if j := e.Job; j != nil {
 		e.sayOfJob(&o, j)
 		o.Effects = append(o.Effects, SourcesAtEdit(j.Status, j.Spec, e.Want, j.Now)...)
 	}
 	return o
+}
+
+func (e Edit) warnOfRequests(o *Outcome) {
+	j := cmp.Or(e.Job, &Job{})
+	o.Warnings = slices.Concat(o.Warnings, j.Requests.After(j.edited(e.Want).History), j.Requests.OfSpec(e.Want))
 }
 
 func (e Edit) sayAction(o *Outcome) {
@@ -140,7 +152,6 @@ func (e Edit) sayAction(o *Outcome) {
 		o.say("Cluster %s starts the job.", e.Cluster.Name)
 	case o.Action == Start:
 		o.say("The job starts again.")
-		o.sayStart(j, e.Want)
 	default:
 		e.sayNoAction(o)
 	}
@@ -156,7 +167,9 @@ func (e Edit) sayNoAction(o *Outcome) {
 		o.warn("The job has finished, and an edit does not start it again. Restart it after the edit.")
 	case j.Status.State == flink.Failed:
 		o.warn("The job has failed, and this does not start it again.")
-	case e.withdrawsRefused() && j.Restart > 0: // a run does not report which restart it is of
+	case history.NextOf(j.edited(e.Want)).Restart.IsOpen():
+		o.say("The edit needs no new run, but the job restarts for its open request.")
+	case e.withdrawsRefused() && j.mayOweRestart():
 		o.say("Generation %d runs this version already. The job restarts only if a restart was requested since that run began.", j.Fallback.Running.Generation)
 	case e.withdrawsRefused():
 		o.say("The job does not restart. Generation %d runs this version already.", j.Fallback.Running.Generation)
@@ -169,7 +182,8 @@ func (e Edit) sayRestart(o *Outcome) {
 	if e.RestartsAnyway != "" {
 		o.say("%s", e.RestartsAnyway)
 	}
-	if e.Want.RequestsReplay() && e.Want.StateChange.ID != e.Job.stateOwner().StateChange.ID {
+	isNewConsent := e.Want.StateChange.ID != e.Job.stateOwner().StateChange.ID && !e.Job.Requests.IsUsedUp(e.Want.StateChange)
+	if isNewConsent && e.Want.RequestsReplay() {
 		o.say("spec.stateChange requests a replay: sources read again, and readers see earlier values until the job has caught up.")
 	}
 	e.sayWhyNewRun(o)
@@ -182,7 +196,6 @@ func (e Edit) sayRestart(o *Outcome) {
 		o.say("The job restarts: the new run comes up and is checked beside the old one, then takes over.")
 	}
 	e.saySwitchOfEdit(o)
-	e.sayRollback(o)
 }
 
 func (e Edit) sayRollback(o *Outcome) {

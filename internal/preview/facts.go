@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/internal/requests"
 )
 
 // Job is a job as the hub knows it now.
@@ -14,6 +15,7 @@ type Job struct {
 	Status       flink.Status // its cluster's last report
 	MayHaveRun   bool         // also if its cluster has not reported yet
 	MayHaveState bool
+	Requests     requests.Facts
 	Now          time.Time
 }
 
@@ -59,6 +61,9 @@ func (j *Job) stateOwner() flink.Spec {
 
 // sameRun reports whether a run of the first spec serves the second. The job may run with other values than those of its spec.
 func (j *Job) sameRun(a, b flink.Spec) bool {
+	if j.Requests.IsUsedUp(b.StateChange) {
+		b.StateChange = flink.StateChange{} // it requests no replay
+	}
 	return !flink.NeedsNewRun(a.Tuned(j.Status.Overrides), b.Tuned(j.Status.Overrides))
 }
 

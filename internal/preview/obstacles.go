@@ -99,19 +99,3 @@ func (o *Outcome) sayStop(j *Job, spec flink.Spec) {
 		o.say("A savepoint needs all tasks to run. Without one, only its newest snapshot remains.")
 	}
 }
-
-// sayStart says where a job that does not run starts from.
-func (o *Outcome) sayStart(j *Job, spec flink.Spec) {
-	switch {
-	case !spec.Stateful():
-		o.say("It starts without state.")
-	case !j.Status.Snapshot.IsZero():
-		o.say("It starts from its newest snapshot.")
-	case !j.MayHaveState && spec.StartFrom.Snapshot != "":
-		o.say("It starts from spec.startFrom.")
-	case !j.MayHaveState:
-		o.say("It has no state yet.")
-	default:
-		o.say("The hub knows no snapshot of it yet.")
-	}
-}

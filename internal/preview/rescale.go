@@ -1,6 +1,9 @@
 package preview
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
+)
 
 // runSpecs are the spec that the job runs with, and the one that it would run with after the edit.
 func (e Edit) runSpecs() (before, after flink.Spec) {
@@ -10,7 +13,7 @@ func (e Edit) runSpecs() (before, after flink.Spec) {
 
 // onlyRescales reports whether the edit gives a job that runs another parallelism, and changes nothing else of its run.
 func (e Edit) onlyRescales() bool {
-	return e.Action() == Restart && flink.OnlyRescales(e.runSpecs())
+	return e.Action() == Restart && flink.OnlyRescales(e.runSpecs()) && !history.OpenIn(e.Job.History).Restart.IsOpen()
 }
 
 // obstacleToRescale is what the hub knows against a rescale in place.

@@ -18,6 +18,7 @@ const (
 	Failover Kind = "Failover"
 	Healing  Kind = "Healing"
 	Scaling  Kind = "Scaling"
+	Request  Kind = "Request"
 )
 
 // Tone is how an entry is to be taken.
@@ -92,6 +93,7 @@ func Entries(f Facts) []Entry {
 	for _, e := range rest {
 		entries = append(entries, episodeEntry(e).with([]Episode{e}))
 	}
+	entries = append(entries, f.requestEntries()...)
 	slices.SortStableFunc(entries, func(a, b Entry) int { return a.At.Compare(b.At) })
 	slices.Reverse(entries)
 	return entries

@@ -13,6 +13,7 @@ import { InspectService } from "./gen/waterwheel/admin/v1/inspect_pb";
 import { ManifestService } from "./gen/waterwheel/admin/v1/manifest_pb";
 import { PreviewService } from "./gen/waterwheel/admin/v1/preview_pb";
 import { RehearsalService } from "./gen/waterwheel/admin/v1/rehearsal_pb";
+import { RequestService } from "./gen/waterwheel/admin/v1/request_pb";
 import { RoleService } from "./gen/waterwheel/admin/v1/role_pb";
 import { RolloutService } from "./gen/waterwheel/admin/v1/rollout_pb";
 import { SecretService } from "./gen/waterwheel/admin/v1/secret_pb";
@@ -70,6 +71,7 @@ export const api = {
   previews: createClient(PreviewService, transport),
   recovery: createClient(RecoveryService, transport),
   rehearsals: createClient(RehearsalService, transport),
+  requests: createClient(RequestService, transport),
   roles: createClient(RoleService, transport),
   rollouts: createClient(RolloutService, transport),
   secrets: createClient(SecretService, transport),

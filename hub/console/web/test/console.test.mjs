@@ -602,6 +602,19 @@ scenario("a rollout is planned, halts at a bad image, and goes on with a good on
   await see(page, "2 settled");
 });
 
+scenario("a job's page shows an open request, and withdraws it", async (page) => {
+  await world.apply("resting", { cluster: "eu-1", state: "suspended" });
+  await world.cli("restart resting --empty");
+  await page.goto("/jobs/default/resting");
+  await see(page, "Open request restart-1:");
+  await see(page, "restart without state, by admin/test");
+  await accessible(page, "job-request");
+  await click(page, "button", "Withdraw");
+  await click(page.getByRole("dialog"), "button", "Withdraw");
+  await see(page, "Request restart-1 was to restart without state. It was withdrawn.");
+  await page.getByText("request restart-1:").waitFor({ state: "detached" });
+});
+
 scenario("a page says that the hub is away, and continues after its restart", async (page) => {
   await click(page, "link", "Jobs");
   await see(page, "clicks");

@@ -121,7 +121,7 @@ export function Activity({ job }: { job: Job }) {
           {({ items }) => (
             <ol class="timeline">
               {items.slice(0, allShown ? undefined : entriesAtFirst).map((e) => (
-                <Entry key={`${secondsOf(e.at)} ${e.kind} ${e.generation}`} job={job} entry={e} />
+                <Entry key={`${secondsOf(e.at)} ${e.kind} ${e.kind === "Request" ? e.headline : e.generation}`} job={job} entry={e} />
               ))}
             </ol>
           )}

@@ -3,6 +3,7 @@ import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
 import { Remedies } from "./actions";
 import { Ago, ClusterLink, Notice, Sentence } from "./basics";
 import { CauseBlock } from "./cause";
+import { OpenRequests } from "./requests";
 import { FenceBadge, headlineOf, isMoving, MoveSteps, toneOf } from "./status";
 
 /** What the hub concludes about a job, in the order in which a person needs it: meaning, cause, remedies, details. */
@@ -23,6 +24,7 @@ export function JobSummary({ job }: { job: Job }) {
       </div>
       <Edits job={job} />
       <Referral job={job} />
+      <OpenRequests job={job} />
       {move && <LastMove job={job} move={move} />}
       <details>
         <summary>Details</summary>

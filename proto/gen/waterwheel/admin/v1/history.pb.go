@@ -556,7 +556,7 @@ type TimelineEntry_builder struct {
 	At *timestamppb.Timestamp
 	// Absent: it goes on, or its end is not known.
 	EndedAt *timestamppb.Timestamp
-	// Create Edit Suspend Resume Restart Start Failure Repair Eviction Unseen Finish Move Failover Healing Scaling Delete
+	// Create Edit Suspend Resume Restart Start Failure Repair Eviction Unseen Finish Move Failover Healing Scaling Delete Request
 	Kind string
 	// What came of it, in a word or two, such as Applied, Refused, Rolled back or Recovered.
 	Outcome string

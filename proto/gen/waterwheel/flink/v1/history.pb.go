@@ -689,6 +689,210 @@ func (b0 Intent_builder) Build() *Intent {
 	return m0
 }
 
+// JobRequest is what a person has asked of a job, in words.
+type JobRequest struct {
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id           string                 `protobuf:"bytes,1,opt,name=id"`
+	xxx_hidden_Asks         string                 `protobuf:"bytes,2,opt,name=asks"`
+	xxx_hidden_By           string                 `protobuf:"bytes,3,opt,name=by"`
+	xxx_hidden_At           *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=at"`
+	xxx_hidden_Open         bool                   `protobuf:"varint,5,opt,name=open"`
+	xxx_hidden_Outcome      string                 `protobuf:"bytes,6,opt,name=outcome"`
+	xxx_hidden_Detail       string                 `protobuf:"bytes,7,opt,name=detail"`
+	xxx_hidden_Message      string                 `protobuf:"bytes,8,opt,name=message"`
+	xxx_hidden_Withdrawable bool                   `protobuf:"varint,9,opt,name=withdrawable"`
+	xxx_hidden_Unconfirmed  bool                   `protobuf:"varint,10,opt,name=unconfirmed"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *JobRequest) Reset() {
+	*x = JobRequest{}
+	mi := &file_waterwheel_flink_v1_history_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobRequest) ProtoMessage() {}
+
+func (x *JobRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_history_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *JobRequest) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *JobRequest) GetAsks() string {
+	if x != nil {
+		return x.xxx_hidden_Asks
+	}
+	return ""
+}
+
+func (x *JobRequest) GetBy() string {
+	if x != nil {
+		return x.xxx_hidden_By
+	}
+	return ""
+}
+
+func (x *JobRequest) GetAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_At
+	}
+	return nil
+}
+
+func (x *JobRequest) GetOpen() bool {
+	if x != nil {
+		return x.xxx_hidden_Open
+	}
+	return false
+}
+
+func (x *JobRequest) GetOutcome() string {
+	if x != nil {
+		return x.xxx_hidden_Outcome
+	}
+	return ""
+}
+
+func (x *JobRequest) GetDetail() string {
+	if x != nil {
+		return x.xxx_hidden_Detail
+	}
+	return ""
+}
+
+func (x *JobRequest) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *JobRequest) GetWithdrawable() bool {
+	if x != nil {
+		return x.xxx_hidden_Withdrawable
+	}
+	return false
+}
+
+func (x *JobRequest) GetUnconfirmed() bool {
+	if x != nil {
+		return x.xxx_hidden_Unconfirmed
+	}
+	return false
+}
+
+func (x *JobRequest) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *JobRequest) SetAsks(v string) {
+	x.xxx_hidden_Asks = v
+}
+
+func (x *JobRequest) SetBy(v string) {
+	x.xxx_hidden_By = v
+}
+
+func (x *JobRequest) SetAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_At = v
+}
+
+func (x *JobRequest) SetOpen(v bool) {
+	x.xxx_hidden_Open = v
+}
+
+func (x *JobRequest) SetOutcome(v string) {
+	x.xxx_hidden_Outcome = v
+}
+
+func (x *JobRequest) SetDetail(v string) {
+	x.xxx_hidden_Detail = v
+}
+
+func (x *JobRequest) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+func (x *JobRequest) SetWithdrawable(v bool) {
+	x.xxx_hidden_Withdrawable = v
+}
+
+func (x *JobRequest) SetUnconfirmed(v bool) {
+	x.xxx_hidden_Unconfirmed = v
+}
+
+func (x *JobRequest) HasAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_At != nil
+}
+
+func (x *JobRequest) ClearAt() {
+	x.xxx_hidden_At = nil
+}
+
+type JobRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Such as restart-2 or consent-5.
+	Id string
+	// Such as "restart without state".
+	Asks string
+	// Empty: not known.
+	By string
+	// Absent: not known.
+	At   *timestamppb.Timestamp
+	Open bool
+	// In a word or two: Open, Done, Refused, Withdrawn, Replaced, Ended or Not known.
+	Outcome string
+	// Sentences: how to end an open request, or what came of a closed one. Commands stand between backticks.
+	Detail string
+	// All of this in one line, for clients that show one text.
+	Message string
+	// The caller can end it now with WithdrawRequests.
+	Withdrawable bool
+	// It has ended at the hub, but the agent may still carry it out.
+	Unconfirmed bool
+}
+
+func (b0 JobRequest_builder) Build() *JobRequest {
+	m0 := &JobRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Asks = b.Asks
+	x.xxx_hidden_By = b.By
+	x.xxx_hidden_At = b.At
+	x.xxx_hidden_Open = b.Open
+	x.xxx_hidden_Outcome = b.Outcome
+	x.xxx_hidden_Detail = b.Detail
+	x.xxx_hidden_Message = b.Message
+	x.xxx_hidden_Withdrawable = b.Withdrawable
+	x.xxx_hidden_Unconfirmed = b.Unconfirmed
+	return m0
+}
+
 var File_waterwheel_flink_v1_history_proto protoreflect.FileDescriptor
 
 const file_waterwheel_flink_v1_history_proto_rawDesc = "" +
@@ -737,28 +941,43 @@ const file_waterwheel_flink_v1_history_proto_rawDesc = "" +
 	"\x02at\x18\r \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x1b\n" +
 	"\tafter_run\x18\x0e \x01(\x05R\bafterRun\x12\x18\n" +
 	"\aoutcome\x18\x0f \x01(\tR\aoutcome\x127\n" +
-	"\tclosed_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bclosedAtB\xe5\x01\n" +
+	"\tclosed_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bclosedAt\"\x92\x02\n" +
+	"\n" +
+	"JobRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04asks\x18\x02 \x01(\tR\x04asks\x12\x0e\n" +
+	"\x02by\x18\x03 \x01(\tR\x02by\x12*\n" +
+	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x12\n" +
+	"\x04open\x18\x05 \x01(\bR\x04open\x12\x18\n" +
+	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
+	"\x06detail\x18\a \x01(\tR\x06detail\x12\x18\n" +
+	"\amessage\x18\b \x01(\tR\amessage\x12\"\n" +
+	"\fwithdrawable\x18\t \x01(\bR\fwithdrawable\x12 \n" +
+	"\vunconfirmed\x18\n" +
+	" \x01(\bR\vunconfirmedB\xe5\x01\n" +
 	"\x17com.waterwheel.flink.v1B\fHistoryProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_history_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_waterwheel_flink_v1_history_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_waterwheel_flink_v1_history_proto_goTypes = []any{
 	(*History)(nil),               // 0: waterwheel.flink.v1.History
 	(*Head)(nil),                  // 1: waterwheel.flink.v1.Head
 	(*VersionVerdict)(nil),        // 2: waterwheel.flink.v1.VersionVerdict
 	(*Intent)(nil),                // 3: waterwheel.flink.v1.Intent
-	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
+	(*JobRequest)(nil),            // 4: waterwheel.flink.v1.JobRequest
+	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
 }
 var file_waterwheel_flink_v1_history_proto_depIdxs = []int32{
 	1, // 0: waterwheel.flink.v1.History.head:type_name -> waterwheel.flink.v1.Head
 	2, // 1: waterwheel.flink.v1.History.versions:type_name -> waterwheel.flink.v1.VersionVerdict
 	3, // 2: waterwheel.flink.v1.History.intents:type_name -> waterwheel.flink.v1.Intent
-	4, // 3: waterwheel.flink.v1.Intent.at:type_name -> google.protobuf.Timestamp
-	4, // 4: waterwheel.flink.v1.Intent.closed_at:type_name -> google.protobuf.Timestamp
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	5, // 3: waterwheel.flink.v1.Intent.at:type_name -> google.protobuf.Timestamp
+	5, // 4: waterwheel.flink.v1.Intent.closed_at:type_name -> google.protobuf.Timestamp
+	5, // 5: waterwheel.flink.v1.JobRequest.at:type_name -> google.protobuf.Timestamp
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_history_proto_init() }
@@ -772,7 +991,7 @@ func file_waterwheel_flink_v1_history_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_history_proto_rawDesc), len(file_waterwheel_flink_v1_history_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

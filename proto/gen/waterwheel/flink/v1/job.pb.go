@@ -3333,6 +3333,8 @@ type JobStatus struct {
 	xxx_hidden_Sources              *[]*Source             `protobuf:"bytes,42,rep,name=sources"`
 	xxx_hidden_ReadAnewAt           *timestamppb.Timestamp `protobuf:"bytes,43,opt,name=read_anew_at,json=readAnewAt"`
 	xxx_hidden_History              *History               `protobuf:"bytes,44,opt,name=history"`
+	xxx_hidden_Requests             *[]*JobRequest         `protobuf:"bytes,46,rep,name=requests"`
+	xxx_hidden_StateChangeUsedUp    bool                   `protobuf:"varint,47,opt,name=state_change_used_up,json=stateChangeUsedUp"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3693,6 +3695,22 @@ func (x *JobStatus) GetHistory() *History {
 	return nil
 }
 
+func (x *JobStatus) GetRequests() []*JobRequest {
+	if x != nil {
+		if x.xxx_hidden_Requests != nil {
+			return *x.xxx_hidden_Requests
+		}
+	}
+	return nil
+}
+
+func (x *JobStatus) GetStateChangeUsedUp() bool {
+	if x != nil {
+		return x.xxx_hidden_StateChangeUsedUp
+	}
+	return false
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3871,6 +3889,14 @@ func (x *JobStatus) SetReadAnewAt(v *timestamppb.Timestamp) {
 
 func (x *JobStatus) SetHistory(v *History) {
 	x.xxx_hidden_History = v
+}
+
+func (x *JobStatus) SetRequests(v []*JobRequest) {
+	x.xxx_hidden_Requests = &v
+}
+
+func (x *JobStatus) SetStateChangeUsedUp(v bool) {
+	x.xxx_hidden_StateChangeUsedUp = v
 }
 
 func (x *JobStatus) HasFlink() bool {
@@ -4218,8 +4244,12 @@ type JobStatus_builder struct {
 	Sources []*Source
 	// When the job's sources of Kafka and change capture last started without a saved position. Absent: not known.
 	ReadAnewAt *timestamppb.Timestamp
-	// The job's state, its versions and its requests.
+	// The job's state, its versions and its requests. Not in lists and watches.
 	History *History
+	// What people have asked of the job, oldest first. Set by the hub; not in lists and watches.
+	Requests []*JobRequest
+	// The value of spec.stateChange allows nothing any more. Set by the hub; not in lists and watches.
+	StateChangeUsedUp bool
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4271,6 +4301,8 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Sources = &b.Sources
 	x.xxx_hidden_ReadAnewAt = b.ReadAnewAt
 	x.xxx_hidden_History = b.History
+	x.xxx_hidden_Requests = &b.Requests
+	x.xxx_hidden_StateChangeUsedUp = b.StateChangeUsedUp
 	return m0
 }
 
@@ -10489,7 +10521,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x92\x12\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x80\x13\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -10542,7 +10574,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\asources\x18* \x03(\v2\x1b.waterwheel.flink.v1.SourceR\asources\x12<\n" +
 	"\fread_anew_at\x18+ \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"readAnewAt\x126\n" +
-	"\ahistory\x18, \x01(\v2\x1c.waterwheel.flink.v1.HistoryR\ahistory\"_\n" +
+	"\ahistory\x18, \x01(\v2\x1c.waterwheel.flink.v1.HistoryR\ahistory\x12;\n" +
+	"\brequests\x18. \x03(\v2\x1f.waterwheel.flink.v1.JobRequestR\brequests\x12/\n" +
+	"\x14state_change_used_up\x18/ \x01(\bR\x11stateChangeUsedUp\"_\n" +
 	"\x06Source\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12+\n" +
 	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
@@ -10958,6 +10992,7 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*structpb.Struct)(nil),       // 72: google.protobuf.Struct
 	(*durationpb.Duration)(nil),   // 73: google.protobuf.Duration
 	(*History)(nil),               // 74: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 75: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
@@ -11032,62 +11067,63 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	26,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
 	71,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
 	74,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	71,  // 72: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	71,  // 73: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	30,  // 74: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	71,  // 75: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 76: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	33,  // 77: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	39,  // 78: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	71,  // 79: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	71,  // 80: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	36,  // 81: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	71,  // 82: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	39,  // 83: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	33,  // 84: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 85: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	71,  // 86: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	41,  // 87: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	71,  // 88: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	71,  // 89: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	71,  // 90: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	71,  // 91: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	73,  // 92: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	71,  // 93: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 94: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	73,  // 95: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	46,  // 96: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	71,  // 97: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	71,  // 98: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	34,  // 99: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	71,  // 100: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	55,  // 101: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	54,  // 102: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	52,  // 103: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	50,  // 104: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	71,  // 105: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	51,  // 106: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 107: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	71,  // 108: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	73,  // 109: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	73,  // 110: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	73,  // 111: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	53,  // 112: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	73,  // 113: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	73,  // 114: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	73,  // 115: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	71,  // 116: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	51,  // 117: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 118: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	71,  // 119: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	71,  // 120: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	71,  // 121: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	71,  // 122: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	123, // [123:123] is the sub-list for method output_type
-	123, // [123:123] is the sub-list for method input_type
-	123, // [123:123] is the sub-list for extension type_name
-	123, // [123:123] is the sub-list for extension extendee
-	0,   // [0:123] is the sub-list for field type_name
+	75,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	71,  // 73: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	71,  // 74: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	30,  // 75: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	71,  // 76: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 77: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	33,  // 78: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	39,  // 79: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	71,  // 80: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	71,  // 81: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	36,  // 82: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	71,  // 83: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	39,  // 84: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	33,  // 85: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 86: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	71,  // 87: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	41,  // 88: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	71,  // 89: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	71,  // 90: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	71,  // 91: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	71,  // 92: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	73,  // 93: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	71,  // 94: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	71,  // 95: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	73,  // 96: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	46,  // 97: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	71,  // 98: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	71,  // 99: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	34,  // 100: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	71,  // 101: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	55,  // 102: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	54,  // 103: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	52,  // 104: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	50,  // 105: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	71,  // 106: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	51,  // 107: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 108: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	71,  // 109: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	73,  // 110: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	73,  // 111: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	73,  // 112: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	53,  // 113: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	73,  // 114: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	73,  // 115: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	73,  // 116: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	71,  // 117: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	51,  // 118: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	71,  // 119: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	71,  // 120: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	71,  // 121: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	71,  // 122: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	71,  // 123: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	124, // [124:124] is the sub-list for method output_type
+	124, // [124:124] is the sub-list for method input_type
+	124, // [124:124] is the sub-list for extension type_name
+	124, // [124:124] is the sub-list for extension extendee
+	0,   // [0:124] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }

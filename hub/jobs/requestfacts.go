@@ -1,0 +1,20 @@
+package jobs
+
+import (
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/requests"
+)
+
+// RequestsOf gathers what people are told of a job's requests.
+func (s *Service) RequestsOf(r jobReader, j store.Job) requests.Facts {
+	holder, _ := r.Assignment(j.UID)
+	row, _ := s.store.StatusOf(holder.ClusterUID, j.UID) // first, so that the history knows all that this report does
+	keepsHistory, _ := s.offers(holder.ClusterUID, j.UID, feed.Histories)
+	j = s.store.WithHistory(r, j)
+	return requests.Facts{
+		Job: j.Job, Reported: row.Status, Withdrawable: s.Withdrawable(j, holder.ClusterUID),
+		OlderAgent: !keepsHistory, TakesNoEdit: !command.Takes(r, j, command.Edit),
+	}
+}
