@@ -89,8 +89,8 @@ func closedSecret(view *store.View, job store.Job, next store.Cluster) string {
 		next, _ = view.Cluster(job.Move.To)
 		job.Spec = *cmp.Or(job.Move.Spec, &job.Spec)
 	}
-	if heir, _ := view.ClusterByName(next.Name); next.State == store.ClusterRemoved && heir.Serves(job.Tenant) {
-		next = heir
+	if successor, ok := view.Successor(next, job.Tenant); ok {
+		next = successor
 	}
 	if next.SealingKey.ID == "" {
 		return ""

@@ -114,7 +114,6 @@ type reader interface {
 	ClusterByName(name string) (store.Cluster, bool)
 	JobsOf(clusterUID string) []string
 	Job(uid string) (store.Job, bool)
-	OwnsClusters(tenant string) bool
 	CannotOpen(c store.Cluster, tenant string, specs ...flink.Spec) string
 	NeededIn(c store.Cluster, j store.Job) []flink.Spec
 }

@@ -56,25 +56,19 @@ func (f *Fleet) waitingFor(view *store.View, c store.Cluster) (jobs []place.Job)
 		}
 	}
 	for _, old := range view.Clusters() {
-		if !succeeds(c, old) {
+		if old.State != store.ClusterRemoved {
 			continue
 		}
 		for _, uid := range view.JobsOf(old.UID) {
 			j, _ := view.Job(uid)
 			stage := command.StageOf(view, j, store.StatusRow{})
-			if isLeft := stage == command.HolderRemoved || stage == command.Stranded; isLeft && inherits(view, c, old.UID, j.Tenant) {
+			isLeft := stage == command.HolderRemoved || stage == command.Stranded
+			if next, _ := view.Successor(old, j.Tenant); isLeft && next.UID == c.UID {
 				jobs = append(jobs, f.jobOf(view, j, old.UID))
 			}
 		}
 	}
 	return jobs
-}
-
-// succeeds reports whether a cluster has joined with the name of a removed one. One from before the removal came back after a restore,
-// and has the jobs already that were to continue there.
-func succeeds(next, old store.Cluster) bool {
-	tookName := old.State == store.ClusterRemoved && next.Name == old.Name
-	return tookName && next.State == store.ClusterJoined && !next.CreatedAt.Before(old.RemovedAt)
 }
 
 // CheckReconnect refuses to take a cluster for lost whose agent has not had the time to connect since the hub started.
@@ -131,46 +125,46 @@ func (f *Fleet) FailOver(ctx context.Context, who, name string, to []string) ([]
 func (f *Fleet) replacements(ctx context.Context) {
 	view := f.Store.View()
 	for _, c := range view.Clusters() {
-		if c.State != store.ClusterRemoved {
-			f.comeBack(ctx, &view, c, c.UID)
-			continue
-		}
-		if next, _ := view.ClusterByName(c.Name); succeeds(next, c) {
-			f.comeBack(ctx, &view, next, c.UID)
-			f.redirect(ctx, &view, next, c.UID)
-		}
-	}
-}
-
-// comeBack has the jobs that a cluster had go on in the one that took its place.
-func (f *Fleet) comeBack(ctx context.Context, r reader, now store.Cluster, had string) {
-	if had == now.UID && !now.Replaced || now.Awaited() || !f.Live(now.UID).Up {
-		return
-	}
-	for _, uid := range r.JobsOf(had) {
-		j, _ := r.Job(uid)
-		row, _ := f.Store.Status(uid)
-		unknown := had != now.UID || row.Before != nil || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
-		// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
-		again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
-		needsRescue := unknown && !again && row.LastWords().State != flink.Finished
-		// A move would wait for ever for a removed cluster to say that it does not run the job.
-		isFree := command.Takes(r, j, command.Upkeep) || command.StageOf(r, j, store.StatusRow{}) == command.Stranded
-		if needsRescue && isFree && (had == now.UID || inherits(r, now, had, j.Tenant)) {
-			f.rescue(ctx, j, now)
+		switch {
+		case c.State == store.ClusterRemoved:
+			f.passToSuccessor(ctx, &view, c)
+		case c.Replaced && f.canTakeOver(c):
+			for _, uid := range view.JobsOf(c.UID) {
+				j, _ := view.Job(uid)
+				f.comeBack(ctx, &view, j, c, c.UID)
+			}
 		}
 	}
 }
 
-// redirect has the failovers that wait for a removed cluster go to the one that took its name.
-func (f *Fleet) redirect(ctx context.Context, view *store.View, now store.Cluster, had string) {
-	if now.Awaited() || !f.Live(now.UID).Up {
-		return
+func (f *Fleet) canTakeOver(c store.Cluster) bool { return !c.Awaited() && f.Live(c.UID).Up }
+
+// passToSuccessor gives the successor of a removed cluster its jobs, and the failovers that wait for it.
+func (f *Fleet) passToSuccessor(ctx context.Context, view *store.View, removed store.Cluster) {
+	for _, uid := range view.JobsOf(removed.UID) {
+		j, _ := view.Job(uid)
+		if next, ok := view.Successor(removed, j.Tenant); ok && f.canTakeOver(next) {
+			f.comeBack(ctx, view, j, next, removed.UID)
+		}
 	}
 	for _, j := range view.Moving() {
-		if awaits(view, j, had) && inherits(view, now, had, j.Tenant) {
-			f.rescue(ctx, j, now)
+		if next, ok := view.Successor(removed, j.Tenant); ok && f.canTakeOver(next) && awaits(view, j, removed.UID) {
+			f.rescue(ctx, j, next)
 		}
+	}
+}
+
+// comeBack has a job that a cluster had go on in the one that took its place.
+func (f *Fleet) comeBack(ctx context.Context, r reader, j store.Job, now store.Cluster, had string) {
+	row, _ := f.Store.Status(j.UID)
+	unknown := had != now.UID || row.Before != nil || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
+	// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
+	again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
+	needsRescue := unknown && !again && row.LastWords().State != flink.Finished
+	// A move would wait for ever for a removed cluster to say that it does not run the job.
+	isFree := command.Takes(r, j, command.Upkeep) || command.StageOf(r, j, store.StatusRow{}) == command.Stranded
+	if needsRescue && isFree {
+		f.rescue(ctx, j, now)
 	}
 }
 
@@ -183,11 +177,4 @@ func (f *Fleet) rescue(ctx context.Context, j store.Job, to store.Cluster) {
 	if _, err := f.Jobs.Rescue(ctx, "hub", j.Tenant, j.Name, to.Name); err != nil {
 		f.failed("replaced cluster", j, err)
 	}
-}
-
-// inherits reports whether a tenant's jobs go by themselves from a removed cluster to the new one with its name. A name is no proof
-// of the owner: an open cluster gets nothing from one that had tenants.
-func inherits(r reader, now store.Cluster, had, tenant string) bool {
-	old, _ := r.Cluster(had)
-	return now.OwnedBy(tenant) || now.Open() && old.Open() && !r.OwnsClusters(tenant)
 }

@@ -15,6 +15,7 @@ type clusterReader interface {
 	Cluster(uid string) (store.Cluster, bool)
 	ClusterByName(name string) (store.Cluster, bool)
 	Clusters() []store.Cluster
+	Successor(removed store.Cluster, tenant string) (store.Cluster, bool)
 }
 
 // displaced says why a job does not go to the cluster that a spec names; empty: nothing stands against that, or it is an error.
@@ -25,8 +26,8 @@ func (s *Service) displaced(r clusterReader, have store.Job, want flink.Spec) st
 		return ""
 	}
 	holder, _ := r.Cluster(a.ClusterUID)
-	if next, ok := r.ClusterByName(holder.Name); ok && holder.State == store.ClusterRemoved && mayName(r.Clusters(), next, have.Tenant) {
-		holder = next // it takes the jobs of the removed one
+	if next, ok := r.Successor(holder, have.Tenant); ok {
+		holder = next
 	}
 	if holder.Name == want.Cluster || holder.State != store.ClusterJoined || holder.Banned {
 		return ""
