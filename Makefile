@@ -271,6 +271,10 @@ explore: ## property tests with random seeds, and 2,000 seeds of the simulation;
 	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000
 	first=$$((RANDOM * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + 1999)))
 
+.PHONY: seeds
+seeds: ## 5,000 seeds of the simulation that follow from the commit's hash; COUNT=200 MIX=TestFencedMix CORES=1
+	@e2e/sim/seeds.sh '$(COUNT)' '$(MIX)'
+
 .PHONY: fuzz
 fuzz: ## each fuzz target, one after another; TIME=10m for each, PKG=./flink/sql for one package
 	@grep -rHo --include='*_test.go' '^func Fuzz\w*' $(or $(PKG),.) | while IFS=': ' read -r file _ target; do
