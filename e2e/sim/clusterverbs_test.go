@@ -64,6 +64,9 @@ func (s *scenario) join(cluster string, replaces bool) {
 	if !invited {
 		s.t.Fatalf("%v\n%s", err, s.oracle.report)
 	}
+	if replaces {
+		s.succeeded = append(s.succeeded, "cluster invite --replace")
+	}
 	delete(s.clusters.late, cluster)
 	s.password.closedTo(cluster)
 	s.repair(cluster)

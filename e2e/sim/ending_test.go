@@ -1,7 +1,6 @@
 package sim_test
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -133,17 +132,18 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 	var state sim.File
 	term := s.shownRun().Term
 	s.oracle.with(func() { state = s.oracle.newest(term) })
-	return sim.RestoreError(spec, state) == nil && !sim.NeedsConsent(spec, state)
+	isNewest := version(spec) == version(s.spec()) // a return to an earlier version brings no consent along
+	spec.AllowNonRestoredState = isNewest && s.spec().AllowNonRestoredState
+	hasConsent := isNewest && s.hasOpen(func(r *request) bool { return r.wasInSpec })
+	return sim.RestoreError(spec, state) == nil && (hasConsent || !needsConsent(spec, state))
 }
 
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
 // before it could report the start.
 func (s *scenario) choiceIsOpen() bool {
-	var named map[string]int
-	s.oracle.with(func() { named = maps.Clone(s.oracle.named) })
-	for path, open := range named {
-		deleted := open > 0 && len(s.storage.Files(path)) == 0
-		if deleted || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+path+" was carried out") {
+	for _, r := range s.requests((*request).isRestart) {
+		deleted := r.path != "" && !r.isUsed && len(s.storage.Files(r.path)) == 0
+		if deleted || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+r.path+" was carried out") {
 			return true
 		}
 	}

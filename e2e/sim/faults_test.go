@@ -8,6 +8,7 @@ func (s *scenario) away(cluster string) bool { return s.cut[cluster] || s.stoppe
 func (s *scenario) leaves(cluster string) {
 	if !s.away(cluster) {
 		s.awaySince[cluster] = time.Now()
+		s.interruptDelivery(cluster)
 	}
 }
 

@@ -46,6 +46,7 @@ func (s *scenario) commit(change func(*flink.Spec)) {
 	change(&s.git.spec)
 	s.uploadJar(jobName, s.git.spec)
 	s.log("$ git commit  # %s", outline(s.git.spec))
+	s.askByManifest(s.git.spec)
 	_, _, err := saveObject(s.t.Context(), s.git.api, gitNamespace, nil, s.manifest(jobName, s.git.spec))
 	s.must(err)
 	s.askedFor(s.git.spec)

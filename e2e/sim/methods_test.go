@@ -34,7 +34,6 @@ var excused = map[string]string{
 	"DeleteTenant":      "is refused while the tenant has a job",
 	"RebalanceClusters": "moves nothing unless a cluster has many jobs; its moves are those of MoveJob",
 	"StartRehearsal":    "runs a job of its own, and changes no other; rehearsal_test.go has the scenarios",
-	"WithdrawRequests":  "needs an open request; openrequests_test.go has the scenarios",
 	"CheckManifest":     "reads a text, and then is CheckJob",
 	"TryManifest":       "reads a text, and then is TryJob",
 
@@ -46,16 +45,19 @@ var excused = map[string]string{
 	"TryJob": "it changes no job: try_test.go has its scenarios",
 }
 
-// TestTheMixDrawsEveryWritingMethod does the verbs one after the other, and records the calls that the hub accepts.
+// TestTheMixDrawsEveryWritingMethod does the verbs one after the other, and records the calls that the hub accepts. It also
+// wants each of drawnUses to succeed.
 func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
 	t.Parallel()
 	writing := writingMethods()
 	var mu sync.Mutex // the controller calls too
 	called := map[string]bool{}
+	var lines []string
 	missing := func() []string {
 		mu.Lock()
 		defer mu.Unlock()
-		return slices.DeleteFunc(slices.Clone(writing), func(method string) bool { return called[method] || excused[method] != "" })
+		methods := slices.DeleteFunc(slices.Clone(writing), func(method string) bool { return called[method] || excused[method] != "" })
+		return append(methods, missingUses(lines)...)
 	}
 	record := func(procedure string) {
 		mu.Lock()
@@ -63,10 +65,10 @@ func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
 		called[path.Base(procedure)] = true
 	}
 	// A verb makes random choices, so one round can miss a method.
-	for round := range uint64(8) {
+	for round := range uint64(40) {
 		for _, some := range slices.Backward(verbsByFeature) {
 			if len(missing()) > 0 {
-				doEach(t, some, round, record)
+				lines = append(lines, doEach(t, some, round, record)...)
 			}
 		}
 	}
@@ -81,10 +83,11 @@ func TestTheMixDrawsEveryWritingMethod(t *testing.T) {
 }
 
 // doEach does verbs in a new scenario, and ends the faults after each. The scenario has no ending, whose calls are no verbs.
-func doEach(t *testing.T, verbs []verb, seed uint64, record func(procedure string)) {
+func doEach(t *testing.T, verbs []verb, seed uint64, record func(procedure string)) (succeeded []string) {
 	t.Helper()
 	play(t, nil, func(s *scenario) {
 		s.rand, s.world.Answered = rand.New(rand.NewPCG(seed, 0)), record
+		defer func() { succeeded = s.succeeded }()
 		for _, v := range verbs {
 			if v.do(s); s.deleted {
 				return
@@ -97,6 +100,7 @@ func doEach(t *testing.T, verbs []verb, seed uint64, record func(procedure strin
 		}
 		s.deleted = true
 	})
+	return succeeded
 }
 
 // writingMethods are those of the admin API without the mark NO_SIDE_EFFECTS, by which clients also tell what they may repeat.

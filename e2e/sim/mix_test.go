@@ -30,11 +30,12 @@ func TestMix(t *testing.T) {
 // TestFencedMix is TestMix with fences, and a hub that fails the job over by itself.
 func TestFencedMix(t *testing.T) {
 	t.Parallel()
-	playMixes(t, "fenced-seeds", seedsOr(*fencedSeeds, 12), func(seed uint64) mix {
-		m := newMix(seed)
-		m.failover = flink.Failover{Mode: flink.FailoverAuto, After: "30s"}
-		return m
-	})
+	playMixes(t, "fenced-seeds", seedsOr(*fencedSeeds, 12), func(seed uint64) mix { return newMix(seed).withFences() })
+}
+
+func (m mix) withFences() mix {
+	m.failover = flink.Failover{Mode: flink.FailoverAuto, After: "30s"}
+	return m
 }
 
 // In 9099 the only other version ran, but never settled. In 9269 the checkpoint of a failover is deleted while the newest spec is wrong.

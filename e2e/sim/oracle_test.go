@@ -19,6 +19,7 @@ type rule string
 const (
 	keepsNeeded  rule = "nothing needed is deleted"
 	newestState  rule = "a job continues from its newest committed state"
+	countsOnce   rule = "no state is lost unless an open request allows it"
 	runsOnce     rule = "a job runs twice only after a failover"
 	writesOnce   rule = "with a fence, no output is written twice"
 	freshTerms   rule = "no term is used in two clusters"
@@ -48,10 +49,12 @@ type oracle struct {
 	settled   map[flink.Run]sim.Event
 	terms     map[int32]*sim.Place // where a job of each has started
 	lostAt    map[int32]time.Time  // terms that a failover gave up: what they write later does not count
-	named     map[string]int       // how often a restart named a path, and no run has continued from it
-	obeys     flink.Run            // started from such a path, and has saved nothing yet
 	given     map[string]bool      // parts that the user wants deleted
 	pinned    map[string][]string  // the startFrom of another job, and the clusters that cannot know of it
+
+	requests []*request
+	refused  map[string]flink.Spec // by the id that the status gave its change
+	started  map[string]bool       // versions
 
 	output *output // nil: there are no fences
 
@@ -62,7 +65,8 @@ type oracle struct {
 func newOracle() *oracle {
 	return &oracle{
 		began: time.Now(), clusters: map[*sim.Place]string{}, working: map[flink.Run]sim.Event{}, settled: map[flink.Run]sim.Event{},
-		terms: map[int32]*sim.Place{}, lostAt: map[int32]time.Time{}, named: map[string]int{}, given: map[string]bool{}, pinned: map[string][]string{},
+		terms: map[int32]*sim.Place{}, lostAt: map[int32]time.Time{}, given: map[string]bool{}, pinned: map[string][]string{},
+		refused: map[string]flink.Spec{}, started: map[string]bool{},
 	}
 }
 
@@ -110,8 +114,9 @@ func (o *oracle) see(e sim.Event) {
 	if e.Kind != sim.Wrote || e.File.Kind == flink.KindSavepoint {
 		o.log(e.At, "      %s: %s (%s) %s %s", o.clusters[e.Place], run, version(e.Launch.Spec), e.Kind, e.File.Path)
 	}
+	isChosen := e.Kind == sim.Started && o.checkLosses(e)
 	if o.output != nil {
-		if why := o.output.see(e, o.named[e.File.Path] > 0); why != "" {
+		if why := o.output.see(e, isChosen); why != "" {
 			o.breaks(writesOnce, "%s", why)
 		}
 	}
@@ -122,7 +127,7 @@ func (o *oracle) see(e sim.Event) {
 		}
 	case sim.Started:
 		o.checkStart(e)
-		o.working[run] = e
+		o.working[run], o.started[version(e.Launch.Spec)] = e, true
 		if e.File.FlinkVersion == "1.20" {
 			o.upgradedFrom, o.wayBack = "", ""
 			if e.Launch.Spec.FlinkVersion != "1.20" {
@@ -145,11 +150,7 @@ func (o *oracle) see(e sim.Event) {
 }
 
 func (o *oracle) commit(f sim.File) {
-	from := o.working[f.Run].File.Path
-	if _, lost := o.lostAt[f.Run.Term]; !lost && o.obeys == f.Run {
-		o.named[from]--
-		o.obeys = flink.Run{}
-	}
+	o.useUp(f.Run)
 	o.committed = append(o.committed, f)
 }
 
@@ -173,7 +174,7 @@ func (o *oracle) newest(term int32) (best sim.File) {
 }
 
 func (o *oracle) checkStart(e sim.Event) {
-	run, from := e.Launch.Run, e.File
+	run := e.Launch.Run
 	if o.terms[run.Term] = cmp.Or(o.terms[run.Term], e.Place); o.terms[run.Term] != e.Place {
 		o.breaks(freshTerms, "%s has had term %d", o.clusters[o.terms[run.Term]], run.Term)
 	}
@@ -181,15 +182,6 @@ func (o *oracle) checkStart(e sim.Event) {
 		if _, lost := o.lostAt[min(run.Term, other.Term)]; !lost || other.Term == run.Term {
 			o.breaks(runsOnce, "%s still works", other)
 		}
-	}
-	switch want := o.newest(run.Term); {
-	case o.named[from.Path] > 0:
-		o.obeys = run
-	case !from.IsZero() && from.CompletedAt.IsZero(): // it is missing, so the run does nothing
-	case from.Intermediate:
-		o.breaks(newestState, "%s committed nothing", from.Path)
-	case compareFiles(from, want) < 0:
-		o.breaks(newestState, "that is %s", want.Path)
 	}
 }
 
@@ -218,7 +210,7 @@ func (o *oracle) needs(e sim.Event) string {
 
 // version names the program of a spec.
 func version(s flink.Spec) string {
-	return strings.Join(s.Jar.Args, " ") + " " + strings.TrimPrefix(s.Jar.EntryClass, "com.example.") + " " + s.FlinkVersion
+	return s.SQL + strings.Join(s.Jar.Args, " ") + " " + strings.TrimPrefix(s.Jar.EntryClass, "com.example.") + " " + s.FlinkVersion
 }
 
 // output follows what the runs of one job commit. Each must go on from the last commit of any run.

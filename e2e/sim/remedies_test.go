@@ -15,8 +15,8 @@ var (
 	command     = regexp.MustCompile("`waterwheel ([^`]+)`")
 	advisesEdit = regexp.MustCompile(`(?i)(change|set) (the spec|flinkVersion)|allowNonRestoredState`)
 	likeliest   = regexp.MustCompile(`(?:for good, continue from|likeliest first:) (\S+:/\S+)`)
-	// Giving up the job or all its state is no way out, and nor is a command with a blank that the user cannot fill.
-	noRemedy = regexp.MustCompile(`^delete |--empty|PATH|CLUSTER`)
+	// Giving up the job, a request or all state is no way out, and nor is a command with a blank that the user cannot fill.
+	noRemedy = regexp.MustCompile(`^delete |^withdraw |--empty|PATH|CLUSTER`)
 )
 
 // remedies are the commands that a text advises, filled in as a user would.
@@ -82,7 +82,8 @@ func (s *scenario) obey(remedy, text string) {
 // setBack applies the last good program, with the consent that a text asks for.
 func (s *scenario) setBack(text string) {
 	_, code := s.edit(func(spec *flink.Spec) {
-		spec.Jar, spec.AllowNonRestoredState = s.good[0].Jar, strings.Contains(text, "allowNonRestoredState")
+		leaveSQL(spec)
+		spec.Jar, spec.SQL, spec.AllowNonRestoredState = s.good[0].Jar, s.good[0].SQL, strings.Contains(text, "allowNonRestoredState")
 	})
 	if code != 0 {
 		s.breaks(wayOut, "the advice to change the spec is refused")

@@ -140,10 +140,10 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 			}
 		}
 		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number, fence: fence{on: fences, beatAt: now}}
-		j.launch.Spec.AllowNonRestoredState = s.AllowNonRestoredState
+		j.launch.Spec.AllowNonRestoredState, j.launch.Spec.StateChange = s.AllowNonRestoredState, s.StateChange
 		j.sql = from.sql.started(c.launch.Spec, s.Program, unproven(c.launch.Spec, from).ID, now)
 		c.job, storage.jobs = j, append(storage.jobs, j)
-		j.emit(Started, now, from)
+		storage.watch(Event{Kind: Started, At: now, Place: r.place, Launch: j.launch, File: from, Replays: j.sql.replayID != from.sql.replayID})
 		if cause := RestoreError(j.launch.Spec, from); path != "" && cause != nil {
 			cause.At, j.tasks.cause = now, cause
 			j.end(flink.JobFailed, now)

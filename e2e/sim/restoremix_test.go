@@ -2,8 +2,6 @@ package sim_test
 
 import (
 	"flag"
-	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,21 +12,24 @@ var restoreSeeds = flag.String("restore-seeds", "", "seeds of TestRestoreInAMix:
 // TestRestoreInAMix is TestMix with a backup before a random step, and a restore after the last one. The clusters return in random order.
 func TestRestoreInAMix(t *testing.T) {
 	t.Parallel()
-	first, last := parseSeeds(t, seedsOr(*restoreSeeds, 12))
-	for seed := first; seed <= last; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			m, file := newMix(seed), filepath.Join(memoryDir(t), "hub.backup")
-			at := int(seed % uint64(len(m.steps)))
-			next := m.steps[at].verb
-			m.steps[at].verb.do = func(s *scenario) {
-				next.do(s)
-				s.waitAMoment()
-				s.run("backup %s", file)
-			}
-			m.steps = append(m.steps, step{verb{do: func(s *scenario) { s.restore(file) }}, seed, 0})
-			m.play(t).check(t)
-		})
+	playMixes(t, "restore-seeds", seedsOr(*restoreSeeds, 12), func(seed uint64) mix { return newMix(seed).withRestore() })
+}
+
+func (m mix) withRestore() mix {
+	backups := map[*scenario]string{} // a shrunk mix may lack the step that takes it
+	at := int(m.seed % uint64(len(m.steps)))
+	next := m.steps[at].verb
+	m.steps[at].verb.do = func(s *scenario) {
+		next.do(s)
+		s.waitAMoment()
+		backups[s] = s.backUp()
 	}
+	m.steps = append(m.steps, step{verb{do: func(s *scenario) {
+		if file := backups[s]; file != "" {
+			s.restore(file)
+		}
+	}}, m.seed, 0})
+	return m
 }
 
 // restore loses the hub once all agents have their orders, and accepts the job if it is unclear.

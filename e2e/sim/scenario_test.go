@@ -39,6 +39,8 @@ type scenario struct {
 
 	job            *flinkv1.Job // as last read
 	file           flink.Spec   // that the user applied last
+	applied        []flink.Spec // all of them
+	succeeded      []string     // command lines
 	deleted        bool
 	versions       int
 	good           []flink.Spec // the last version of which the hub can know that it settled, then the working ones asked for since
@@ -184,6 +186,7 @@ func (s *scenario) look() {
 	})
 	s.askedFor(s.spec())
 	s.noteImage()
+	s.readStatus()
 }
 
 // shownRun is the run that the status names, as the oracle counts it.
@@ -199,9 +202,13 @@ func (s *scenario) goodIndex(spec flink.Spec) int {
 
 // askedFor notes a version. One that drops state works if the user gives that state up.
 func (s *scenario) askedFor(spec flink.Spec) {
-	if class := spec.Jar.EntryClass; class == sim.Works || class == sim.DropsState || class == sim.OtherMeaning {
+	if works(spec) || spec.Jar.EntryClass == sim.DropsState {
 		s.good = append(s.good, spec)
 	}
+}
+
+func works(spec flink.Spec) bool {
+	return spec.SQL != "" || spec.Jar.EntryClass == sim.Works || spec.Jar.EntryClass == sim.OtherMeaning
 }
 
 func (s *scenario) uid() string       { return s.job.GetMetadata().GetUid() }
@@ -215,6 +222,7 @@ func (s *scenario) member(name string) *sim.Member {
 
 func (s *scenario) setProgram(spec *flink.Spec, class string) {
 	s.versions++
+	leaveSQL(spec)
 	spec.Jar.EntryClass, spec.Jar.Args, spec.AllowNonRestoredState = class, []string{fmt.Sprint("v", s.versions)}, false
 	s.buildJar(spec)
 }
@@ -235,9 +243,11 @@ func (s *scenario) setState(state string) (string, int) {
 }
 
 func (s *scenario) apply(spec flink.Spec) (string, int) {
+	before := s.spec()
 	out, code := s.withFile("apply -f -", jobName, spec)
 	if code == 0 {
-		s.file = spec
+		s.file, s.applied = spec, append(s.applied, spec)
+		s.succeeded = append(s.succeeded, "apply # "+lossyFields(before, spec))
 		s.askedFor(spec)
 	}
 	return out, code
@@ -255,8 +265,8 @@ func (s *scenario) manifest(name string, spec flink.Spec) string {
 
 // outline is what the verbs change of a spec.
 func outline(spec flink.Spec) string {
-	return fmt.Sprintf("%s, %s, cluster %q, parallelism %d, snapshots %v, secrets %v, uploads %d %s", version(spec), spec.State, spec.Cluster,
-		spec.Parallelism, spec.Snapshots, spec.SecretNames(), len(spec.Uploads()), spec.StartFrom.Snapshot)
+	return fmt.Sprintf("%s, %s, cluster %q, parallelism %d, snapshots %v, secrets %v, uploads %d, %s %s %s", version(spec), spec.State, spec.Cluster,
+		spec.Parallelism, spec.Snapshots, spec.SecretNames(), len(spec.Uploads()), lossyFields(flink.Spec{}, spec), spec.StateChange.ID, spec.StartFrom.Snapshot)
 }
 
 // withFile runs a command that reads a manifest.
@@ -264,7 +274,11 @@ func (s *scenario) withFile(line, name string, spec flink.Spec) (string, int) {
 	return s.sealingIfAsked(line, func() (string, int) {
 		s.uploadJar(name, spec)
 		s.log("$ waterwheel %s  # %s: %s", line, name, outline(spec))
-		return s.execute(s.manifest(name, spec), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder())
+		var asked []*request
+		if name == jobName && hasWords(line, "apply") && !hasWords(line, "--dry-run") {
+			asked = s.askByManifest(spec)
+		}
+		return s.execute(s.manifest(name, spec), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder(), asked...)
 	})
 }
 
@@ -282,12 +296,10 @@ func (s *scenario) runOnce(line string) (string, int) {
 		args = append(args, "--wait=false")
 	}
 	term, holder := s.shownRun().Term, s.holder()
-	out, code := s.execute("", args, moves || args[0] == "rebalance")
+	out, code := s.execute("", args, moves || args[0] == "rebalance", s.askByCommand(args)...)
 	s.oracle.with(func() {
-		switch o, from := s.oracle, slices.Index(args, "--from"); {
+		switch o := s.oracle; {
 		case code != 0:
-		case from > 0:
-			o.named[args[from+1]]++
 		case args[0] == "snapshot" && args[1] == "delete":
 			o.given[args[3]] = true
 		case args[0] == "failover" && args[1] == holder && s.job.GetStatus().GetMove().GetSince().AsTime().Equal(time.Now()):
@@ -304,12 +316,16 @@ func (s *scenario) moveBeganNow() bool {
 	return s.job.GetStatus().GetMove().GetBeganAt().AsTime().Equal(time.Now())
 }
 
-func (s *scenario) execute(stdin string, args []string, mayMove bool) (string, int) {
+func (s *scenario) execute(stdin string, args []string, mayMove bool, asked ...*request) (string, int) {
 	sleep(0)
 	mayMove = mayMove || s.job.GetStatus().GetFreshness() == "frozen" // the user has removed its cluster
 	out, code := s.world.Command(s.t.Context(), stdin, args...)
 	s.log("    exit %d: %s", code, strings.Join(strings.Fields(out), " "))
+	if code == 0 && !slices.Contains(args, "--dry-run") {
+		s.succeeded = append(s.succeeded, strings.Join(args, " "))
+	}
 	s.look()
+	s.readAnswer(args, asked, out, code)
 	if s.moveBeganNow() && !mayMove {
 		s.breaks(staysPut, "it leaves for %s", s.job.GetStatus().GetMove().GetTo())
 	}

@@ -41,6 +41,8 @@ type Event struct {
 	Place  *Place
 	Launch flink.Launch
 	File   File
+
+	Replays bool // with Started: operators start empty, and their sources read again
 }
 
 // Storage is a state storage. Its lock also guards the places that use it.

@@ -21,13 +21,13 @@ func (s *scenario) deleteAndUndelete(policy string) {
 }
 
 // undelete brings the job back once it is gone. If it cannot, the scenario ends.
-func (s *scenario) undelete() {
+func (s *scenario) undelete(flags ...string) {
 	if !s.awaitDeletion() {
 		s.breaks(wayOut, "the printed remedies do not end the deletion")
 		s.deleted = true
 		return
 	}
-	line := "undelete clicks"
+	line := strings.Join(append([]string{"undelete clicks"}, flags...), " ")
 	if to := s.other(); s.rand.IntN(3) == 0 && s.connected(to) {
 		line += " --cluster " + to
 	}
@@ -38,7 +38,14 @@ func (s *scenario) undelete() {
 	}
 	if s.deleted, s.unproven, s.goodGeneration = code != 0, true, 1; s.deleted {
 		s.breaks(wayOut, "the job cannot be undeleted")
-	} else if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) {
+		return
+	}
+	s.oracle.with(func() {
+		if back := version(s.spec()); !s.oracle.started[back] {
+			s.oracle.breaks(lastGoodRuns, "the job is back with %s, which never ran", back)
+		}
+	})
+	if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) {
 		s.findLastState()
 	}
 }
@@ -86,8 +93,7 @@ func (s *scenario) awaitDeletion() bool {
 
 // lacksGoodVersion reports whether the job is back without its history, and has a bad program before any version has settled.
 func (s *scenario) lacksGoodVersion() bool {
-	class := s.spec().Jar.EntryClass
-	return s.unproven && (class != sim.Works && class != sim.OtherMeaning || !s.takesState(s.spec()))
+	return s.unproven && (!works(s.spec()) || !s.takesState(s.spec()))
 }
 
 // filesOfAllUIDs are the job's snapshots, also those from before an undelete, newest first.

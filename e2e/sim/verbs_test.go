@@ -20,7 +20,7 @@ type verb struct {
 }
 
 var (
-	verbsByFeature = [][]verb{jobVerbs, actionVerbs, secretVerbs, uploadVerbs, consentVerbs, undeleteVerbs, rolloutVerbs, clusterVerbs, gitVerbs}
+	verbsByFeature = append([][]verb{restartVerbs, manifestVerbs}, frozenVerbs...)
 	verbs          = slices.Concat(verbsByFeature...)
 )
 

@@ -1,0 +1,221 @@
+package sim_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
+)
+
+// This file keeps the oracle's requests: it opens them by what the user types, and ends them by what the user reads.
+
+const (
+	stillOpen = "is still open"
+	withdraw  = "withdraw clicks"
+)
+
+// requests are copies of those that match.
+func (s *scenario) requests(match func(*request) bool) (found []request) {
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			if match(r) {
+				found = append(found, *r)
+			}
+		}
+	})
+	return found
+}
+
+func (s *scenario) hasOpen(match func(*request) bool) bool {
+	return len(s.requests(func(r *request) bool { return r.isOpen() && match(r) })) > 0
+}
+
+func (s *scenario) open(r request) *request {
+	r.askedAt, r.restartsBefore = time.Now(), s.job.GetMetadata().GetRestart()
+	s.oracle.with(func() { s.oracle.requests = append(s.oracle.requests, &r) })
+	return &r
+}
+
+func (s *scenario) endRequests(why string, match func(*request) bool) {
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			if r.isOpen() && match(r) {
+				r.end = &requestEnd{why: why, uid: s.uid(), generation: s.job.GetMetadata().GetGeneration(), knownAt: map[string]time.Time{}}
+				s.oracle.log(time.Now(), "    oracle: the request for %s %s", r.allows, why)
+			}
+		}
+	})
+}
+
+// deliverEnds notes which clusters can know by now that a request has ended.
+func (s *scenario) deliverEnds() {
+	for _, cluster := range clusterNames {
+		unknown := s.requests(func(r *request) bool { return !r.isUsed && r.end != nil && r.end.knownAt[cluster].IsZero() })
+		if len(unknown) == 0 || !s.connected(cluster) {
+			continue
+		}
+		s.oracle.with(func() {
+			for _, r := range unknown {
+				r.end.knownAt[cluster] = time.Now().Add(delivery)
+			}
+		})
+	}
+}
+
+// interruptDelivery is called when a cluster loses its connection.
+func (s *scenario) interruptDelivery(cluster string) {
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			if r.end != nil {
+				maps.DeleteFunc(r.end.knownAt, func(c string, at time.Time) bool { return c == cluster && at.After(time.Now()) })
+			}
+		}
+	})
+}
+
+func valueOf(args []string, flag string) string {
+	if i := slices.Index(args, flag); i >= 0 {
+		return args[i+1]
+	}
+	return ""
+}
+
+// askByCommand opens the requests of a command line before it runs, since they can act while it waits.
+func (s *scenario) askByCommand(args []string) []*request {
+	switch {
+	case args[0] == "allow-change":
+		return s.askForChange(flink.StateChange{ID: valueOf(args, "--id"), State: valueOf(args, "--state")})
+	case args[0] != "restart", slices.Contains(args, "--dry-run"):
+	case slices.Contains(args, "--empty"):
+		return []*request{s.open(request{allows: emptyStart})}
+	case slices.Contains(args, "--from"):
+		return []*request{s.open(request{allows: otherSnapshot, path: valueOf(args, "--from")})}
+	}
+	return nil
+}
+
+// askForChange also repeats the last restart from a snapshot if that has ended. readAnswer keeps this only if the command says so.
+func (s *scenario) askForChange(consent flink.StateChange) []*request {
+	asked := []*request{s.open(request{allows: changedState, consent: consent})}
+	if restarts := s.requests((*request).isRestart); len(restarts) > 0 {
+		if last := restarts[len(restarts)-1]; last.path != "" && !last.isUsed {
+			asked = append(asked, s.open(request{allows: otherSnapshot, path: last.path}))
+		}
+	}
+	return asked
+}
+
+// askByManifest opens the requests of a spec. A consent that the user has given before is none, unless the status asks for it now.
+func (s *scenario) askByManifest(spec flink.Spec) (asked []*request) {
+	if isStateless(spec) {
+		asked = append(asked, s.open(request{allows: emptyStart, setting: isStateless}))
+	}
+	if dropsOperators(spec) {
+		asked = append(asked, s.open(request{allows: droppedOperators, setting: dropsOperators}))
+	}
+	consent := consentOf(spec)
+	isNew := len(s.requests(func(r *request) bool { return r.consent == consent })) == 0
+	if consent.ID != "" && (isNew || consent.ID == s.refusedID()) {
+		asked = append(asked, s.askForChange(consent)...)
+	}
+	return asked
+}
+
+func consentOf(spec flink.Spec) flink.StateChange {
+	return flink.StateChange{ID: spec.StateChange.ID, State: spec.StateChange.State}
+}
+
+func (s *scenario) refusedID() string { return s.job.GetStatus().GetRefusedChange().GetId() }
+
+// readAnswer ends the requests that a command has ended by its own words.
+func (s *scenario) readAnswer(args []string, asked []*request, out string, code int) {
+	isOwn := func(r *request) bool { return slices.Contains(asked, r) }
+	if isAccepted := code == 0 || strings.HasPrefix(out, "job/"+jobName); !isAccepted {
+		s.forget(isOwn)
+		return
+	}
+	if args[0] != "restart" && !strings.Contains(out, "opens the refused restart anew") {
+		s.forget(func(r *request) bool { return isOwn(r) && r.isRestart() })
+	}
+	switch {
+	case slices.Contains(args, "--dry-run"):
+	case args[0] == "restart" && !strings.Contains(out, "The hub adds no restart"):
+		s.endRequests("was overtaken", func(r *request) bool { return r.isRestart() && !isOwn(r) })
+	case args[0] == "allow-change" && valueOf(args, "--id") == "": // the hub has chosen it
+		s.oracle.with(func() { asked[0].consent.ID = s.spec().StateChange.ID })
+	}
+	s.endRequests("was withdrawn", func(r *request) bool { return r.isIn(out, "It was withdrawn") })
+	if hasFailed := code != 0 && !strings.Contains(out, stillOpen); hasFailed && args[0] != "apply" {
+		s.endRequests("has failed with its command", isOwn)
+	}
+	saysDone := args[0] == "restart" && code == 0 && strings.HasSuffix(out, "is up to date")
+	isPending := s.hasOpen(func(r *request) bool { return isOwn(r) && !r.hasActed() })
+	if saysDone && isPending && s.spec().State != flink.StateSuspended {
+		s.breaks(countsOnce, "the restart has succeeded, and no run has started by it")
+	}
+	s.deliverEnds()
+}
+
+// forget drops requests that the hub has not taken.
+func (s *scenario) forget(match func(*request) bool) {
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			if match(r) && r.hasActed() {
+				s.oracle.breaks(countsOnce, "%s: the command has not said so", r.allows)
+			}
+		}
+		s.oracle.requests = slices.DeleteFunc(s.oracle.requests, match)
+	})
+}
+
+// readStatus ends the requests that the job, as a user sees it, no longer has.
+func (s *scenario) readStatus() {
+	st := s.job.GetStatus()
+	if !summary.Moving(st) { // a move has a spec of its own
+		s.readSpec()
+	}
+	if st.GetSummary().GetStuck() && st.GetState() == string(flink.Running) {
+		s.endRequests("was refused", (*request).isRestart)
+	}
+	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }
+	if s.hasOpen(isPending) {
+		why, _ := s.world.Command(s.t.Context(), "", "why", jobName)
+		s.endRequests("is not shown as open", func(r *request) bool { return isPending(r) && !r.isIn(why, stillOpen) })
+	}
+	s.deliverEnds()
+}
+
+// isIn reports whether a line of a text names the request, and says some words of it.
+func (r *request) isIn(text, words string) bool {
+	name := map[loss]string{emptyStart: "restart without state", otherSnapshot: "restart from " + r.path, changedState: "allow change " + r.consent.ID}
+	return r.setting == nil && slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool {
+		return strings.Contains(line, name[r.allows]) && strings.Contains(line, words)
+	})
+}
+
+func (s *scenario) readSpec() {
+	st, spec, term := s.job.GetStatus(), s.spec(), s.shownRun().Term
+	s.oracle.with(func() {
+		if change := st.GetRefusedChange(); change.GetGeneration() == s.job.GetMetadata().GetGeneration() {
+			s.oracle.refused[change.GetId()] = spec
+		}
+		for _, r := range s.oracle.requests {
+			r.wasInSpec = r.wasInSpec || r.consent.ID != "" && r.consent == consentOf(spec)
+			if r.setting != nil && r.isOpen() {
+				r.lastTerm = term
+			}
+		}
+	})
+	s.endRequests("has left the spec", func(r *request) bool {
+		if r.setting == nil {
+			outlasts := r.consent.State == flink.StateReplay && spec.StateChange.ID == ""
+			return r.wasInSpec && r.consent != consentOf(spec) && !outlasts
+		}
+		isDeclared := r.setting(spec) || s.git != nil && r.setting(s.git.spec)
+		mayStillRun := r.allows == emptyStart && !st.GetSummary().GetUpToDate() // a stateless version runs until the next one does
+		return !isDeclared && !mayStillRun
+	})
+}

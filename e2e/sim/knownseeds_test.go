@@ -1,0 +1,48 @@
+package sim_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// frozenVerbs are the verbs of TestKnownSeeds. A change of these lists changes what its seeds do, so new verbs go into other lists.
+var frozenVerbs = [][]verb{jobVerbs, actionVerbs, secretVerbs, uploadVerbs, consentVerbs, undeleteVerbs, rolloutVerbs, clusterVerbs, gitVerbs}
+
+func frozenMix(seed uint64) mix {
+	m := newMix(seed)
+	m.steps = drawSteps(seed, slices.Concat(frozenVerbs...))
+	return m
+}
+
+func TestKnownSeeds(t *testing.T) {
+	t.Parallel()
+	weights := ""
+	for _, v := range slices.Concat(frozenVerbs...) {
+		weights += fmt.Sprint(v.weight)
+	}
+	if weights != "4611213142131221211114121232443211231262111312112113131321311231111" {
+		t.Fatalf("frozenVerbs has changed, so these seeds would draw other steps: its weights are %s", weights)
+	}
+	for _, m := range []mix{
+		// The last good version has a used consent in its spec.
+		frozenMix(82894), frozenMix(83712), frozenMix(83972), frozenMix(100062), frozenMix(102532), frozenMix(110768),
+		frozenMix(130147).withFences(),
+		// A refused change meets a return to an earlier version, or a restart from a snapshot.
+		frozenMix(100066), frozenMix(101769),
+		// Two versions have one program, and only the second needs a secret.
+		frozenMix(84395),
+		// The user's edit meets a commit, or a failover.
+		frozenMix(87078), frozenMix(100585),
+		// A cluster is removed after the backup.
+		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
+	} {
+		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
+			r := m.play(t)
+			if len(r.broken) > 0 && *shrinks {
+				r = m.shrink(t, r)
+			}
+			r.check(t)
+		})
+	}
+}

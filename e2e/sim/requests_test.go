@@ -1,0 +1,172 @@
+package sim_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// loss is a way in which a start gives up state.
+type loss string
+
+const (
+	emptyStart       loss = "an empty start"
+	otherSnapshot    loss = "a start from another snapshot than the newest"
+	droppedOperators loss = "dropping the state of an operator"
+	changedState     loss = "an unproven change or a replay"
+)
+
+// delivery is longer than an order needs to reach a connected agent.
+const delivery = 200 * time.Millisecond
+
+// request is a loss that the user has asked for. The oracle knows it from what the user typed and read, never from the job's history.
+type request struct {
+	allows         loss
+	path           string            // with otherSnapshot
+	consent        flink.StateChange // with changedState
+	askedAt        time.Time
+	restartsBefore int32 // metadata.restart then
+	// setting is the field of the spec that allows the loss again and again; nil: the request counts once.
+	setting func(flink.Spec) bool
+
+	wasInSpec bool      // the hub has shown the consent in the job's spec
+	lastTerm  int32     // of the job while the setting was in force
+	startedBy flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
+	isUsed    bool
+	end       *requestEnd
+}
+
+// requestEnd is the end of a request as the user has learned it. A cluster is bound by it once it can know of it.
+type requestEnd struct {
+	why        string
+	uid        string
+	generation int32                // of the job then
+	knownAt    map[string]time.Time // by cluster
+}
+
+func isStateless(spec flink.Spec) bool    { return spec.UpgradeMode == flink.UpgradeStateless }
+func dropsOperators(spec flink.Spec) bool { return spec.AllowNonRestoredState }
+
+func (r *request) isOpen() bool    { return !r.isUsed && r.end == nil }
+func (r *request) hasActed() bool  { return r.isUsed || !r.startedBy.IsZero() }
+func (r *request) isRestart() bool { return r.setting == nil && r.allows != changedState }
+
+func (end *requestEnd) binds(cluster string, start sim.Event) bool {
+	at, isKnown := end.knownAt[cluster]
+	hasLaterOrder := start.Launch.Run.UID == end.uid && start.Launch.Generation > end.generation
+	return hasLaterOrder || isKnown && start.At.After(at)
+}
+
+// needsConsent reports whether a program is not proven to fit a snapshot, whatever its spec allows.
+func needsConsent(spec flink.Spec, from sim.File) bool {
+	spec.StateChange = flink.StateChange{}
+	return sim.NeedsConsent(spec, from)
+}
+
+func restores(start sim.Event) bool {
+	return start.File.IsZero() || sim.RestoreError(start.Launch.Spec, start.File) == nil
+}
+
+// checkLosses wants a request for all that a start gives up. It reports whether the user has chosen the start's snapshot.
+func (o *oracle) checkLosses(start sim.Event) (isChosen bool) {
+	from, newest, choice := start.File, o.newest(start.Launch.Run.Term), otherSnapshot
+	if from.IsZero() {
+		choice = emptyStart
+	}
+	switch isChosen = o.take(choice, start); {
+	case isChosen:
+	case !from.IsZero() && from.CompletedAt.IsZero(): // it is missing, so the run does nothing
+	case from.Intermediate, compareFiles(from, newest) < 0:
+		o.breaks(newestState, "that is %s", newest.Path)
+		o.forbid(choice, start)
+	}
+	if from.IsZero() || !restores(start) {
+		return isChosen
+	}
+	strict := start.Launch.Spec
+	strict.AllowNonRestoredState = false
+	if sim.RestoreError(strict, from) != nil && !o.take(droppedOperators, start) {
+		o.forbid(droppedOperators, start)
+	}
+	if (start.Replays || needsConsent(strict, from)) && !o.take(changedState, start) {
+		o.forbid(changedState, start)
+	}
+	return isChosen
+}
+
+// take reports whether a request allows a loss, and notes that it has acted.
+func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
+	run := start.Launch.Run
+	_, isLost := o.lostAt[run.Term]
+	for _, r := range slices.Backward(o.requests) {
+		if !o.names(r, l, start) || !o.counts(r, start) {
+			continue
+		}
+		if isAllowed = true; restores(start) && !isLost && r.mayHaveCaused(start) {
+			r.startedBy = run
+		}
+	}
+	return isAllowed
+}
+
+// mayHaveCaused is false for a run that an earlier, equal restart has caused.
+func (r *request) mayHaveCaused(start sim.Event) bool {
+	return !r.isRestart() || start.Launch.Restart == 0 || start.Launch.Restart > r.restartsBefore
+}
+
+// names reports whether a request is about this very loss.
+func (o *oracle) names(r *request, l loss, start sim.Event) bool {
+	switch {
+	case r.allows != l:
+		return false
+	case l == otherSnapshot:
+		return r.path == start.File.Path
+	case l == changedState:
+		refused, isKnown := o.refused[r.consent.ID]
+		return r.consent.State == start.Launch.Spec.StateChange.State && (!isKnown || needsConsent(refused, start.File))
+	}
+	return true
+}
+
+func (o *oracle) counts(r *request, start sim.Event) bool {
+	arrivedStateless := r.allows == emptyStart && o.newest(start.Launch.Run.Term).Run.Term < r.lastTerm
+	switch {
+	case r.isUsed:
+		return false
+	case !r.startedBy.IsZero(), arrivedStateless:
+		return true
+	case r.setting != nil && !r.setting(start.Launch.Spec):
+		return false
+	}
+	return r.end == nil || !r.end.binds(o.clusters[start.Place], start)
+}
+
+func (o *oracle) forbid(l loss, start sim.Event) {
+	why := "nobody has asked for it"
+	for _, r := range o.requests {
+		if o.names(r, l, start) {
+			end := cmp.Or(r.end, &requestEnd{why: "is for another version"})
+			why = fmt.Sprintf("the request of %.1fs %s", r.askedAt.Sub(o.began).Seconds(), end.why)
+		}
+	}
+	o.breaks(countsOnce, "%s: %s", l, why)
+}
+
+// useUp ends the requests that have acted, since the job has new state that they did not name.
+func (o *oracle) useUp(saved flink.Run) {
+	if _, isLost := o.lostAt[saved.Term]; isLost {
+		return
+	}
+	for _, r := range o.requests {
+		if r.startedBy.IsZero() || saved.Term < r.startedBy.Term {
+			continue
+		}
+		if r.startedBy = (flink.Run{}); r.setting == nil {
+			r.isUsed, r.end = true, &requestEnd{why: "is used up"}
+		}
+	}
+}
