@@ -60,7 +60,7 @@ var harmlessFlags = map[string]string{
 	"acknowledge": "", "cordon": "", "uncordon": "", "secret delete": "", "cluster label": "",
 	"decisions": "output", "decisions accept": "", "decisions undo": "", "decisions pause": "for", "decisions resume": "",
 	"snapshot create": "timeout", "snapshot export": "timeout to",
-	"rollout pause": "all-tenants output", "rollout abort": "all-tenants output", "rollout resume": "all-tenants output skip-failed wait",
+	"rollout pause": "all-tenants output wait", "rollout abort": "all-tenants output wait", "rollout resume": "all-tenants output skip-failed wait",
 
 	// These are apply and move under other names.
 	"edit": "settled timeout wait", "rebalance": "at-most dry-run",

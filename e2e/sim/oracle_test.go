@@ -54,7 +54,7 @@ type oracle struct {
 
 	requests []*request
 	refused  map[string]flink.Spec // by the id that the status gave its change
-	started  map[string]bool       // versions
+	started  map[string]flink.Spec // by program: the spec of its last run
 
 	output *output // nil: there are no fences
 
@@ -66,7 +66,7 @@ func newOracle() *oracle {
 	return &oracle{
 		began: time.Now(), clusters: map[*sim.Place]string{}, working: map[flink.Run]sim.Event{}, settled: map[flink.Run]sim.Event{},
 		terms: map[int32]*sim.Place{}, lostAt: map[int32]time.Time{}, given: map[string]bool{}, pinned: map[string][]string{},
-		refused: map[string]flink.Spec{}, started: map[string]bool{},
+		refused: map[string]flink.Spec{}, started: map[string]flink.Spec{},
 	}
 }
 
@@ -127,7 +127,7 @@ func (o *oracle) see(e sim.Event) {
 		}
 	case sim.Started:
 		o.checkStart(e)
-		o.working[run], o.started[version(e.Launch.Spec)] = e, true
+		o.working[run], o.started[version(e.Launch.Spec)] = e, e.Launch.Spec
 		if e.File.FlinkVersion == "1.20" {
 			o.upgradedFrom, o.wayBack = "", ""
 			if e.Launch.Spec.FlinkVersion != "1.20" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 )
 
 var (
@@ -81,10 +82,16 @@ func (s *scenario) obey(remedy, text string) {
 
 // setBack applies the last good program, with the consent that a text asks for.
 func (s *scenario) setBack(text string) {
-	_, code := s.edit(func(spec *flink.Spec) {
+	change := func(spec *flink.Spec) {
 		leaveSQL(spec)
 		spec.Jar, spec.SQL, spec.AllowNonRestoredState = s.good[0].Jar, s.good[0].SQL, strings.Contains(text, "allowNonRestoredState")
-	})
+	}
+	wasMoving := summary.Moving(s.job.GetStatus()) && !s.isLost()
+	out, code := s.edit(change)
+	if code != 0 && strings.Contains(out, "wait until it is there") && !wasMoving { // Git has begun a move since the advice
+		s.until(func() bool { return !summary.Moving(s.job.GetStatus()) })
+		_, code = s.edit(change)
+	}
 	if code != 0 {
 		s.breaks(wayOut, "the advice to change the spec is refused")
 	}

@@ -39,7 +39,8 @@ func (s *scenario) restore(file string) {
 		s.repair(name)
 	}
 	s.wait(2 * time.Minute)
-	failsOver := s.isLost()
+	uid := s.uid()
+	failsOver, hasLostCluster := s.isLost(), s.job.GetStatus().GetFreshness() == "frozen"
 	for _, name := range clusterNames {
 		s.cutOff(name)
 	}
@@ -57,6 +58,14 @@ func (s *scenario) restore(file string) {
 		s.obey("recover accept clicks", out)
 		s.deleteJob()
 		s.leavesNothing()
+	case strings.Contains(out, "Missing") && hasLostCluster: // it has moved since the backup, and that cluster was removed
+		s.obey("recover accept clicks", out)
+		s.findLastState()
+	case strings.Contains(out, "NameTaken") && s.uid() != uid: // the backup has the job from before its deletion
+		s.obey("delete job clicks", out)
+		if !s.until(func() bool { return s.uid() == uid }) {
+			s.breaks(wayOut, "the undeleted job does not get its name back")
+		}
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
 	}

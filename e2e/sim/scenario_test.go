@@ -86,6 +86,9 @@ func playIn(t *testing.T, in clusters, first func(*flink.Spec), steps func(*scen
 			s.end()
 		}
 		s.oracle.with(func() { r = s.oracle.report })
+		if t.Failed() { // synctest ends the test before it can check the report
+			t.Logf("broken: %q\n%s", r.broken, r)
+		}
 	})
 	return r
 }
@@ -278,7 +281,9 @@ func (s *scenario) withFile(line, name string, spec flink.Spec) (string, int) {
 		if name == jobName && hasWords(line, "apply") && !hasWords(line, "--dry-run") {
 			asked = s.askByManifest(spec)
 		}
-		return s.execute(s.manifest(name, spec), strings.Fields(line), spec.Cluster != "" && spec.Cluster != s.holder(), asked...)
+		leavesHolder := s.isLost() && s.job.GetStatus().GetMove().GetTo() != s.holder() // it can arrive before the manifest does
+		mayMove := spec.Cluster != "" && (spec.Cluster != s.holder() || leavesHolder)
+		return s.execute(s.manifest(name, spec), strings.Fields(line), mayMove, asked...)
 	})
 }
 

@@ -81,7 +81,9 @@ func (s *scenario) lacksPassword() bool {
 	if s.isLost() {
 		cluster = s.job.GetStatus().GetMove().GetTo()
 	}
-	return s.password.closed[cluster] && len(s.spec().SecretNames())+len(s.good[0].SecretNames()) > 0
+	var ran flink.Spec // an edit can add the secret to the last good program
+	s.oracle.with(func() { ran = s.oracle.started[version(s.good[0])] })
+	return s.password.closed[cluster] && len(s.spec().SecretNames())+len(s.good[0].SecretNames())+len(ran.SecretNames()) > 0
 }
 
 // checkPassword is called when the job runs its newest edit.

@@ -41,7 +41,8 @@ func (s *scenario) undelete(flags ...string) {
 		return
 	}
 	s.oracle.with(func() {
-		if back := version(s.spec()); !s.oracle.started[back] {
+		back := version(s.spec())
+		if _, hasRun := s.oracle.started[back]; !hasRun {
 			s.oracle.breaks(lastGoodRuns, "the job is back with %s, which never ran", back)
 		}
 	})
