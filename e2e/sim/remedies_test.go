@@ -83,8 +83,13 @@ func (s *scenario) obey(remedy, text string) {
 // setBack applies the last good program, with the consent that a text asks for.
 func (s *scenario) setBack(text string) {
 	change := func(spec *flink.Spec) {
+		good := s.good[0]
+		hasAllowed := spec.AllowNonRestoredState && version(*spec) == version(good) // a version can need this and a stateChange
 		leaveSQL(spec)
-		spec.Jar, spec.SQL, spec.AllowNonRestoredState = s.good[0].Jar, s.good[0].SQL, strings.Contains(text, "allowNonRestoredState")
+		spec.Jar, spec.SQL, spec.AllowNonRestoredState = good.Jar, good.SQL, hasAllowed || strings.Contains(text, "allowNonRestoredState")
+		if flink.Newer(good.FlinkVersion, spec.FlinkVersion) {
+			spec.FlinkVersion, spec.AllowMajorUpgrade = good.FlinkVersion, true
+		}
 	}
 	wasMoving := summary.Moving(s.job.GetStatus()) && !s.isLost()
 	out, code := s.edit(change)

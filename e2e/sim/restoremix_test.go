@@ -39,7 +39,7 @@ func (s *scenario) restore(file string) {
 		s.repair(name)
 	}
 	s.wait(2 * time.Minute)
-	uid := s.uid()
+	uid, good := s.uid(), s.good
 	failsOver, hasLostCluster := s.isLost(), s.job.GetStatus().GetFreshness() == "frozen"
 	for _, name := range clusterNames {
 		s.cutOff(name)
@@ -66,6 +66,7 @@ func (s *scenario) restore(file string) {
 		if !s.until(func() bool { return s.uid() == uid }) {
 			s.breaks(wayOut, "the undeleted job does not get its name back")
 		}
+		s.good = good // the hub has shown the versions of the deleted job meanwhile
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
 	}
