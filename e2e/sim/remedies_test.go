@@ -9,14 +9,15 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/summary"
 )
 
 var (
 	command     = regexp.MustCompile("`waterwheel ([^`]+)`")
 	advisesEdit = regexp.MustCompile(`(?i)(change|set) (the spec|flinkVersion)|allowNonRestoredState`)
 	likeliest   = regexp.MustCompile(`(?:for good, continue from|likeliest first:) (\S+:/\S+)`)
-	// Giving up the job or all its state is no way out, and nor is a command with a blank that the user cannot fill.
-	noRemedy = regexp.MustCompile(`^delete |--empty|PATH|CLUSTER`)
+	// Giving up the job, a request or all state is no way out, and nor is a command with a blank that the user cannot fill.
+	noRemedy = regexp.MustCompile(`^delete |^withdraw |--empty|PATH|CLUSTER`)
 )
 
 // remedies are the commands that a text advises, filled in as a user would.
@@ -81,9 +82,21 @@ func (s *scenario) obey(remedy, text string) {
 
 // setBack applies the last good program, with the consent that a text asks for.
 func (s *scenario) setBack(text string) {
-	_, code := s.edit(func(spec *flink.Spec) {
-		spec.Jar, spec.AllowNonRestoredState = s.good[0].Jar, strings.Contains(text, "allowNonRestoredState")
-	})
+	change := func(spec *flink.Spec) {
+		good := s.good[0]
+		hasAllowed := spec.AllowNonRestoredState && version(*spec) == version(good) // a version can need this and a stateChange
+		leaveSQL(spec)
+		spec.Jar, spec.SQL, spec.AllowNonRestoredState = good.Jar, good.SQL, hasAllowed || strings.Contains(text, "allowNonRestoredState")
+		if flink.Newer(good.FlinkVersion, spec.FlinkVersion) {
+			spec.FlinkVersion, spec.AllowMajorUpgrade = good.FlinkVersion, true
+		}
+	}
+	wasMoving := summary.Moving(s.job.GetStatus()) && !s.isLost()
+	out, code := s.edit(change)
+	if code != 0 && strings.Contains(out, "wait until it is there") && !wasMoving { // Git has begun a move since the advice
+		s.until(func() bool { return !summary.Moving(s.job.GetStatus()) })
+		_, code = s.edit(change)
+	}
 	if code != 0 {
 		s.breaks(wayOut, "the advice to change the spec is refused")
 	}

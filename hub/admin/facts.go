@@ -64,6 +64,9 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL
 		known.Status = fallback.Shown(job.Job, st)
 	}
+	if known.Status.RefusedChange.ID != "" { // only its remedies read the history, and a list gathers thousands of jobs
+		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
+	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
 		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)
@@ -86,8 +89,8 @@ func closedSecret(view *store.View, job store.Job, next store.Cluster) string {
 		next, _ = view.Cluster(job.Move.To)
 		job.Spec = *cmp.Or(job.Move.Spec, &job.Spec)
 	}
-	if heir, _ := view.ClusterByName(next.Name); next.State == store.ClusterRemoved && heir.Serves(job.Tenant) {
-		next = heir
+	if successor, ok := view.Successor(next, job.Tenant); ok {
+		next = successor
 	}
 	if next.SealingKey.ID == "" {
 		return ""
