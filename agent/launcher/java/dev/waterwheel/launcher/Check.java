@@ -51,6 +51,8 @@ public final class Check {
             if (snapshot != null && guard.applies()) {
                 graph.setJobName(
                         Answer.JSON.writeValueAsString(guard.check(snapshot, graph, program.getUserCodeClassLoader())));
+            } else if (snapshot != null) {
+                graph.setJobName(KeyGroups.withMismatch(graph, snapshot, program.getUserCodeClassLoader()));
             }
             boolean nameIsAnswer = snapshot != null || !guard.applies();
             if (nameIsAnswer) {

@@ -88,13 +88,14 @@ final class Comparison {
     }
 
     /**
-     * Names the change by what is refused and why. Neither the snapshot nor the jar counts: a check reads another snapshot than
-     * the start, and a pipeline may build the jar again when the id is added to the manifest.
+     * Names the change by the states that are refused, and why. Neither the snapshot nor the jar counts: a check reads another
+     * snapshot than the start, and a pipeline may build the jar again when the id is added to the manifest.
      */
     String id() {
         Set<String> facts = new TreeSet<>();
         for (Held state : refused) {
-            Object from = state.writer == null ? state.id : identity(state.writer);
+            // Without an edition, this is the id that earlier launchers have shown.
+            Object from = state.writer == null ? state.id : identity(state.writer) + state.writer.edition;
             facts.add(Digest.of(from, identity(takers.get(state)), verdicts.get(state).reason));
         }
         Object was = before == null ? "" : List.of(before.flink, before.settings);
@@ -149,6 +150,24 @@ final class Comparison {
         boolean keep = accepted().equals(Consent.KEEP);
         refused.stream().filter(state -> !keep || !isDoubtful(state)).forEach(restored::remove);
         return restored;
+    }
+
+    /** The ids under which a start restores those states, by their ids in the snapshot. */
+    Map<String, String> restoredIds() {
+        Map<String, String> ids = new HashMap<>();
+        restored().forEach((state, taker) -> ids.put(state.id, state.id.equals(taker.uidHash) ? state.id : taker.id));
+        return ids;
+    }
+
+    /** The editions of the states that continue without a consent, by their new operators. */
+    Map<Operator, String> continuedEditions() {
+        Map<Operator, String> editions = new HashMap<>();
+        takers.forEach((state, operator) -> {
+            if (state.writer != null && !refused.contains(state)) {
+                editions.put(operator, state.writer.edition);
+            }
+        });
+        return editions;
     }
 
     /** The answer of a check. */

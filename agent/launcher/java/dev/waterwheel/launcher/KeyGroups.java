@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.jobgraph.JobType;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.ObjectNode;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.graph.StreamNode;
@@ -28,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * set, and takes the snapshot's if none is.
  */
 final class KeyGroups {
+    /** The name of a {@link #mismatch} in the answer of a check, which follows flink/testdata/stop.json. */
+    static final String MISMATCH = "keyGroups";
+
     private static final String WANTED = "waterwheel.key-groups";
 
     /** Those of flink.Spec.KeyGroups. A snapshot with one of them passes it on to operators that an edit adds. */
@@ -78,6 +85,56 @@ final class KeyGroups {
                 graph.setMaxParallelism(head.getId(), groups);
             }
         });
+    }
+
+    /**
+     * The numbers of a task into which Flink would not restore its state; empty: none is known. Takes the states by the ids under
+     * which they are restored.
+     */
+    static Map<String, Integer> mismatch(StreamGraph graph, Map<String, OperatorState> restored) {
+        if (graph.getJobType() != JobType.STREAMING
+                || graph.getStreamNodes().stream().anyMatch(KeyGroups::chainsSources)) {
+            return Map.of();
+        }
+        Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+        for (StreamNode node : graph.getStreamNodes()) {
+            StreamNode head = headOf(node, graph);
+            Optional<OperatorState> unfit = idsOf(node, ids.get(node.getId()))
+                    .map(restored::get)
+                    .filter(state -> state != null && !fits(head, state))
+                    .findFirst();
+            if (unfit.isPresent()) {
+                return Map.of(
+                        "saved", unfit.get().getMaxParallelism(),
+                        "max", Math.max(maxOf(head), 0),
+                        "parallelism", head.getParallelism());
+            }
+        }
+        return Map.of();
+    }
+
+    /** Adds the mismatch to the answer of the SQL runner, which has given its operators the ids of their states. */
+    static String withMismatch(StreamGraph graph, String snapshot, ClassLoader classes) {
+        try {
+            Map<String, OperatorState> states = new HashMap<>();
+            for (OperatorState state : State.read(snapshot, classes).getOperatorStates()) {
+                states.put(state.getOperatorID().toHexString(), state);
+            }
+            ObjectNode answer = (ObjectNode) Answer.JSON.readTree(graph.getJobName());
+            return Answer.JSON.writeValueAsString(answer.putPOJO(MISMATCH, mismatch(graph, states)));
+        } catch (IOException | RuntimeException e) {
+            LoggerFactory.getLogger(KeyGroups.class).warn("The key groups of {} were not compared", snapshot, e);
+            return graph.getJobName();
+        }
+    }
+
+    /** Flink compares a max parallelism that is set also with that of an operator without state. */
+    private static boolean fits(StreamNode head, OperatorState state) {
+        boolean hasGroupForEachTask = head.getParallelism() <= state.getMaxParallelism();
+        if (maxOf(head) > 0) {
+            return maxOf(head) == state.getMaxParallelism() && hasGroupForEachTask;
+        }
+        return hasGroupForEachTask || state.getStates().stream().noneMatch(OperatorSubtaskState::hasState);
     }
 
     private static int maxOf(StreamNode node) {

@@ -84,6 +84,12 @@ final class ProgramGraph {
         /** Those of them that the program before named, and this one does not. */
         public Set<String> abandoned = new TreeSet<>();
 
+        /**
+         * Of the run in which its state began, or was last kept against a refusal. It tells this state from an earlier one of the
+         * same operator. Empty: the state began under a launcher that did not record that.
+         */
+        public String edition = "";
+
         /** The other fields are known only of the program that is about to run, and are not saved. */
         String uidHash = "";
 

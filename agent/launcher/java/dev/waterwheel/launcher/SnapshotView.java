@@ -5,8 +5,7 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
 import dev.waterwheel.launcher.state.Metadata;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.flink.core.fs.FileSystem;
@@ -26,21 +25,27 @@ final class SnapshotView {
     private SnapshotView() {}
 
     /**
-     * Returns the path to start from. The ids say under which id each state is restored; the others are left out. Operators
-     * without state stay, unless their id is taken.
+     * The states of a view, by their ids in it. The ids say under which id each state is restored; the others are left out.
+     * Operators without state stay, unless their id is taken.
      */
-    static String write(String snapshot, CheckpointMetadata metadata, Map<String, String> ids) throws IOException {
-        List<OperatorState> states = new ArrayList<>();
+    static Map<String, OperatorState> statesOf(CheckpointMetadata metadata, Map<String, String> ids) {
+        Map<String, OperatorState> states = new LinkedHashMap<>();
         for (OperatorState state : metadata.getOperatorStates()) {
             String id = state.getOperatorID().toHexString();
             if (ids.containsKey(id)) {
-                // Its constructor differs between versions of Flink.
-                OPERATOR_ID.set(state, new OperatorID(StringUtils.hexStringToByte(ids.get(id))));
-                states.add(state);
+                states.put(ids.get(id), state);
             } else if (!Held.hasState(state) && !state.isFullyFinished() && !ids.containsValue(id)) {
-                states.add(state);
+                states.put(id, state);
             }
         }
+        return states;
+    }
+
+    /** Returns the path to start from. Takes the same ids as {@link #statesOf}. */
+    static String write(String snapshot, CheckpointMetadata metadata, Map<String, String> ids) throws IOException {
+        Map<String, OperatorState> states = statesOf(metadata, ids);
+        // The constructor of a state differs between versions of Flink.
+        states.forEach((id, state) -> OPERATOR_ID.set(state, new OperatorID(StringUtils.hexStringToByte(id))));
         Path directory = new Path(AbstractFsCheckpointStorageAccess.resolveCheckpointPointer(snapshot)
                 .getExternalPointer());
         Path file = new Path(directory, Snapshots.COMPLETE + "-" + Digest.of(new TreeMap<>(ids)));
@@ -48,7 +53,7 @@ final class SnapshotView {
             Metadata.write(
                     new CheckpointMetadata(
                             metadata.getCheckpointId(),
-                            states,
+                            states.values(),
                             metadata.getMasterStates(),
                             metadata.getCheckpointProperties()),
                     out);

@@ -59,7 +59,13 @@ final class StateGuard {
             CheckpointMetadata metadata = State.read(snapshot, classes);
             ProgramGraph before = savedGraph(snapshot);
             ProgramGraph now = describe(graph);
-            return new Comparison(before, now, held(metadata, before, now, classes, CHECK_PATIENCE), consent).answer();
+            Comparison comparison =
+                    new Comparison(before, now, held(metadata, before, now, classes, CHECK_PATIENCE), consent);
+            Map<String, Object> answer = comparison.answer();
+            answer.put(
+                    KeyGroups.MISMATCH,
+                    KeyGroups.mismatch(graph, SnapshotView.statesOf(metadata, comparison.restoredIds())));
+            return answer;
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.warn("The program was not compared with {}", snapshot, e);
             return Map.of(
@@ -102,7 +108,7 @@ final class StateGuard {
             given.set(StateRecoveryOptions.SAVEPOINT_IGNORE_UNCLAIMED_STATE, drops);
             graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(given));
         }
-        save(now);
+        save(now, comparison == null ? Map.of() : comparison.continuedEditions());
         if (comparison != null) {
             LOG.info(
                     "Compared the state in {} ms: {}",
@@ -125,10 +131,14 @@ final class StateGuard {
         }
     }
 
-    private void save(ProgramGraph graph) {
+    /** Each state that does not continue gets the edition of this run, which a repeated start computes again. */
+    private void save(ProgramGraph graph, Map<Operator, String> continued) {
         try {
             if (graph != null) {
-                GraphStore.write(config.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY), graph);
+                String checkpoints = config.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
+                String ofThisRun = Digest.of(checkpoints);
+                graph.operators.forEach(operator -> operator.edition = continued.getOrDefault(operator, ofThisRun));
+                GraphStore.write(checkpoints, graph);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("The graph of this run was not saved, so the next change cannot be compared with it", e);
@@ -162,10 +172,7 @@ final class StateGuard {
     /** The snapshot itself if Flink, which goes by ids, would restore just what the comparison has decided. */
     private static String pathToRestore(
             String snapshot, CheckpointMetadata metadata, Comparison comparison, ProgramGraph now) throws IOException {
-        Map<String, String> ids = new HashMap<>();
-        comparison
-                .restored()
-                .forEach((state, taker) -> ids.put(state.id, state.id.equals(taker.uidHash) ? state.id : taker.id));
+        Map<String, String> ids = comparison.restoredIds();
         Set<String> taken = new HashSet<>();
         for (Operator operator : now.operators) {
             taken.addAll(List.of(operator.id, operator.uidHash));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.flink.api.common.functions.RichMapFunction;
@@ -80,7 +81,8 @@ class ReleasedGraphTest {
     @Test
     void eachFieldThatTheRulesUseIsRead() throws IOException {
         JsonNode saved = Answer.JSON.readTree(file.toFile());
-        saved.path("operators").forEach(operator -> ((ObjectNode) operator).remove("opaque"));
+        saved.path("operators")
+                .forEach(operator -> ((ObjectNode) operator).put("edition", "").remove("opaque"));
         released.operators.forEach(operator -> operator.words = new TreeSet<>(operator.words));
 
         assertEquals(saved, Answer.JSON.valueToTree(released));
@@ -95,6 +97,28 @@ class ReleasedGraphTest {
                         "Source: scans: keeps its state",
                         "GroupAggregate: keeps its state"),
                 compareWith(program(SUMS)).lines());
+    }
+
+    /** The launcher of release eebb9ee4 computed this id. */
+    @Test
+    void aChangeKeepsTheIdThatAReleaseHasShown() {
+        ProgramGraph now = program(SUMS);
+        now.operators.removeIf(operator -> operator.label.equals("Map (uid count)"));
+
+        assertEquals("9918fbe557db", compareWith(now).id());
+    }
+
+    @Test
+    void stateThatAConsentKeepsGetsAnotherEdition() {
+        ProgramGraph before = program(SUMS);
+        ProgramGraph now = program("SUM(cents), SUM(pieces)");
+        Comparison kept =
+                Runs.compare(before, now, "id", Runs.compare(before, now).id(), "state", "keep");
+
+        List<ProgramGraph.Operator> renewed = new ArrayList<>(kept.restored().values());
+        renewed.removeAll(kept.continuedEditions().keySet());
+        assertEquals(1, renewed.size());
+        assertEquals("GroupAggregate", renewed.get(0).label);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import static org.apache.flink.core.execution.SavepointFormatType.CANONICAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -63,10 +64,13 @@ class StateGuardTest {
         String state = "basket";
         boolean textKey;
         boolean textWindow;
+        boolean lacksOther;
         int days = 1;
+        int maxOfFill;
+        Map<String, String> options = Map.of();
 
         String[] command() {
-            return new String[] {"Baskets", state, "" + textKey, "" + textWindow, "" + days};
+            return new String[] {"Baskets", state, "" + textKey, "" + textWindow, "" + lacksOther, "" + days};
         }
     }
 
@@ -104,6 +108,7 @@ class StateGuardTest {
         config.setString("parallelism.default", "1");
         config.setString("restart-strategy.type", "none");
         config.setString("rest.bind-address", "localhost");
+        edit.options.forEach(config::setString);
         config.set(CheckpointingOptions.CHECKPOINTS_DIRECTORY, storage.toUri() + "t1/r" + ++runs + "/checkpoints");
         return config;
     }
@@ -116,10 +121,16 @@ class StateGuardTest {
                         WatermarkStrategy.noWatermarks(),
                         "numbers")
                 .uid("numbers");
-        numbers = numbers.keyBy(n -> 0).map(new Count("other", "seen")).uid("other");
+        if (!edit.lacksOther) {
+            numbers = numbers.keyBy(n -> 0).map(new Count("other", "seen")).uid("other");
+        }
         numbers = (edit.textKey ? numbers.keyBy(n -> "") : numbers.keyBy(n -> 0))
                 .map(new Count("fill", edit.state))
                 .uid("fill");
+        if (edit.maxOfFill > 0) {
+            numbers.getTransformation().setMaxParallelism(edit.maxOfFill);
+            numbers = numbers.rebalance(); // so it is alone in its task
+        }
         DataStream<?> rows = edit.textWindow ? numbers.map(n -> "" + n) : numbers.map(n -> n);
         rows.keyBy(row -> 0)
                 .window(TumblingProcessingTimeWindows.of(Duration.ofDays(edit.days)))
@@ -164,6 +175,10 @@ class StateGuardTest {
         List<String> lines = new ArrayList<>();
         check(edit, snapshot, CLASSES).get("statements").forEach(line -> lines.add(line.asText()));
         return lines;
+    }
+
+    private String idOf(Edit edit, String snapshot) {
+        return check(edit, snapshot, CLASSES).requiredAt("/change/id").asText();
     }
 
     private static Edit edit(Consumer<Edit> change) {
@@ -232,6 +247,39 @@ class StateGuardTest {
                 id, check(new Edit(), second, CLASSES).at("/change/id").asText(), "the way back is another change");
     }
 
+    @Test
+    void aConsentNamesTheStateThatItGivesUp() throws Exception {
+        Edit removal = edit(e -> e.lacksOther = true);
+        String first = run(new Edit(), null, CANONICAL);
+        String id = idOf(removal, first);
+        String restarted = run(new Edit(), first, CANONICAL);
+        String edited = run(edit(e -> e.days = 2), restarted, CANONICAL);
+        assertEquals(id, idOf(removal, edited));
+
+        String removed = run(removal, edited, CANONICAL, "id", id, "state", "empty");
+        String gatheredAnew = run(new Edit(), removed, CANONICAL);
+        String nextId = idOf(removal, gatheredAnew);
+        assertNotEquals(id, nextId);
+        StateRefused refused = assertThrows(
+                StateRefused.class, () -> run(removal, gatheredAnew, CANONICAL, "id", id, "state", "empty"));
+        assertTrue(refused.getMessage().contains(nextId));
+
+        Edit otherKey = edit(e -> e.textKey = true);
+        assertEquals(idOf(otherKey, first), idOf(otherKey, gatheredAnew), "this state was never given up");
+        assertNotEquals(id, idOf(removal, run(new Edit(), null, CANONICAL)), "after a start without state");
+    }
+
+    @Test
+    void stateWithoutAnEditionKeepsItsIdOverARestart() throws Exception {
+        Edit removal = edit(e -> e.lacksOther = true);
+        String released = run(new Edit(), null, CANONICAL);
+        Path graph = storage.resolve("graphs/t1-r1.json");
+        Files.writeString(graph, Files.readString(graph).replaceAll(",\"edition\":\"\\w+\"", ""));
+        assertFalse(Files.readString(graph).contains("edition"));
+
+        assertEquals(idOf(removal, released), idOf(removal, run(new Edit(), released, CANONICAL)));
+    }
+
     @ParameterizedTest
     @CsvSource({"hashmap, CANONICAL", "rocksdb, NATIVE"})
     void aRenamedStateIsNamed(String backend, SavepointFormatType format) throws Exception {
@@ -245,6 +293,60 @@ class StateGuardTest {
         assertEquals(
                 List.of(Map.of("name", "Map (uid fill)", "states", "basket", "added", "cart", "abandoned", true)),
                 IdleState.answer(second).get("operators"));
+    }
+
+    @Test
+    void aCheckFindsTheMaxParallelismThatFlinkRefuses() throws Exception {
+        String snapshot = run(new Edit(), null, CANONICAL);
+        Edit same = edit(e -> e.options = Map.of("pipeline.max-parallelism", "128"));
+        Edit other = edit(e -> e.options = Map.of("pipeline.max-parallelism", "2"));
+        JsonNode example = SharedCases.of("stop.json", "checked").findFirst().orElseThrow();
+
+        assertTrue(mismatch(same, snapshot).isEmpty());
+        assertEquals(example, mismatch(other, snapshot));
+        assertStartFails(other, snapshot, "Max parallelism mismatch");
+
+        StreamGraph ofSql = graph(other, config(other));
+        ofSql.setJobName("{}");
+        assertEquals(
+                example,
+                Answer.JSON
+                        .readTree(KeyGroups.withMismatch(ofSql, snapshot, CLASSES))
+                        .get("keyGroups"));
+    }
+
+    @Test
+    void aCheckFindsMoreTasksThanKeyGroups() throws Exception {
+        String snapshot = run(edit(e -> e.maxOfFill = 2), null, CANONICAL);
+        Edit tooWide = edit(e -> e.options = Map.of("parallelism.default", "3"));
+
+        assertTrue(mismatch(edit(e -> e.options = Map.of("parallelism.default", "2")), snapshot)
+                .isEmpty());
+        assertEquals(
+                Answer.JSON.valueToTree(Map.of("saved", 2, "max", 0, "parallelism", 3)), mismatch(tooWide, snapshot));
+        assertStartFails(tooWide, snapshot, "lower than the configured parallelism");
+    }
+
+    @Test
+    void stateThatIsGivenUpSetsNoKeyGroups() throws Exception {
+        String snapshot = run(edit(e -> e.maxOfFill = 2), null, CANONICAL);
+        Edit wider = edit(e -> e.maxOfFill = 4);
+        assertEquals(4, mismatch(wider, snapshot).path("max").asInt());
+
+        wider.textKey = true;
+        assertTrue(mismatch(wider, snapshot).isEmpty());
+        run(wider, snapshot, CANONICAL, "id", idOf(wider, snapshot), "state", "empty");
+        assertEquals(0, MISSED.get("other").get());
+    }
+
+    private JsonNode mismatch(Edit edit, String snapshot) {
+        return check(edit, snapshot, CLASSES).required("keyGroups");
+    }
+
+    private void assertStartFails(Edit edit, String snapshot, String cause) {
+        String failure =
+                ExceptionUtils.stringifyException(assertThrows(Exception.class, () -> run(edit, snapshot, CANONICAL)));
+        assertTrue(failure.contains(cause), failure);
     }
 
     @Test
