@@ -127,7 +127,7 @@ e2e: need-docker-flink-tests ## tests against a real API server, and Helm with r
 # A scenario is in the part that matches its name, or else in host-jobs and kind-jobs.
 MOVES := Failover|Move
 FAULTS := Partition|Recovery|Random|$(MOVES)
-STATE := Rescale|SQL|Snapshots|ACutOff|RunningVersion|Program|Patch
+STATE := Rescale|SQL|Snapshots|ACutOff|RunningVersion|Program|Patch|History
 TUNING := Healing|Scaling
 KAFKA := Kafka|Connectors
 STATUS := KafkaStatus|KafkaMetrics|KafkaScaling|Alerts
