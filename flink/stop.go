@@ -35,8 +35,9 @@ type StopFacts struct {
 	Fence  Fence
 	Disks  Disks // of the successor's cluster
 
-	Options  OptionsCheck
-	Verified Verified // the newest checkpoint
+	Options   OptionsCheck
+	KeyGroups KeyGroupMismatch
+	Verified  Verified // the newest checkpoint
 
 	DisksMeasured bool         // the successor's TaskManagers have compared the state with their free disk,
 	Shortage      DiskShortage // and this is what one of them lacks
@@ -58,11 +59,12 @@ type StopProof struct {
 	Fetches bool    `json:",omitzero"` // the successor fetches the checkpoint while the run works
 	Basis   Basis   `json:",omitzero"`
 
-	// Obstacle is why there is no way, or no quicker one. The next three are its details.
-	Obstacle SwitchObstacle `json:",omitzero"`
-	Option   string         `json:",omitzero"`
-	Damage   Damage         `json:",omitzero"`
-	Shortage DiskShortage   `json:",omitzero"`
+	// Obstacle is why there is no way, or no quicker one. The next four are its details.
+	Obstacle  SwitchObstacle   `json:",omitzero"`
+	Option    string           `json:",omitzero"`
+	Damage    Damage           `json:",omitzero"`
+	Shortage  DiskShortage     `json:",omitzero"`
+	KeyGroups KeyGroupMismatch `json:",omitzero"`
 }
 
 // AwaitsFiles reports whether the way is proven only once the checkpoint is verified.
@@ -71,6 +73,9 @@ func (p StopProof) AwaitsFiles() bool { return p.Basis.Files == filesAwaited }
 // ProveStop chooses the quickest way for which each premise holds: the files are whole, the successor reads their format, the state
 // fits, and rows that are processed again do no known harm.
 func ProveStop(f StopFacts) StopProof {
+	if !f.KeyGroups.IsZero() { // each kind of snapshot has the same key groups
+		return StopProof{Obstacle: switchKeyGroups, KeyGroups: f.KeyGroups}
+	}
 	options := f.compareOptions()
 	room, shortage := f.proveRoom(options)
 	if room.fact == "" {

@@ -39,6 +39,8 @@ func TestAStopTakesTheQuickestWayThatIsProven(t *testing.T) {
 		small      = func(f *flink.StopFacts) { f.Files.Bytes = 0 }
 		inPlace    = func(f *flink.StopFacts) { f.Successor = flink.SuccessorInPlace }
 		asyncIO    = func(f *flink.StopFacts) { f.Fence.Reprocessing = "AsyncIO" }
+		otherMax   = func(f *flink.StopFacts) { f.KeyGroups = flink.KeyGroupMismatch{Saved: 128, Max: 2, Parallelism: 1} }
+		tooWide    = func(f *flink.StopFacts) { f.KeyGroups = flink.KeyGroupMismatch{Saved: 2, Max: 2, Parallelism: 3} }
 		smallDisk  = func(f *flink.StopFacts) { f.Next.TaskManager.Disk = "2Gi" }
 	)
 	for name, c := range map[string]struct {
@@ -77,6 +79,8 @@ func TestAStopTakesTheQuickestWayThatIsProven(t *testing.T) {
 		"the disk that it has":   {[]change{smallDisk, func(f *flink.StopFacts) { f.Running = f.Next }}, checkpoint, ""},
 		"a host has no such":     {[]change{smallDisk, func(f *flink.StopFacts) { f.Disks = flink.Disks{} }}, checkpoint, ""},
 		"a heap below the state": {[]change{func(f *flink.StopFacts) { f.Options.Reader.Backend = "hashmap" }}, refused, "4.0 GiB of state on its heap"},
+		"other key groups":       {[]change{unsaved, otherMax}, refused, "a max parallelism of 2, and its state has 128"},
+		"too few key groups":     {[]change{tooWide}, refused, "set spec.parallelism to 2 or less"},
 		"away from ForSt":        {[]change{func(f *flink.StopFacts) { f.Options.Writer.Backend = "forst" }}, refused, "ForSt writes none"},
 	} {
 		f := provenEdit()

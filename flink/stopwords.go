@@ -20,6 +20,8 @@ func (p StopProof) Reason() string {
 	case SwitchDiskFull:
 		return fmt.Sprintf("a new TaskManager needs %s of disk for its share of the state, and has %s free: raise %s, "+
 			"or set spec.switch to %s if the running job fills the same disk", needs, has, FieldTaskManagerDisk, SwitchCold)
+	case switchKeyGroups:
+		return p.KeyGroups.Reason()
 	case switchHeapTooSmall:
 		return fmt.Sprintf("each TaskManager would keep at least %s of state on its heap, and have %s of memory: "+
 			"raise spec.taskManager.memory, or use state.backend.type: rocksdb", needs, has)

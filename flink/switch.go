@@ -57,6 +57,7 @@ const (
 	SwitchDiskTooSmall SwitchObstacle = "DiskTooSmall"
 	SwitchDiskFull     SwitchObstacle = "DiskFull"
 	switchHeapTooSmall SwitchObstacle = "HeapTooSmall"
+	switchKeyGroups    SwitchObstacle = "KeyGroups"
 
 	switchUnknownSource SwitchObstacle = "UnknownSource"
 	switchAsyncIO       SwitchObstacle = "AsyncIO"
@@ -104,6 +105,7 @@ var switchReasons = map[SwitchObstacle]string{
 	SwitchDiskTooSmall:     "its state does not fit on the disks of the next version",
 	SwitchDiskFull:         "a TaskManager has too little free disk for its share of the state",
 	switchHeapTooSmall:     "its state does not fit on the heap of the next version",
+	switchKeyGroups:        "the next version does not fit the key groups of its state",
 	switchUnknownSource:    sourceUnknown + allowRepeatsAtSwitch,
 	switchAsyncIO:          repeatsAsyncIO + allowRepeatsAtSwitch,
 }

@@ -16,7 +16,8 @@ type Graph struct {
 	FromNowOn string      `json:",omitempty"`
 	Replay    ReplayOffer `json:",omitzero"`
 
-	Options OptionsCheck `json:",omitzero"`
+	Options   OptionsCheck     `json:",omitzero"`
+	KeyGroups KeyGroupMismatch `json:",omitzero"`
 }
 
 // Refuses reports whether the program of a spec must not start with the state that it was compared with.

@@ -15,6 +15,8 @@ const maxLost = 10
 
 // lostAnswer is what State.java says of a snapshot and a program.
 type lostAnswer struct {
+	KeyGroups flink.KeyGroupMismatch `json:"keyGroups"`
+
 	Lost []struct {
 		Name  string `json:"name"`
 		UID   string `json:"uid"`
@@ -33,7 +35,7 @@ func (c *Client) compared(ctx context.Context, text string) flink.Graph {
 		c.log.InfoContext(ctx, "the state of the job was not compared with the new program", "why", a.Unknown, "err", err)
 		return flink.Graph{Unread: failure.OneLine(a.Unknown)}
 	}
-	graph := flink.Graph{FromNowOn: listed(a.FromNowOn), Replay: a.Replay.offer()}
+	graph := flink.Graph{FromNowOn: listed(a.FromNowOn), Replay: a.Replay.offer(), KeyGroups: a.KeyGroups}
 	for _, l := range a.Lost[:min(len(a.Lost), maxLost)] {
 		graph.Lost = append(graph.Lost, flink.LostState{Name: failure.OneLine(l.Name), UID: failure.OneLine(l.UID), Bytes: l.Bytes})
 	}

@@ -52,3 +52,10 @@ func TestAStartFromAnotherFormatIsRefusedForGood(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestACheckTellsOfKeyGroupsThatDoNotFit(t *testing.T) {
+	want := flink.KeyGroupMismatch{Saved: 128, Max: 2, Parallelism: 1}
+	if got := New(Config{}).compared(t.Context(), stopExample(t, "checked")).KeyGroups; got != want {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}

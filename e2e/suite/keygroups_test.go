@@ -76,3 +76,26 @@ INSERT INTO NAME_out SELECT k, COUNT(*) FROM NAME GROUP BY k;
 	job.CheckFromSavepoint(t)
 	checkKeyGroups(t, job, 720, "after an edit")
 }
+
+func TestProgramWithOtherKeyGroupsStopsNoJob(t *testing.T) {
+	env := setup(t)
+	checkOtherKeyGroupsAreRefused(t, env, env.NewJob("moved"), env.Clusters[1])
+}
+
+func TestSQLWithOtherKeyGroupsStopsNoJob(t *testing.T) {
+	env := setup(t)
+	job := sqlJob(env, "edited", `CREATE TABLE clicks (page TINYINT) WITH ('connector' = 'datagen', 'rows-per-second' = '10');
+CREATE TABLE totals (page TINYINT, n BIGINT) WITH ('connector' = 'blackhole');
+INSERT INTO totals SELECT page, COUNT(*) FROM clicks GROUP BY page;`)
+	checkOtherKeyGroupsAreRefused(t, env, job, env.Clusters[0])
+}
+
+func checkOtherKeyGroupsAreRefused(t *testing.T, env *framework.Env, job *framework.Job, cluster string) {
+	t.Helper()
+	before := job.Start(t).WaitCheckpoint(t)
+	job.Wait(t, "reported with a checkpoint", func(o framework.Object) bool { return o.Status.Snapshot.Path != "" })
+	edited := *job
+	edited.Spec.Cluster, edited.Spec.Extra = cluster, `  flinkConfiguration: {pipeline.max-parallelism: "2"}`
+	env.RunFails(t, "a max parallelism of 2, and its state has 128", edited.Manifest(), "apply", "-f", "-", "--wait", timeout)
+	job.CheckUndisturbed(t, before, 0)
+}

@@ -55,9 +55,9 @@ func (p *ledger) tooWide(n *RunRecord) bool {
 		case wants <= v.Max:
 			continue
 		case keeps && v.Stateful:
-			p.refuse(nil, "MaxParallelism", ofTooNarrow(stateTooNarrow, wants, v))
+			p.refuse(nil, keyGroupsUnfit, ofTooNarrow(stateTooNarrow, wants, v))
 		case same && v.Max < leastDefault:
-			p.refuse(nil, "MaxParallelism", ofTooNarrow(programTooNarrow, wants, v))
+			p.refuse(nil, keyGroupsUnfit, ofTooNarrow(programTooNarrow, wants, v))
 		default:
 			continue
 		}

@@ -13,6 +13,7 @@ import (
 const (
 	stateTooLarge   = "StateTooLarge"
 	formatRefused   = string(flink.RefusedFormat)
+	keyGroupsUnfit  = "MaxParallelism"
 	snapshotDamaged = "SnapshotDamaged"
 )
 
@@ -58,9 +59,9 @@ func (p *facts) factsOfStop(c *RunRecord) flink.StopFacts {
 
 // factsOfSwitch adds what the check and the fetch of a successor have shown.
 func (p *facts) factsOfSwitch(c, n *RunRecord) flink.StopFacts {
-	f, graph := p.factsOfRun(c, n.Spec, flink.SuccessorChecked), cmp.Or(n.Graph, new(Graph))
+	f, graph := p.factsOfRun(c, n.Spec, flink.SuccessorChecked), n.graph()
 	f.Options, f.Shortage, f.NoFetch = graph.Options, n.Fetch.Shortage, cmp.Or(f.NoFetch, n.Fetch.Obstacle)
-	f.DisksMeasured = !n.Fetch.LeastAt.IsZero()
+	f.KeyGroups, f.DisksMeasured = graph.KeyGroups, !n.Fetch.LeastAt.IsZero()
 	switch {
 	case f.NoFetch != "":
 	case len(graph.Lost) > 0 || graph.Replay.Accepted:
@@ -107,14 +108,21 @@ func (p *facts) proveWayBack(c *RunRecord) flink.StopProof {
 
 // proveArrival is the target's part of the proof of a move. Only its refusal counts: the source chooses the way.
 func (p *facts) proveArrival(n *RunRecord) flink.StopProof {
-	return flink.ProveStop(flink.StopFacts{
+	f := flink.StopFacts{
 		Running: n.Spec, Next: n.Spec, Successor: flink.SuccessorChecked, Arrives: true,
 		Disks: p.seen.Room.Disks, Options: n.options(), Shortage: n.Fetch.Shortage,
-	})
+	}
+	if n.Spec.Stateful() {
+		f.KeyGroups = n.graph().KeyGroups
+	}
+	return flink.ProveStop(f)
 }
 
 // options is what the check of a run has found about its options.
-func (c *RunRecord) options() flink.OptionsCheck { return cmp.Or(c.Graph, new(Graph)).Options }
+func (c *RunRecord) options() flink.OptionsCheck { return c.graph().Options }
+
+// graph is what the check of a run has found; it is empty without one.
+func (c *RunRecord) graph() *Graph { return cmp.Or(c.Graph, new(Graph)) }
 
 // needsProof reports whether a later run is to continue where a run that works now stops.
 func (p *facts) needsProof(c *RunRecord) bool {
@@ -144,7 +152,12 @@ func (p *pass) refuseStop(c *RunRecord, proof flink.StopProof) *Plan {
 	if proof.Shortage != (flink.DiskShortage{}) {
 		reason = stateTooLarge
 	}
+	if !proof.KeyGroups.IsZero() {
+		reason = keyGroupsUnfit
+	}
 	switch isAsked := p.outdated(c) && !p.suspend(); {
+	case reason == keyGroupsUnfit && p.tooWide(p.m.Next): // that refusal names the operator
+		return again
 	case isAsked:
 		p.refuse(nil, reason, why)
 		p.dropNext()
@@ -165,6 +178,8 @@ func (p *pass) refuseNamedSnapshot(c *RunRecord) *Plan {
 	switch found := c.Verification.resultFor(p.asked(), true, p.now); {
 	case n != nil && n.options().Unfit != "":
 		p.refuse(nil, formatRefused, ofOtherFormat(n.options().Unfit))
+	case n != nil && !n.graph().KeyGroups.IsZero():
+		p.refuse(nil, keyGroupsUnfit, ownWords("%s", n.Graph.KeyGroups.Reason()))
 	case found == (flink.Verified{}):
 		return p.verify(c, p.goingOn(), VerifySnapshot{Run: cmp.Or(n, c).Run, Snapshot: path, Named: true})
 	case !found.Damage.IsZero():

@@ -103,6 +103,9 @@ func (w *world) withOptions(a plan.Preflight, out plan.Outcome) plan.Outcome {
 		Writer: w.layoutOf(running), Reader: w.layoutOf(next), Option: flink.UnexcusedOption(keys),
 		Bytes: w.large.bytes, Unfit: w.unfit(a.State, next),
 	}
+	if next.FlinkConfiguration["pipeline.max-parallelism"] == "2" && a.State != "" {
+		out.Graph.KeyGroups = flink.KeyGroupMismatch{Saved: 128, Max: 2, Parallelism: next.Parallelism}
+	}
 	return out
 }
 
