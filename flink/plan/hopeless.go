@@ -20,6 +20,7 @@ func stopHopeless(p *pass, c *RunRecord) *Plan {
 	if p.unsettled(c) && !p.refused() && !p.outgrewStable(c) {
 		p.refuse(c, hopeless, p.ofHopeless()) // the version before may work
 	}
+	p.noteVerdict(c.startedAs(), flink.VersionRefused, c.Run)
 	if p.loses(c) && !c.HA {
 		return p.stop(Canceling, flink.Failing, "since "+p.m.Tuning.Hopeless.Why)
 	}

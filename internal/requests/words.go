@@ -34,6 +34,7 @@ var outcomes = map[flink.IntentOutcome]outcomeWords{
 	flink.IntentOpen:      {"Open", ""},
 	flink.IntentDone:      {"Done", "It was carried out."},
 	flink.IntentRefused:   {"Refused", "It ended because the job's new run was refused, or has failed."},
+	flink.IntentTakenBack: {"Taken back", "Its run failed before it had saved, so the job has its own state again."},
 	flink.IntentWithdrawn: {"Withdrawn", "It was withdrawn."},
 	flink.IntentOvertaken: {"Replaced", "A later command or edit took its place."},
 	flink.IntentLeftOpen:  {"Ended", "It was ended, because an earlier release had refused it and would have carried it out later."},
