@@ -87,7 +87,7 @@ func TestEndLeavesTheRecordOfCheckpointsUntilItIsCollected(t *testing.T) {
 	})
 	collect() // the job is forgotten, its run lives
 	for _, l := range []flink.Launch{next, alien} {
-		if got := c.maps(l.Run); len(got) != 4 {
+		if got := c.maps(l.Run); len(got) != 3 { // its anchor, and two records of Flink
 			t.Errorf("run %s has %v", l.Run.Name(), got)
 		}
 		if o, _ := a.look(l.Run); len(o.Drift) != 0 || !o.Alive() {
