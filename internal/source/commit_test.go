@@ -1,4 +1,4 @@
-package fleet
+package source
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 func TestAReleaseThatTheHistoryLacksIsNamed(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	for range 2 { // the first time leaves nothing that passes for its sources
-		_, err := sourcesOf(t.Context(), "0123456789abcdef")
+		_, err := Of(t.Context(), "0123456789abcdef")
 		if err == nil || !strings.Contains(err.Error(), "lacks the release 0123456789abcdef") {
 			t.Errorf("got %v", err)
 		}
