@@ -101,10 +101,12 @@ func Arrived(h flink.History, arrival flink.Intent) flink.History {
 	return With(h, arrival)
 }
 
-// NamesOnlyState reports whether the open restart names a snapshot for a job that has no other state.
+// NamesOnlyState reports whether the open restart names a snapshot for a job that has no other state to trust. That of an undelete
+// can be old, so a person's correction of it counts until the job has run.
 func NamesOnlyState(h flink.History) bool {
 	open := OpenIn(h)
-	return open.Restart.Kind == flink.IntentStartFrom && !open.Arrival.IsOpen() && h.Head.Kind == flink.HeadNone
+	hasNone := !open.Arrival.IsOpen() && h.Head.Kind == flink.HeadNone
+	return open.Restart.Kind == flink.IntentStartFrom && (hasNone || open.Arrival.By == flink.IntentByUndelete)
 }
 
 // IsCalledOff reports whether a restart count asks for nothing any more, not even for a new run.

@@ -106,6 +106,8 @@ func (d *draft) bringState(term, restart int32, from string, isChosen bool) {
 	if i.Term, i.At = term, d.now; isChosen {
 		i.By, i.Who = flink.IntentByPerson, open.Restart.Who
 		d.close(open.Restart, flink.IntentDone)
+	} else if open.Arrival.By == flink.IntentByUndelete && flink.SamePath(open.Arrival.From, from) {
+		i.By, i.Who = open.Arrival.By, open.Arrival.Who
 	}
 	j.Restart, j.History = restart, history.Arrived(j.History, i)
 }

@@ -47,10 +47,12 @@ type world struct {
 	done    bool // the last job has finished by itself
 	emptied bool // since the last hand-in a person asked for a start without state
 
-	high  int64 // committed output below this position, of the output that counts
-	sins  []string
-	shown map[string]bool // ids of jobs that the planner was told of
-	told  map[string]bool // paths of snapshots that the planner was told of
+	high int64 // committed output below this position, of the output that counts
+	// rewindTo is the position of a snapshot that a person has named. The output goes back there once a run commits from it.
+	rewindTo *int64
+	sins     []string
+	shown    map[string]bool // ids of jobs that the planner was told of
+	told     map[string]bool // paths of snapshots that the planner was told of
 
 	kubernetes bool           // runs are brought up in Kubernetes, with high availability
 	keepsHA    bool           // EndRun leaves a run's record of checkpoints until it is collected
@@ -408,7 +410,10 @@ func (w *world) commit(r *run, j *job) {
 	if j.fresh {
 		w.high, j.fresh = 0, false
 	}
-	if j.from != w.high {
+	if w.rewindTo != nil && *w.rewindTo == j.from {
+		w.high = j.from
+	}
+	if w.rewindTo = nil; j.from != w.high {
 		w.sin("%s commits from %d, but output is visible up to %d", r.launch.Run, j.from, w.high)
 	}
 	w.high, j.from = j.pos, j.pos

@@ -103,7 +103,7 @@ func (f Facts) wayToEnd(i flink.Intent) (way string, canWithdraw bool) {
 		return "The job has no other state in its cluster. To name another: " + f.command("restart", "--from PATH"), false
 	case !slices.ContainsFunc(f.Withdrawable, func(w flink.Intent) bool { return w.ID == i.ID }):
 		return "The job's agent is too old to withdraw it. To end it, remove spec.stateChange.", false
-	case i.IsRestart() && history.NamesOnlyState(f.Job.History):
+	case i.IsRestart() && history.NamesOnlyState(f.Job.History) && !history.OpenIn(f.Job.History).Arrival.IsOpen():
 		way = "The job has no other state, and would start as a new job without it. "
 	}
 	return way + "To withdraw it: " + f.command("withdraw", i.ID.String()), true

@@ -661,7 +661,8 @@ type Intent_builder struct {
 	At  *timestamppb.Timestamp
 	// The last run that was reported then.
 	AfterRun int32
-	// Done, Refused, LeftOpen, Withdrawn, NotKnown or Overtaken. Empty: it is open.
+	// Done, TakenBack, Refused, LeftOpen, Withdrawn, NotKnown or Overtaken.
+	// Empty: it is open.
 	Outcome  string
 	ClosedAt *timestamppb.Timestamp
 }
