@@ -177,7 +177,7 @@ func (s *scenario) readStatus() {
 	if !summary.Moving(st) { // a move has a spec of its own
 		s.readSpec()
 	}
-	if st.GetSummary().GetStuck() && st.GetState() == string(flink.Running) {
+	if st.GetSummary().GetStuck() && st.GetState() == string(flink.Running) && !summary.Moving(st) {
 		s.endRequests("was refused", (*request).isRestart)
 	}
 	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }

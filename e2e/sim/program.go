@@ -15,7 +15,7 @@ const (
 	WritesToLake     = "com.example.WritesToLake"     // works, and has a sink that commits in its own way
 	Throws           = "com.example.Throws"           // in main()
 	DropsState       = "com.example.DropsState"       // lacks an operator, which a check finds
-	ChangesType      = "com.example.ChangesType"      // passes the check and cannot restore
+	ChangesType      = "com.example.ChangesType"      // passes the check and cannot restore; without state it is Crashes
 	Crashes          = "com.example.Crashes"          // before each first checkpoint
 	CrashesLate      = "com.example.CrashesLate"      // after each first checkpoint
 	CrashesWithState = "com.example.CrashesWithState" // the same, and Works cannot restore its checkpoints
@@ -104,7 +104,7 @@ func failure(s flink.Spec, needsMemory int64) (time.Duration, flink.Cause) {
 		s.Jar.EntryClass = Crashes
 	}
 	switch s.Jar.EntryClass {
-	case Crashes:
+	case Crashes, ChangesType:
 		return s.CheckpointInterval() * 3 / 10, bug
 	case CrashesLate, CrashesWithState, CrashesInMeaning:
 		return s.CheckpointInterval() * 12 / 10, bug

@@ -21,26 +21,18 @@ import (
 var countsSource []byte
 
 func TestHistoryEndsWhatWasRefused(t *testing.T) {
-	const missing = "org.example.Missing"
-	job := newCounts(t)
+	job := newCounts(t, setup(t))
 	env := job.env
 	job.edit(t, "", "first")
 	old := job.savepoint(t)
-	broken := func() string {
-		edited := *job.Job
-		edited.Spec.Class = missing
-		return edited.Manifest()
-	}
 
 	t.Log("A refused restart does not empty the job at the next edit")
-	env.RunFails(t, missing, broken(), "apply", "-f", "-", "--wait", timeout)
-	env.RunFails(t, missing, "", "restart", job.Name, "--empty", "--wait", timeout)
+	job.failToRestart(t, "--empty")
 	job.edit(t, "", "first", "second")
 	job.checkSetbacks(t, "first", 0)
 
 	t.Log("Nor does it take the job to an old snapshot, at a rollback or at an edit")
-	env.RunFails(t, missing, broken(), "apply", "-f", "-", "--wait", timeout)
-	env.RunFails(t, missing, "", "restart", job.Name, "--from", old, "--wait", timeout)
+	job.failToRestart(t, "--from="+old)
 	env.Run(t, "rollback", job.Name, "--wait", timeout)
 	job.checkSetbacks(t, "first", 0)
 	job.edit(t, "", "first", "second", "third")
@@ -48,7 +40,7 @@ func TestHistoryEndsWhatWasRefused(t *testing.T) {
 
 	t.Log("An undelete brings back the version that ran last")
 	job.Suspend(t)
-	env.RunWith(t, broken(), "apply", "-f", "-", "--wait", timeout)
+	env.RunWith(t, job.broken(), "apply", "-f", "-", "--wait", timeout)
 	env.Run(t, "delete", "job", job.Name, "--wait", timeout)
 	env.Run(t, "undelete", job.Name, "--wait", timeout)
 	env.Run(t, "resume", job.Name, "--wait", timeout)
@@ -58,7 +50,7 @@ func TestHistoryEndsWhatWasRefused(t *testing.T) {
 }
 
 func TestHistoryCountsAConsentOnce(t *testing.T) {
-	job := newCounts(t)
+	job := newCounts(t, setup(t))
 	env := job.env
 	consent := func(id string) string { return fmt.Sprintf("  stateChange: {id: %q, state: empty}", id) }
 	// refuseRemoval returns the id that is offered instead of one that must not count.
@@ -106,9 +98,8 @@ type countsJob struct {
 	dir string
 }
 
-func newCounts(t *testing.T) countsJob {
+func newCounts(t *testing.T, env *framework.Env) countsJob {
 	t.Helper()
-	env := setup(t)
 	program := compile.Program{Name: "counts", Sources: fstest.MapFS{"Counts.java": {Data: countsSource}}}
 	path, err := compile.Jar(t.Context(), program, compile.Options{FlinkLib: flinkLib})
 	framework.Must(t, err)
@@ -127,6 +118,21 @@ func (j countsJob) edit(t *testing.T, extra string, uids ...string) {
 	t.Helper()
 	j.env.RunWith(t, j.manifest(extra, uids...), "apply", "-f", "-", "--settled", timeout)
 	j.WaitReady(t)
+}
+
+const missingClass = "org.example.Missing"
+
+// broken is a manifest that the agent refuses.
+func (j countsJob) broken() string {
+	edited := *j.Job
+	edited.Spec.Class = missingClass
+	return edited.Manifest()
+}
+
+func (j countsJob) failToRestart(t *testing.T, flag string) {
+	t.Helper()
+	j.env.RunFails(t, missingClass, j.broken(), "apply", "-f", "-", "--wait", timeout)
+	j.env.RunFails(t, missingClass, "", "restart", j.Name, flag, "--wait", timeout)
 }
 
 func (j countsJob) savepoint(t *testing.T) string {

@@ -45,8 +45,11 @@ func (d *draft) open() history.Open { return history.OpenIn(d.job.History) }
 
 // unusedArrival is the snapshot that the job came with, if no run is known to have started since.
 func (d *draft) unusedArrival() string {
-	i := history.Last(d.job.History, flink.Intent.IsArrival)
-	isForgotten := i.Outcome == flink.IntentNotKnown && d.job.History.Head.Run == 0 && d.holderSaid().LastWords.Snapshot.IsZero()
+	h := d.job.History
+	i := history.Last(h, flink.Intent.IsArrival)
+	done := history.Last(h, func(i flink.Intent) bool { return i.IsRestart() && i.Outcome == flink.IntentDone })
+	isReplaced := done.ID.Restart > i.ID.Restart || history.HasSavedIn(h, i.Term) || !d.holderSaid().LastWords.Snapshot.IsZero()
+	isForgotten := i.Outcome == flink.IntentNotKnown && !isReplaced
 	if isUnused := i.IsOpen() || isForgotten; !isUnused || i.Kind != flink.IntentStartFrom {
 		return ""
 	}
@@ -101,12 +104,14 @@ func (f *failover) followChoice(d *draft) {
 // bringState records the state that a term begins with; empty: none. isChosen: it is what the open restart asks for.
 func (d *draft) bringState(term, restart int32, from string, isChosen bool) {
 	j, open := &d.job, d.open()
-	d.close(open.Arrival, flink.IntentOvertaken)
+	if d.close(open.Arrival, flink.IntentOvertaken); open.Arrival.Kind == flink.IntentStartEmpty {
+		from = cmp.Or(from, flink.FromNothing)
+	}
 	i := history.NewStart(restart, from, flink.IntentByMove)
 	if i.Term, i.At = term, d.now; isChosen {
 		i.By, i.Who = flink.IntentByPerson, open.Restart.Who
 		d.close(open.Restart, flink.IntentDone)
-	} else if open.Arrival.By == flink.IntentByUndelete && flink.SamePath(open.Arrival.From, from) {
+	} else if isPassedOn := open.Arrival.IsOpen() && flink.SamePath(open.Arrival.From, from); isPassedOn {
 		i.By, i.Who = open.Arrival.By, open.Arrival.Who
 	}
 	j.Restart, j.History = restart, history.Arrived(j.History, i)

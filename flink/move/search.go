@@ -75,7 +75,7 @@ func (f *failover) chooseState(facts Facts) {
 		f.askAgain(facts.Now, "its newest state is not certain: "+state.doubt+f.candidates(have, state.path))
 	case !have.DamageOf(next).IsZero():
 		f.askAgain(facts.Now, damageWords(have, next))
-	case next != "" && sameSnapshot(next, f.Unusable) && f.Missing:
+	case f.UnusableWhy != "" && sameSnapshot(next, f.Unusable) && f.Missing:
 		f.askAgain(facts.Now, strings.TrimSuffix(f.UnusableWhy, ".")+f.candidates(have, ""))
 	case next != "" && sameSnapshot(next, f.Unusable):
 		f.askAgain(facts.Now, f.UnusableWhy)

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -27,6 +28,7 @@ const (
 type StableRecord struct {
 	Version
 	Snapshot flink.Snapshot // its newest when a later version took over, which may have started without state
+	Unused   flink.Snapshot `json:",omitzero"` // the job's newest when a later version started without state
 	Untried  bool           `json:",omitzero"` // it settled in another cluster, and nothing of the job has run here yet
 	Failing  flink.Run      `json:",omitzero"` // of a later version, which fails more often than once in each settle time
 }
@@ -187,7 +189,7 @@ func keepStableSnapshot(p *pass, c *RunRecord) *Plan {
 
 func (p *ledger) stableLeft(s flink.Snapshot) {
 	stable := *p.m.Stable
-	stable.Snapshot = s
+	stable.Snapshot, stable.Unused = s, flink.Snapshot{}
 	p.m.Stable = &stable
 }
 
@@ -204,7 +206,7 @@ func refuseFailing(p *pass, c *RunRecord) *Plan {
 	return nil
 }
 
-// returnAtOnce has the last good version start now, and from its own state if the failed one has none.
+// returnAtOnce has the last good version start now, and from the last state if the failed one has none.
 func returnAtOnce(p *pass, _ *RunRecord) *Plan {
 	if p.returns() {
 		p.returnsToStable()
@@ -214,10 +216,21 @@ func returnAtOnce(p *pass, _ *RunRecord) *Plan {
 
 func (p *ledger) returnsToStable() {
 	p.m.Failures, p.m.RetryAt = 0, time.Time{}
-	hasNoState := p.m.Snapshot.IsZero() && p.head().Kind != flink.HeadMayBeOlder
-	if s := p.m.Stable; hasNoState && s != nil && !s.Snapshot.IsZero() {
-		p.m.Snapshot, p.m.HadSnapshot = s.Snapshot, true
+	kind := p.head().Kind
+	hasNoState := p.m.Snapshot.IsZero() && kind != flink.HeadMayBeOlder && kind != flink.HeadEmptied
+	if s := p.m.Stable; hasNoState && s != nil {
+		p.m.Snapshot = cmp.Or(s.Unused, s.Snapshot)
+		p.m.HadSnapshot = p.m.HadSnapshot || !p.m.Snapshot.IsZero()
 	}
+}
+
+// startedEmpty keeps the job's last state for a return.
+func (p *ledger) startedEmpty() {
+	if s := p.m.Stable; s != nil && !p.m.Snapshot.IsZero() {
+		p.m.Stable = new(*s)
+		p.m.Stable.Unused = p.m.Snapshot
+	}
+	p.m.Snapshot = flink.Snapshot{}
 }
 
 // checkReturn asks whether the last good version can take the state that the failed one wrote. If not, nobody guesses.

@@ -48,7 +48,7 @@ type world struct {
 	emptied bool // since the last hand-in a person asked for a start without state
 
 	high int64 // committed output below this position, of the output that counts
-	// rewindTo is the position of a snapshot that a person has named. The output goes back there once a run commits from it.
+	// rewindTo is the position of a named snapshot, or of another job's. The output goes back there once a run commits from it.
 	rewindTo *int64
 	sins     []string
 	shown    map[string]bool // ids of jobs that the planner was told of

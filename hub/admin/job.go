@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
@@ -238,8 +239,10 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 
 // whyNoRestart says why a plain restart would do nothing. That a job is suspended, clients read from the job.
 func (s *service) whyNoRestart(ctx context.Context, tenant, name, from string) []string {
-	j, _ := s.cfg.Store.View().JobByName(tenant, name)
-	if s.cfg.Jobs == nil || from != "" || j.Spec.State == flink.StateSuspended {
+	view := s.cfg.Store.View()
+	j, _ := view.JobByName(tenant, name)
+	namesStart := history.OpenIn(s.requestsOf(&view, j).Job.History).Naming().IsOpen()
+	if s.cfg.Jobs == nil || from != "" || j.Spec.State == flink.StateSuspended && !namesStart {
 		return nil
 	}
 	if o, err := s.cfg.Jobs.PreviewRestart(ctx, tenant, name, "", false); err == nil && o.Action == preview.Nothing {

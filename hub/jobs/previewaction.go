@@ -22,7 +22,9 @@ func (s *Service) PreviewRestart(_ context.Context, tenant, name, from string, u
 			holder, _ = t.Cluster(d.Job.Move.To)
 			now.Status = flink.Status{State: flink.Failed, Snapshot: now.Status.Snapshot} // the rest is of the lost cluster
 		}
-		if first := s.pendingStart(t, d); first != "" && d.Job.Spec.State != flink.StateSuspended {
+		if first := s.pendingStart(t, d); first != "" && d.Job.Spec.State == flink.StateSuspended {
+			return preview.OfPendingResume(first)
+		} else if first != "" {
 			return preview.OfPendingStart(s.clusterNow(holder), first)
 		}
 		return preview.OfRestart(now, s.clusterNow(holder), preview.RestartRequest{

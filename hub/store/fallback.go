@@ -18,12 +18,8 @@ func (s *Store) History(j Job) fallback.History {
 		if generation >= j.Generation || generation <= j.Generation-maxSpecs {
 			return j.Spec, generation == j.Generation
 		}
-		all, _ := s.SpecHistory(j.UID) // the job's next report has an unreadable one read again
-		for _, v := range all {
-			if v.Generation == generation {
-				return v.Spec, true
-			}
-		}
-		return flink.Spec{}, false
+		// The job's next report has an unreadable one read again.
+		saved, found, _ := readValue[Job](s.backend, tableHistory, historyKey(j.UID, int64(generation)))
+		return saved.Spec, found
 	}
 }

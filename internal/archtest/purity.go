@@ -21,6 +21,7 @@ var purePlaces = map[string][]string{
 	"flink":              {"github.com/google/cel-go"}, // has no clock, files or network; only flink/condition may see it
 	"internal/failures":  nil,
 	"internal/timeline":  nil,
+	"internal/requests":  nil,
 	"internal/rehearsal": nil,
 	"hub/internal":       {module + "/hub/store"},                                                                        // for its rows
 	"agent/render":       {"k8s.io/api", "k8s.io/apimachinery", module + "/internal/policy", module + "/agent/launcher"}, // the last is a file, embedded

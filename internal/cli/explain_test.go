@@ -20,8 +20,8 @@ TYPE:     string
 DEFAULT:  savepoint
 VALUES:   savepoint, last-state, stateless
 
-How a change stops the old run: savepoint (default), last-state (no savepoint; the next run starts
-from the newest checkpoint) or stateless.
+How a change stops the old run: savepoint (default), last-state (the next run starts from the newest
+checkpoint, where that is proven to keep all state) or stateless.
 `,
 		"job.spec.taskManager": `FIELD:    spec.taskManager
 TYPE:     object

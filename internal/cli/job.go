@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
@@ -82,7 +83,7 @@ func sayRestart(cmd *cobra.Command, req *adminv1.RestartJobRequest, resp *adminv
 		how = " without state"
 	case req.GetFrom() != "":
 		how = " from " + req.GetFrom()
-	case req.GetNoSavepoint():
+	case req.GetNoSavepoint() && !wire.NextOf(resp.GetJob()).Naming().IsOpen():
 		how = " from its newest checkpoint"
 	}
 	switch name := req.GetName(); {

@@ -56,9 +56,23 @@ func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
 // OfPendingStart is what a plain restart does to a job that has yet to report its start from a snapshot.
 func OfPendingStart(c Cluster, from string) Outcome {
 	o := Outcome{Action: Nothing, Check: Check{State: NotNeeded}}
-	o.warn("The job already has a request to start from %s, and cluster %s has not reported that start. "+
-		"The hub adds no restart, since that could repeat the job's work. Try again when the job runs or has failed.", from, c.Name)
+	o.warn("The job already has a request to start %s, and cluster %s has not reported that start. "+
+		"The hub adds no restart, since that could repeat the job's work. Try again when the job runs or has failed.", startWords(from), c.Name)
 	return o
+}
+
+// OfPendingResume is OfPendingStart for a suspended job.
+func OfPendingResume(from string) Outcome {
+	o := Outcome{Action: Nothing, Check: Check{State: NotNeeded}}
+	o.warn("The hub adds no restart: the job is suspended, and its first run in this cluster starts %s.", startWords(from))
+	return o
+}
+
+func startWords(from string) string {
+	if from == "" || flink.IsNothing(from) {
+		return "without any state"
+	}
+	return "from " + from
 }
 
 func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {

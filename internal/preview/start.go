@@ -87,10 +87,7 @@ func (o *Outcome) sayStart(start history.Start) {
 }
 
 func (o *Outcome) sayStartByIntent(start history.Start) {
-	state := "from " + start.From
-	if start.From == "" {
-		state = "without any state"
-	}
+	state := startWords(start.From)
 	if i := start.Naming(); i.IsArrival() {
 		o.say("Its first run in this cluster starts %s.", state)
 	} else {
