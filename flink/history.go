@@ -92,6 +92,9 @@ const (
 	IntentStartEmpty   IntentKind = "StartEmpty"
 	IntentStartUnsaved IntentKind = "StartUnsaved" // from the newest checkpoint, without a savepoint
 	IntentAllow        IntentKind = "Allow"
+	// IntentStateNotKnown is an arrival that no run starts from: a person has to name the state. From is the last one seen. An
+	// arrival of any kind can become one, so this name sorts after theirs.
+	IntentStateNotKnown IntentKind = "StateNotKnown"
 )
 
 // IntentOrigin is what has opened an intent.
@@ -102,6 +105,8 @@ const (
 	IntentByPerson   IntentOrigin = "Person"
 	IntentByMove     IntentOrigin = "Move" // or a failover
 	IntentByUndelete IntentOrigin = "Undelete"
+	// IntentByUndeleteInDoubt has warned that its snapshot may not be the newest, or not be there.
+	IntentByUndeleteInDoubt IntentOrigin = "UndeleteInDoubt"
 )
 
 // IntentOutcome is what came of an intent. A closed intent never opens again.

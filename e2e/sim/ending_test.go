@@ -139,11 +139,13 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 }
 
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
-// before it could report the start.
+// before it could report the start. So it is if the choice has ended for a job whose own state is in doubt.
 func (s *scenario) choiceIsOpen() bool {
 	for _, r := range s.requests((*request).isRestart) {
 		deleted := r.path != "" && !r.isUsed && len(s.storage.Files(r.path)) == 0
-		if deleted || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+r.path+" was carried out") {
+		isInDoubt := s.doubted != "" && s.doubted == s.newestPath() ||
+			s.job.GetStatus().GetMove().GetFailover() && strings.Contains(s.job.GetStatus().GetMessage(), "newest checkpoint is not known for certain")
+		if deleted || isInDoubt && r.end != nil && !r.hasActed() || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+r.path+" was carried out") {
 			return true
 		}
 	}

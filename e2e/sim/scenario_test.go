@@ -55,6 +55,7 @@ type scenario struct {
 	git      *repository    // nil: the job has had no object
 	gone     bool           // the hub had no such job at the last look
 	unproven bool           // no version has settled since an undelete
+	doubted  string         // the job's newest state when an undelete has last warned
 
 	cameToBadImage bool
 }

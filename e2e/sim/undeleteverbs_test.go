@@ -46,9 +46,19 @@ func (s *scenario) undelete(flags ...string) {
 			s.oracle.breaks(lastGoodRuns, "the job is back with %s, which never ran", back)
 		}
 	})
-	if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) {
+	warns := doubtedSnapshot.MatchString(out)
+	warnsAgain := warns && s.doubted == s.newestPath()
+	if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) || warnsAgain {
 		s.findLastState()
 	}
+	if warns {
+		s.doubted = s.newestPath()
+	}
+}
+
+func (s *scenario) newestPath() (path string) {
+	s.oracle.with(func() { path = s.oracle.newest(anyTerm).Path })
+	return path
 }
 
 var doubtedSnapshot = regexp.MustCompile(`(?s)continues from (\S+).*or still exists`)

@@ -92,7 +92,7 @@ func Undeleted(deleted flink.History) (h flink.History) {
 // Arrived records the state that a term begins with. An arrival without From says that the job has none.
 func Arrived(h flink.History, arrival flink.Intent) flink.History {
 	h.Head = flink.Head{Term: arrival.Term, Generation: h.Head.Generation}
-	if arrival.From == "" {
+	if arrival.From == "" && arrival.Kind != flink.IntentStateNotKnown {
 		return h
 	}
 	if arrival.Kind == flink.IntentStartFrom {
@@ -101,12 +101,22 @@ func Arrived(h flink.History, arrival flink.Intent) flink.History {
 	return With(h, arrival)
 }
 
-// NamesOnlyState reports whether the open restart names a snapshot for a job that has no other state to trust. That of an undelete
-// can be old, so a person's correction of it counts until the job has run.
+// NamesOnlyState reports whether the open restart names a snapshot for a job that has no other state.
 func NamesOnlyState(h flink.History) bool {
 	open := OpenIn(h)
-	hasNone := !open.Arrival.IsOpen() && h.Head.Kind == flink.HeadNone
-	return open.Restart.Kind == flink.IntentStartFrom && (hasNone || open.Arrival.By == flink.IntentByUndelete)
+	return open.Restart.Kind == flink.IntentStartFrom && !open.Arrival.IsOpen() && h.Head.Kind == flink.HeadNone
+}
+
+// Corrected records that a person has named another state than the open arrival. Unless that is the job's own for certain, the
+// job does not fall back on it.
+func Corrected(h flink.History, from string) flink.History {
+	arrival := OpenIn(h).Arrival
+	isUnproven := arrival.By == flink.IntentByPerson || arrival.By == flink.IntentByUndeleteInDoubt && !flink.SamePath(arrival.From, from)
+	if !isUnproven || from == "" {
+		return h
+	}
+	arrival.Kind = flink.IntentStateNotKnown
+	return With(h, arrival)
 }
 
 // IsCalledOff reports whether a restart count asks for nothing any more, not even for a new run.

@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -58,7 +59,7 @@ func mergeAll(copies ...flink.History) (all flink.History) {
 func TestOrderAndRepetitionOfMergesDoNotMatter(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		some := rapid.SliceOfN(rapid.SampledFrom(drawCopies(t)), 3, 8).Draw(t, "copies")
-		twice := rapid.Permutation(append(some[:len(some):len(some)], some...)).Draw(t, "order")
+		twice := rapid.Permutation(slices.Concat(some, some)).Draw(t, "order")
 		cut := rapid.IntRange(0, len(twice)).Draw(t, "cut")
 		want, got := mergeAll(some...), history.Merge(mergeAll(twice[cut:]...), mergeAll(twice[:cut]...))
 		if !got.Equal(&want) {

@@ -30,8 +30,19 @@ func (o Open) Naming() flink.Intent {
 	if o.Restart.From != "" {
 		return o.Restart
 	}
+	if o.AwaitsPerson() {
+		return flink.Intent{}
+	}
 	return o.Arrival
 }
+
+// AwaitsPerson reports whether the job has arrived without a known state, and no restart names one.
+func (o Open) AwaitsPerson() bool {
+	return o.Arrival.Kind == flink.IntentStateNotKnown && o.Restart.From == ""
+}
+
+// ArrivalPath is the snapshot that the job starts from if its restart ends; empty: no arrival names one.
+func (o Open) ArrivalPath() string { return Open{Arrival: o.Arrival}.NamedPath() }
 
 // NamedPath is the snapshot of that intent; empty: it names none.
 func (o Open) NamedPath() string {
@@ -92,6 +103,8 @@ func stateOf(head flink.Head, open Open, o flink.Order) (Basis, string) {
 	switch {
 	case open.Naming().IsOpen():
 		return ByIntent, open.NamedPath()
+	case open.AwaitsPerson():
+		return AskPerson, ""
 	case head.Kind == flink.HeadEmptied:
 		return Emptied, ""
 	case stateless && isNewGeneration:

@@ -1,6 +1,8 @@
 package move
 
 import (
+	"cmp"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	auto "github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/history"
@@ -67,6 +69,7 @@ func (d *draft) facts(m Move) Facts {
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
 		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
+		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
 		CalledOff:           calledOff(j.History),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),

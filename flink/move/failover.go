@@ -116,6 +116,7 @@ func (f *failover) awaitState(facts Facts) {
 	listed := slices.Contains(have.Copied, f.request())
 	needsList := f.Chosen == "" && facts.Stateful
 	triedFence := f.sign(facts.Target).Request != ""
+	listMayCome := f.Below != "" && have.Trouble == "" && !f.late(facts.Now, AskAgainAfter)
 	fenceIsOpen := f.Fences && !listed && (needsList || !triedFence)
 	switch {
 	case f.Canceled:
@@ -124,6 +125,7 @@ func (f *failover) awaitState(facts Facts) {
 		f.askAgain(facts.Now, facts.Target.Check.Explanation())
 	case passed && fenceIsOpen:
 		f.awaitFence(facts)
+	case passed && !listed && listMayCome && f.leavesChoiceOpen(facts):
 	case passed && (listed || !needsList):
 		f.chooseState(facts)
 	case passed && f.Below == "":
@@ -198,16 +200,19 @@ func (f *failover) carryOut(d *draft) {
 		}
 		f.standBy(d, f.Spec, r)
 	case f.Phase == Starting:
+		how := stateIsOwn
 		if f.Chosen == "" { // the search has found the state after it
 			d.close(d.open().Restart, flink.IntentNotKnown)
+		} else if facts := d.facts(f.stored()); f.leavesChoiceOpen(facts) {
+			how = f.takeOwnState(facts)
 		}
-		f.arrive(d)
+		f.arrive(d, how)
 		f.Spec = nil // the job cannot go back, and may arrive again from another snapshot
 		if f.From != f.To {
 			d.dismiss(tombstone(d.job.Job), f.From, f.Term) // it hears that when it comes back
 		}
 	case f.Phase == Undoing && (f.From == f.To || d.job.Holder.ClusterUID == f.To): // there is nowhere else to go
-		f.arrive(d)
+		f.arrive(d, stateIsOwn)
 		f.Phase, f.Spec = Failed, nil
 	case f.Phase == Undoing:
 		f.stayAtSource(d)

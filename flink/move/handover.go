@@ -73,7 +73,7 @@ func (h *handover) noteOldState(d *draft) {
 }
 
 // arrive gives the job to the target.
-func (h *handover) arrive(d *draft) {
+func (h *handover) arrive(d *draft, how certainty) {
 	j := &d.job
 	h.switchSpec(d, h.To)
 	j.Requests = slices.DeleteFunc(slices.Clone(j.Requests), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
@@ -82,7 +82,10 @@ func (h *handover) arrive(d *draft) {
 		from = ""
 	}
 	h.TargetRestart = d.unusedRestart(h.TargetRestart)
-	d.bringState(h.Arrival, h.TargetRestart, from, h.Chosen != "")
+	if h.Chosen != "" {
+		how = stateIsChosen
+	}
+	d.bringState(h.Arrival, h.TargetRestart, from, how)
 	d.assign(h.To, h.Arrival, "moved here")
 }
 

@@ -2,10 +2,12 @@ package move
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/retain"
 )
 
 // WithHistory is the job with all that the last report of its holder adds to its history.
@@ -50,7 +52,7 @@ func (d *draft) unusedArrival() string {
 	done := history.Last(h, func(i flink.Intent) bool { return i.IsRestart() && i.Outcome == flink.IntentDone })
 	isReplaced := done.ID.Restart > i.ID.Restart || history.HasSavedIn(h, i.Term) || !d.holderSaid().LastWords.Snapshot.IsZero()
 	isForgotten := i.Outcome == flink.IntentNotKnown && !isReplaced
-	if isUnused := i.IsOpen() || isForgotten; !isUnused || i.Kind != flink.IntentStartFrom {
+	if isUnused := i.IsOpen() || isForgotten; !isUnused || flink.IsNothing(i.From) {
 		return ""
 	}
 	return i.From
@@ -84,7 +86,7 @@ func (f *failover) choose(d *draft, from, who string) {
 	if f.Chosen, f.Wish = from, (Wish{}); from != "" {
 		i := history.NewStart(d.unusedRestart(f.TargetRestart), from, flink.IntentByPerson)
 		i.Who, i.At = who, d.now
-		d.job.History = history.With(d.job.History, i)
+		d.job.History = history.With(history.Corrected(d.job.History, from), i)
 	}
 }
 
@@ -101,20 +103,58 @@ func (f *failover) followChoice(d *draft) {
 	f.TargetRestart = d.unusedRestart(f.TargetRestart)
 }
 
-// bringState records the state that a term begins with; empty: none. isChosen: it is what the open restart asks for.
-func (d *draft) bringState(term, restart int32, from string, isChosen bool) {
+// certainty says how a handover knows the state that it brings.
+type certainty int
+
+const (
+	stateIsOwn    certainty = iota
+	stateIsChosen           // by the open restart
+	stateIsNotKnown
+)
+
+// bringState records the state that a term begins with; empty: none.
+func (d *draft) bringState(term, restart int32, from string, how certainty) {
 	j, open := &d.job, d.open()
-	if d.close(open.Arrival, flink.IntentOvertaken); open.Arrival.Kind == flink.IntentStartEmpty {
+	if d.close(open.Arrival, flink.IntentOvertaken); flink.IsNothing(open.Arrival.From) {
 		from = cmp.Or(from, flink.FromNothing)
 	}
 	i := history.NewStart(restart, from, flink.IntentByMove)
-	if i.Term, i.At = term, d.now; isChosen {
+	i.Term, i.At = term, d.now
+	switch isPassedOn := open.Arrival.IsOpen() && flink.SamePath(open.Arrival.From, from); {
+	case how == stateIsChosen:
 		i.By, i.Who = flink.IntentByPerson, open.Restart.Who
 		d.close(open.Restart, flink.IntentDone)
-	} else if isPassedOn := open.Arrival.IsOpen() && flink.SamePath(open.Arrival.From, from); isPassedOn {
-		i.By, i.Who = open.Arrival.By, open.Arrival.Who
+	case how == stateIsNotKnown:
+		i.Kind = flink.IntentStateNotKnown
+	case isPassedOn:
+		i.Kind, i.By, i.Who = open.Arrival.Kind, open.Arrival.By, open.Arrival.Who
 	}
 	j.Restart, j.History = restart, history.Arrived(j.History, i)
+}
+
+func (d *draft) keepsHistories(cluster string) bool {
+	agent := d.clusters[cluster].Agent
+	return agent.Known && agent.Histories
+}
+
+// leavesChoiceOpen reports whether the job arrives with its own state, and its restart stays a request that can end. A job that
+// starts at once takes the choice as its state.
+func (f *failover) leavesChoiceOpen(facts Facts) bool {
+	return f.Chosen != "" && facts.Stateful && facts.RestartCanWait
+}
+
+// takeOwnState puts the result of the search in the place of the choice.
+func (f *failover) takeOwnState(facts Facts) certainty {
+	have, state := facts.Target.Inventory, f.newestState(facts)
+	hasSaved := len(retain.Newest(have.Stored)) > 0
+	isFound := slices.Contains(have.Copied, f.request()) && state.doubt == "" && (!flink.IsNothing(state.path) || !hasSaved)
+	if f.Chosen = ""; !isFound {
+		return stateIsNotKnown
+	}
+	if !flink.IsNothing(state.path) {
+		f.Snapshot, f.SnapshotAt = state.path, state.at
+	}
+	return stateIsOwn
 }
 
 // calledOff is Facts.CalledOff.

@@ -141,10 +141,13 @@ func (m *plannedMove) carryOut(d *draft) {
 			d.annotateLastOrder(flink.FetchAnnotation, "true")
 		}
 	case Starting:
-		if !m.takesRestartAlong(d) {
-			m.Chosen = d.open().Restart.From
+		how, named := stateIsOwn, d.open().Restart.From
+		if !d.keepsHistories(m.To) {
+			m.Chosen = named
+		} else if named != "" && j.History.Head.Kind == flink.HeadMayBeOlder && !d.open().Arrival.IsOpen() {
+			how = stateIsNotKnown
 		}
-		m.arrive(d)
+		m.arrive(d, how)
 		if source := d.said(m.From, m.Term).Status; source.Files.Final && sameSnapshot(source.Snapshot.Path, m.startsFrom()) {
 			d.annotateLastOrder(flink.BorrowAnnotation, m.startsFrom())
 		}
@@ -159,17 +162,11 @@ func (m *plannedMove) carryOut(d *draft) {
 		}
 		m.switchSpec(d, m.From)
 		term := d.nextTerm()
-		d.bringState(term, m.TargetRestart+1, m.Snapshot, false)
+		d.bringState(term, m.TargetRestart+1, m.Snapshot, stateIsOwn)
 		d.assign(m.From, term, "came back")
 		d.order(tombstone(j.Job), m.To, m.Arrival)
 	case Moved, Failed:
 	}
-}
-
-// takesRestartAlong reports whether an open restart stays open at the target. Otherwise the job arrives with the state that it names.
-func (m *plannedMove) takesRestartAlong(d *draft) bool {
-	agent := d.clusters[m.To].Agent
-	return agent.Known && agent.Histories && d.job.History.Head.Kind != flink.HeadMayBeOlder
 }
 
 // withSavepointFormat tells the source which snapshots the target is proven to read.

@@ -257,6 +257,8 @@ type Facts struct {
 	MayHaveRunElsewhere    bool     // in a term that the hub has lost
 	// CalledOff is what the last restart named, if that was refused or withdrawn. A run may have tried it all the same.
 	CalledOff string
+	// RestartCanWait is set if the job arrives suspended, at an agent that keeps its restart open.
+	RestartCanWait bool
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.

@@ -39,7 +39,7 @@ func (p *facts) arrived() bool { return p.order.Term > 1 }
 
 // ownStateStays says which state a job still has whose run could not start by its restart; empty: that is not the case.
 func (p *facts) ownStateStays(c *RunRecord) flink.Explanation {
-	own := or(p.open().Arrival.From, p.m.Snapshot.Path)
+	own := or(p.open().ArrivalPath(), p.m.Snapshot.Path)
 	if own == "" || history.Find(p.m.History, c.Intents.Start).Kind != flink.IntentStartFrom {
 		return flink.Explanation{}
 	}
@@ -70,7 +70,7 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 		return p.wait(CheckingSnapshot, st, quick, findingSnapshot, named, path)
 	case k.Err == "" && !k.Exists:
 		missing := ownWords(noSnapshotThere, named, path)
-		if p.namesStart() && p.m.Current == nil { // it came with a move: the job has no state of its own here
+		if p.namesStart() && p.m.Snapshot.IsZero() && (p.m.Current == nil || p.open().Arrival.IsOpen()) { // it came with a move: the job has no state of its own here
 			missing = advisingAnySnapshot(missing)
 		}
 		p.refuse(nil, "SnapshotMissing", missing)

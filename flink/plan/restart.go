@@ -40,7 +40,7 @@ func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
 		return
 	}
 	if arrival := p.open().Arrival; arrival.IsOpen() && arrival.Term <= r.Run.Term {
-		r.Instead = snapshotAt(history.Open{Arrival: arrival}.NamedPath())
+		r.Instead = snapshotAt(p.open().ArrivalPath())
 		p.closeIntent(arrival, flink.IntentOvertaken)
 	}
 	p.m.History.Head, r.Emptied = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == ""

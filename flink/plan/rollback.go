@@ -107,7 +107,7 @@ func (c *RunRecord) hasRun() bool {
 // which state the job continues.
 func (p *facts) returns() bool {
 	c, f := p.m.Current, p.m.Refused
-	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() {
+	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() || p.open().AwaitsPerson() {
 		return false
 	}
 	return p.returnsToPredecessor(c) || p.unsettled(c) || p.namedFailed(c)

@@ -81,7 +81,7 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	case history.NoneLeft:
 		why = fromNothingLeft
 	case history.AskPerson:
-		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ofNoState(p.head())))
+		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ofNoState(p.head(), next.Open)))
 		pl = p.impossible()
 	case history.FromSpec:
 		why, pl = fromSpec, p.findSnapshot(p.wanted().Spec.StartFrom.Snapshot, "spec.startFrom.snapshot", flink.Starting)
@@ -91,11 +91,14 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	return next.From, why, pl
 }
 
-func ofNoState(head flink.Head) flink.Explanation {
-	if head.Snapshot == "" {
-		return ownWords(noSnapshotLeft)
+func ofNoState(head flink.Head, open history.Open) flink.Explanation {
+	switch last := or(open.Arrival.From, head.Snapshot); {
+	case last != "" && !flink.IsNothing(last):
+		return ledBy(newestUnknown, naming(lastSeenIs+last))
+	case open.AwaitsPerson():
+		return ownWords(newestUnknown)
 	}
-	return ledBy(newestUnknown, naming(lastSeenIs+head.Snapshot))
+	return ownWords(noSnapshotLeft)
 }
 
 // impossible says why nothing runs and what would change that.

@@ -25,6 +25,9 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	}
 	head := j.History.Head
 	deleted.Snapshot = cmp.Or(s.world(t, j, t.Now()).ArrivedWith(), last.Path, head.Snapshot)
+	if arrival := history.OpenIn(j.History).Arrival; arrival.Kind == flink.IntentStateNotKnown || arrival.By == flink.IntentByUndeleteInDoubt {
+		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
+	}
 	cameByFailover := j.Move != nil && j.Move.IsFailover() && j.Move.To == holder.UID
 	if m := j.Move; cameByFailover && !history.HasSavedIn(j.History, m.ArrivalTerm()) {
 		_, hasOrder := t.Order(m.From, j.UID)
@@ -128,7 +131,9 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 		j.KeptJars, j.History = remains.KeptJars, history.Undeleted(remains.Job.History)
 		if deleted.Snapshot != "" && want.Spec.Stateful() {
 			i := history.NewStart(1, deleted.Snapshot, flink.IntentByUndelete)
-			i.Term, i.Who, i.At = 1, who, t.Now()
+			if i.Term, i.Who, i.At = 1, who, t.Now(); deleted.Doubt != "" {
+				i.By = flink.IntentByUndeleteInDoubt
+			}
 			j.Restart, j.History = 1, history.Arrived(j.History, i)
 		}
 		t.ForgetDeletedJob(deleted.UID)

@@ -80,7 +80,7 @@ func (s *Service) restartInPlace(t *store.Txn, d *decided) error {
 		j.Restart = max(j.Restart, history.LastStart(j.History).ID.Restart+1) // a canceled failover may have taken a count
 		i := history.NewStart(j.Restart, from, flink.IntentByPerson)
 		i.Who, i.At, i.AfterRun = d.By, t.Now(), s.tuned(t, *j).Run
-		j.History = history.With(j.History, i)
+		j.History = history.With(history.Corrected(j.History, from), i)
 	}
 	if from != "" {
 		j.Predecessor = ""

@@ -38,7 +38,7 @@ func (f Facts) All() (all []Request) {
 // OfPeople leaves out the intents that the hub has opened by itself, and the consents from before an undelete. The oldest is first.
 func OfPeople(h flink.History) []flink.Intent {
 	all := slices.DeleteFunc(slices.Clone(h.Intents), func(i flink.Intent) bool {
-		return i.IsArrival() && i.By != flink.IntentByPerson || i.ID.Generation < 0
+		return i.IsArrival() && i.By != flink.IntentByPerson || i.Kind == flink.IntentStateNotKnown || i.ID.Generation < 0
 	})
 	slices.SortStableFunc(all, func(a, b flink.Intent) int { return a.At.Compare(b.At) })
 	return all
@@ -103,8 +103,10 @@ func (f Facts) wayToEnd(i flink.Intent) (way string, canWithdraw bool) {
 		return "The job has no other state in its cluster. To name another: " + f.command("restart", "--from PATH"), false
 	case !slices.ContainsFunc(f.Withdrawable, func(w flink.Intent) bool { return w.ID == i.ID }):
 		return "The job's agent is too old to withdraw it. To end it, remove spec.stateChange.", false
-	case i.IsRestart() && history.NamesOnlyState(f.Job.History) && !history.OpenIn(f.Job.History).Arrival.IsOpen():
+	case i.IsRestart() && history.NamesOnlyState(f.Job.History):
 		way = "The job has no other state, and would start as a new job without it. "
+	case i.From != "" && history.OpenIn(f.Job.History).Arrival.Kind == flink.IntentStateNotKnown:
+		way = "The job's own state is not known, so it would wait for another restart without it. "
 	}
 	return way + "To withdraw it: " + f.command("withdraw", i.ID.String()), true
 }

@@ -38,7 +38,7 @@ func takeHistory(o *flink.Order) error {
 	if err := json.Unmarshal([]byte(text), o.History); err != nil {
 		return fmt.Errorf("its history is %w: %w", ErrUnknown, err)
 	}
-	known := []flink.IntentKind{flink.IntentStartFrom, flink.IntentStartEmpty, flink.IntentStartUnsaved, flink.IntentAllow}
+	known := []flink.IntentKind{flink.IntentStartFrom, flink.IntentStartEmpty, flink.IntentStartUnsaved, flink.IntentStateNotKnown, flink.IntentAllow}
 	for _, i := range o.History.Intents {
 		if i.IsOpen() && !slices.Contains(known, i.Kind) {
 			return fmt.Errorf("request %q: %w", i.Kind, ErrUnknown)

@@ -639,7 +639,7 @@ type Intent_builder struct {
 	Restart int32
 	// The generation that opened it, if an edit did.
 	Generation int32
-	// StartFrom, StartEmpty, StartUnsaved or Allow.
+	// StartFrom, StartEmpty, StartUnsaved, StateNotKnown or Allow.
 	Kind string
 	// The snapshot to start from.
 	From string
@@ -654,7 +654,7 @@ type Intent_builder struct {
 	ComparedId string
 	// Of the statements that keep a consent to a replay.
 	SqlDigest string
-	// Person, Move or Undelete.
+	// Person, Move, Undelete or UndeleteInDoubt.
 	By string
 	// Who gave the command. Empty: not known.
 	Who string
