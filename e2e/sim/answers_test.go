@@ -188,11 +188,15 @@ func (s *scenario) readStatus() {
 	s.deliverEnds()
 }
 
+func (r *request) name() string {
+	names := map[loss]string{emptyStart: "restart without state", otherSnapshot: "restart from " + r.path, changedState: "allow change " + r.consent.ID}
+	return names[r.allows]
+}
+
 // isIn reports whether a line of a text names the request, and says some words of it.
 func (r *request) isIn(text, words string) bool {
-	name := map[loss]string{emptyStart: "restart without state", otherSnapshot: "restart from " + r.path, changedState: "allow change " + r.consent.ID}
 	return r.setting == nil && slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool {
-		return strings.Contains(line, name[r.allows]) && strings.Contains(line, words)
+		return strings.Contains(line, r.name()) && strings.Contains(line, words)
 	})
 }
 

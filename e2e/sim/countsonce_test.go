@@ -65,6 +65,22 @@ var endedRequests = map[string]func(*scenario){
 	"a reverted commit has a used consent": func(s *scenario) {
 		s.repeatsChange(func(spec flink.Spec) { s.commit(func(object *flink.Spec) { *object = spec }) })
 	},
+	"a request is withdrawn after a failover of its suspended job": func(s *scenario) {
+		s.suspendWithEmptyRestart()
+		s.loseHolder()
+		s.wait(settle)
+		s.succeeds(withdraw)
+		s.succeeds("resume clicks --wait")
+	},
+	"a refused restart has overtaken the request that a failover took along": func(s *scenario) {
+		s.suspendWithEmptyRestart()
+		s.loseHolder()
+		s.wait(settle)
+		s.succeeds("restart clicks --from file:/nowhere")
+		s.exitsWith(cli.ExitError, "resume clicks --wait")
+		s.deploy(sim.Works)
+		s.runsClass(sim.Works)
+	},
 	"an undelete follows an edit that never ran": func(s *scenario) {
 		s.succeeds("suspend clicks --wait")
 		s.deploy(sim.Throws)

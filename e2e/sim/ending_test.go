@@ -105,7 +105,7 @@ func (s *scenario) recovers() bool {
 		s.breaks(lastGoodRuns, "%s could run", version(s.good[0]))
 	}
 	for try := 0; !runs; try++ {
-		if try == 6 || s.hasBroken(wayOut) || !s.followRemedy(try) {
+		if try == triesInTurn+2 || s.hasBroken(wayOut) || !s.followRemedy(try) {
 			s.breaks(wayOut, "the printed remedies do not make the job run")
 			return false
 		}
@@ -124,7 +124,22 @@ func (s *scenario) needsPerson() bool {
 	if s.isLost() && s.storage.Stopping(s.uid()) {
 		return true
 	}
-	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0])
+	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
+		!s.takesState(s.settledLast())
+}
+
+// settledLast is the last good version as its agent knows it. The user may not have looked at the job while it ran.
+func (s *scenario) settledLast() flink.Spec {
+	var last sim.Event
+	s.oracle.with(func() {
+		for run, e := range s.oracle.settled {
+			lostAt, isLost := s.oracle.lostAt[run.Term]
+			if e.At.After(last.At) && (!isLost || e.At.Before(lostAt)) {
+				last = e
+			}
+		}
+	})
+	return last.Launch.Spec
 }
 
 // takesState reports whether a version can continue from the job's newest state without a person.
@@ -141,11 +156,13 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
 // before it could report the start. So it is if the choice has ended for a job whose own state is in doubt.
 func (s *scenario) choiceIsOpen() bool {
+	st := s.job.GetStatus()
+	failoverHasDoubted := st.GetMove().GetFailover() && strings.Contains(st.GetMessage(), "newest checkpoint is not known for certain")
+	isInDoubt := failoverHasDoubted || s.doubted != "" && s.doubted == s.newestPath()
 	for _, r := range s.requests((*request).isRestart) {
 		deleted := r.path != "" && !r.isUsed && len(s.storage.Files(r.path)) == 0
-		isInDoubt := s.doubted != "" && s.doubted == s.newestPath() ||
-			s.job.GetStatus().GetMove().GetFailover() && strings.Contains(s.job.GetStatus().GetMessage(), "newest checkpoint is not known for certain")
-		if deleted || isInDoubt && r.end != nil && !r.hasActed() || strings.Contains(s.job.GetStatus().GetMessage(), "whether the restart from "+r.path+" was carried out") {
+		hasEndedUnused := r.end != nil && !r.hasActed()
+		if deleted || isInDoubt && hasEndedUnused || strings.Contains(st.GetMessage(), "whether the "+r.name()+" was carried out") {
 			return true
 		}
 	}

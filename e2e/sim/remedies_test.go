@@ -110,6 +110,10 @@ func (s *scenario) askWhy() {
 	}
 }
 
+// triesInTurn is how often a user takes the remedies in their order. Afterwards a consent comes first: one that has ended with
+// another refusal must be given again.
+const triesInTurn = 6
+
 // followRemedy does what `why` advises, at each try its next command. It reports whether there is any advice.
 func (s *scenario) followRemedy(try int) bool {
 	why, _ := s.run("why clicks")
@@ -120,6 +124,9 @@ func (s *scenario) followRemedy(try int) bool {
 	}
 	if len(lines) > 0 {
 		line := lines[try%len(lines)]
+		if i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "allow-change") }); i >= 0 && try >= triesInTurn {
+			line = lines[i]
+		}
 		answersRefusal := line == "rollback "+jobName || strings.HasPrefix(line, "allow-change")
 		if isDoneByEdit := answersRefusal && !flink.SameRun(before, s.spec()); !isDoneByEdit {
 			s.obey(line, why)

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -48,6 +49,7 @@ func Heard(j flink.Job, term int32, reported *flink.History) flink.History {
 	if isAhead(h.Head.Generation, 0, h.Head.Term) {
 		h.Head = flink.Head{}
 	}
+	h.Head.Generation = cmp.Or(h.Head.Generation, j.History.Head.Generation) // no version has run in that cluster yet
 	return Merge(j.History, h)
 }
 
