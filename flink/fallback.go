@@ -38,7 +38,8 @@ func (f Fallback) For(spec Spec) Fallback {
 		out.Good.Spec = out.Good.Spec.WithoutConsent()
 	}
 	if f.Running != nil && NeedsNewRun(f.Running.Spec, spec) && (f.Resume || f.IsRefused()) {
-		out.Running, out.Refused = f.Running, SpecRefusal{Reason: f.Refused.Reason, Message: f.Refused.Message}
+		out.Running, out.Refused = new(*f.Running), SpecRefusal{Reason: f.Refused.Reason, Message: f.Refused.Message}
+		out.Running.Spec = out.Running.Spec.GivingUpNoMoreThan(spec)
 	}
 	return out
 }
@@ -64,7 +65,7 @@ func (s Spec) At(now Spec) Spec {
 }
 
 // At is the spec that runs the version, with its overrides, for a job that has another spec now.
-func (v Version) At(now Spec) Spec { return v.Spec.Tuned(v.Overrides).At(now) }
+func (v Version) At(now Spec) Spec { return v.Spec.Tuned(v.Overrides).At(now).GivingUpNoMoreThan(now) }
 
 // RunningSpec is the spec that the job starts with in another cluster.
 func (j Job) RunningSpec() Spec {

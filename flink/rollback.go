@@ -35,6 +35,15 @@ func (s Spec) WithoutConsent() Spec {
 	return s
 }
 
+// GivingUpNoMoreThan is the spec of an earlier version that starts in place of another. It gives up state only if both specs say so.
+func (s Spec) GivingUpNoMoreThan(now Spec) Spec {
+	s.AllowNonRestoredState = s.AllowNonRestoredState && now.AllowNonRestoredState
+	if !s.Stateful() {
+		s.UpgradeMode = now.UpgradeMode
+	}
+	return s
+}
+
 // RolledBackFrom is the spec that a rollback applies in place of another. It gives up state only in ways that both specs allow.
 // runs: the job still runs with it.
 func (s Spec) RolledBackFrom(now Spec, runs bool) Spec {

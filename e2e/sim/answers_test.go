@@ -147,7 +147,7 @@ func (s *scenario) readAnswer(args []string, asked []*request, out string, code 
 	case args[0] == "allow-change" && valueOf(args, "--id") == "": // the hub has chosen it
 		s.oracle.with(func() { asked[0].consent.ID = s.spec().StateChange.ID })
 	}
-	s.endRequests("was withdrawn", func(r *request) bool { return r.isIn(out, "It was withdrawn") })
+	s.endRequests("was withdrawn", func(r *request) bool { return r.isIn(out, "It was withdrawn") && !r.isIn(out, stillOpen+": ") })
 	if hasFailed := code != 0 && !strings.Contains(out, stillOpen); hasFailed && args[0] != "apply" {
 		s.endRequests("has failed with its command", isOwn)
 	}
@@ -181,7 +181,8 @@ func (s *scenario) readStatus() {
 		s.endRequests("was refused", (*request).isRestart)
 	}
 	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }
-	if s.hasOpen(isPending) {
+	failoverStarts := s.isLost() && st.GetMove().GetPhase() == "Starting" // the status names its snapshot
+	if s.hasOpen(isPending) && !failoverStarts {
 		why, _ := s.world.Command(s.t.Context(), "", "why", jobName)
 		s.endRequests("is not shown as open", func(r *request) bool { return isPending(r) && !r.isIn(why, stillOpen) })
 	}

@@ -81,6 +81,29 @@ var endedRequests = map[string]func(*scenario){
 		s.deploy(sim.Works)
 		s.runsClass(sim.Works)
 	},
+	"a failover starts a stateless version whose stateful successor is refused": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Works); spec.UpgradeMode = flink.UpgradeStateless })
+		s.runsClass(sim.Works)
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Throws); spec.UpgradeMode = flink.UpgradeSavepoint })
+		s.wait(settle)
+		s.loseHolder()
+		s.runsWithState()
+	},
+	"a move makes a stateless job stateful": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.UpgradeMode = flink.UpgradeStateless })
+		s.wait(settle)
+		s.edit(func(spec *flink.Spec) { spec.Cluster, spec.UpgradeMode = "south", flink.UpgradeSavepoint })
+		s.runsWithState()
+	},
+	"a failover starts a version with allowNonRestoredState after an unseen edit": func(s *scenario) {
+		s.dropOperator()
+		s.wait(15 * time.Second)
+		s.deploy(sim.Works)
+		s.wait(time.Second)
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+	},
 	"an undelete follows an edit that never ran": func(s *scenario) {
 		s.succeeds("suspend clicks --wait")
 		s.deploy(sim.Throws)
@@ -213,6 +236,12 @@ func (s *scenario) startedFrom() (from sim.File) {
 	run := s.shownRun()
 	s.oracle.with(func() { from = s.oracle.working[run].File })
 	return from
+}
+
+func (s *scenario) runsWithState() {
+	if s.wait(settle); s.startedFrom().IsZero() {
+		s.t.Errorf("the job does not run from a snapshot: %s", s.job.GetStatus().GetMessage())
+	}
 }
 
 // repeatsChange allows a change and its reversal in manifests, and sends the first one again. That needs a new consent.

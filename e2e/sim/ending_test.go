@@ -132,6 +132,7 @@ func (s *scenario) needsPerson() bool {
 func (s *scenario) settledLast() flink.Spec {
 	var last sim.Event
 	s.oracle.with(func() {
+		last = s.oracle.lasted
 		for run, e := range s.oracle.settled {
 			lostAt, isLost := s.oracle.lostAt[run.Term]
 			if e.At.After(last.At) && (!isLost || e.At.Before(lostAt)) {
@@ -147,6 +148,10 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 	var state sim.File
 	term := s.shownRun().Term
 	s.oracle.with(func() { state = s.oracle.newest(term) })
+	isDiscarded := state.Run.Term < term && len(s.storage.Files(state.Path)) == 0 // by a lost cluster without a fence
+	if isDiscarded && s.hasOpen(func(r *request) bool { return r.isRestart() && r.hasActed() }) {
+		return false // the restart that had replaced it is taken back
+	}
 	isNewest := version(spec) == version(s.spec()) // a return to an earlier version brings no consent along
 	spec.AllowNonRestoredState = isNewest && s.spec().AllowNonRestoredState
 	hasConsent := isNewest && s.hasOpen(func(r *request) bool { return r.wasInSpec })

@@ -15,13 +15,20 @@ func frozenMix(seed uint64) mix {
 	return m
 }
 
+// requestMix also has the verbs that give up state, which are frozen too.
+func requestMix(seed uint64) mix {
+	m := newMix(seed)
+	m.steps = drawSteps(seed, slices.Concat(restartVerbs, manifestVerbs, slices.Concat(frozenVerbs...)))
+	return m
+}
+
 func TestKnownSeeds(t *testing.T) {
 	t.Parallel()
 	weights := ""
-	for _, v := range slices.Concat(frozenVerbs...) {
+	for _, v := range slices.Concat(restartVerbs, manifestVerbs, slices.Concat(frozenVerbs...)) {
 		weights += fmt.Sprint(v.weight)
 	}
-	if weights != "4611213142131221211114121232443211231262111312112113131321311231111" {
+	if weights != "442111213221224611213142131221211114121232443211231262111312112113131321311231111" {
 		t.Fatalf("frozenVerbs has changed, so these seeds would draw other steps: its weights are %s", weights)
 	}
 	for _, m := range []mix{
@@ -34,6 +41,14 @@ func TestKnownSeeds(t *testing.T) {
 		frozenMix(84395),
 		// The user's edit meets a commit, or a failover.
 		frozenMix(87078), frozenMix(100585),
+		// A stateless version fails, or is the edit of a failover.
+		requestMix(1025), requestMix(144335236), requestMix(144335739),
+		// An undelete has warned, and the user's correction ends.
+		requestMix(1043), requestMix(1484046877), requestMix(144337944),
+		// The job cannot start from the choice for its failover.
+		requestMix(144337228),
+		// A job is deleted again before it has run.
+		requestMix(144334127),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -47,6 +47,7 @@ type oracle struct {
 	working   map[flink.Run]sim.Event // by the event of their start
 	committed []sim.File
 	settled   map[flink.Run]sim.Event
+	lasted    sim.Event            // the end of the last run that its agent can have taken for settled
 	terms     map[int32]*sim.Place // where a job of each has started
 	lostAt    map[int32]time.Time  // terms that a failover gave up: what they write later does not count
 	given     map[string]bool      // parts that the user wants deleted
@@ -128,7 +129,7 @@ func (o *oracle) see(e sim.Event) {
 	case sim.Started:
 		o.checkStart(e)
 		o.working[run], o.started[version(e.Launch.Spec)] = e, e.Launch.Spec
-		if e.File.FlinkVersion == "1.20" {
+		if e.File.FlinkVersion == "1.20" || e.File.IsZero() {
 			o.upgradedFrom, o.wayBack = "", ""
 			if e.Launch.Spec.FlinkVersion != "1.20" {
 				o.upgradedFrom = e.File.Path
@@ -143,6 +144,10 @@ func (o *oracle) see(e sim.Event) {
 			o.breaks(keepsNeeded, "%s %s", e.File.Path, why)
 		}
 	case sim.Ended:
+		_, isLost := o.lostAt[run.Term]
+		if start, ok := o.working[run]; ok && !isLost && canSettle(e.Launch.Spec) && e.At.Sub(start.At) >= settle {
+			o.lasted = e
+		}
 		delete(o.working, run)
 	case sim.Settled:
 		o.settled[run] = e

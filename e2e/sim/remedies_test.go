@@ -89,6 +89,8 @@ func (s *scenario) setBack(text string) {
 		spec.Jar, spec.SQL, spec.AllowNonRestoredState = good.Jar, good.SQL, hasAllowed || strings.Contains(text, "allowNonRestoredState")
 		if flink.Newer(good.FlinkVersion, spec.FlinkVersion) {
 			spec.FlinkVersion, spec.AllowMajorUpgrade = good.FlinkVersion, true
+		} else if strings.Contains(text, "cannot read the state of Flink 2.3") {
+			spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true
 		}
 	}
 	wasMoving := summary.Moving(s.job.GetStatus()) && !s.isLost()

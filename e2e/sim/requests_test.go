@@ -37,6 +37,8 @@ type request struct {
 	lastTerm  int32     // of the job while the setting was in force
 	startedBy flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
 	isUsed    bool
+	from      string // the snapshot of that start
+	usedIn    int32  // the term that has saved
 	end       *requestEnd
 }
 
@@ -107,7 +109,7 @@ func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
 			continue
 		}
 		if isAllowed = true; restores(start) && !isLost && r.mayHaveCaused(start) {
-			r.startedBy = run
+			r.startedBy, r.from = run, start.File.Path
 		}
 	}
 	return isAllowed
@@ -136,13 +138,21 @@ func (o *oracle) counts(r *request, start sim.Event) bool {
 	arrivedStateless := r.allows == emptyStart && o.newest(start.Launch.Run.Term).Run.Term < r.lastTerm
 	switch {
 	case r.isUsed:
-		return false
+		return o.cannotKnowOfUse(r, start)
 	case !r.startedBy.IsZero(), arrivedStateless:
 		return true
 	case r.setting != nil && !r.setting(start.Launch.Spec):
 		return false
 	}
 	return r.end == nil || !r.end.binds(o.clusters[start.Place], start)
+}
+
+// cannotKnowOfUse reports whether a start repeats that of a used request on the other side of a failover. The new side may only
+// repeat a consent: to go back to its snapshot needs another request.
+func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
+	term := start.Launch.Run.Term
+	_, isLost := o.lostAt[min(term, r.usedIn)]
+	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
 }
 
 func (o *oracle) forbid(l loss, start sim.Event) {
@@ -166,7 +176,7 @@ func (o *oracle) useUp(saved flink.Run) {
 			continue
 		}
 		if r.startedBy = (flink.Run{}); r.setting == nil {
-			r.isUsed, r.end = true, &requestEnd{why: "is used up"}
+			r.isUsed, r.usedIn, r.end = true, saved.Term, &requestEnd{why: "is used up"}
 		}
 	}
 }

@@ -204,12 +204,14 @@ func (s *scenario) goodIndex(spec flink.Spec) int {
 	return slices.IndexFunc(s.good, func(g flink.Spec) bool { return version(g) == version(spec) })
 }
 
-// askedFor notes a version. One that drops state works if the user gives that state up.
 func (s *scenario) askedFor(spec flink.Spec) {
-	if works(spec) || spec.Jar.EntryClass == sim.DropsState {
+	if canSettle(spec) {
 		s.good = append(s.good, spec)
 	}
 }
+
+// canSettle includes a version that drops state, which works if the user gives that state up.
+func canSettle(spec flink.Spec) bool { return works(spec) || spec.Jar.EntryClass == sim.DropsState }
 
 func works(spec flink.Spec) bool {
 	return spec.SQL != "" || spec.Jar.EntryClass == sim.Works || spec.Jar.EntryClass == sim.OtherMeaning

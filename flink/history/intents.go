@@ -119,6 +119,13 @@ func Corrected(h flink.History, from string) flink.History {
 	return With(h, arrival)
 }
 
+// HasOnlyAChoice reports whether the head is what a person chose for a failover, and no version has run with it.
+func HasOnlyAChoice(h flink.History) bool {
+	arrival := Last(h, flink.Intent.IsArrival)
+	hasRun := slices.ContainsFunc(h.Versions, func(v flink.Verdict) bool { return v.Term >= arrival.Term && v.Kind != flink.VersionRefused })
+	return arrival.By == flink.IntentByPerson && flink.SamePath(arrival.From, h.Head.Snapshot) && !hasRun
+}
+
 // IsCalledOff reports whether a restart count asks for nothing any more, not even for a new run.
 func IsCalledOff(h flink.History, restart int32) bool {
 	calledOff := []flink.IntentOutcome{flink.IntentWithdrawn, flink.IntentLeftOpen, flink.IntentRefused, flink.IntentTakenBack}

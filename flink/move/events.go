@@ -65,9 +65,10 @@ func (d *draft) facts(m Move) Facts {
 	if !to.Agent.Known && m.Phase == Releasing && j.Fallback.For(j.Spec) != (flink.Fallback{}) {
 		source = Report{} // the next order depends on the target's release: wait until it has reconnected
 	}
+	becomesStateful := m.Spec != nil && m.Spec.Stateful() && m.Phase != Returning
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
-		Stateful: j.RunningSpec().Stateful(), Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
+		Stateful: j.RunningSpec().Stateful() || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
 		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
 		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
 		CalledOff:           calledOff(j.History),

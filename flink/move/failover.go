@@ -206,6 +206,12 @@ func (f *failover) carryOut(d *draft) {
 		} else if facts := d.facts(f.stored()); f.leavesChoiceOpen(facts) {
 			how = f.takeOwnState(facts)
 		}
+		if arrival := d.open().Arrival; arrival.Kind == flink.IntentStateNotKnown {
+			f.Doubted = cmp.Or(f.Doubted, arrival.From)
+		}
+		if f.Doubted != "" && sameSnapshot(f.Doubted, f.Snapshot) {
+			how = stateIsNotKnown
+		}
 		f.arrive(d, how)
 		f.Spec = nil // the job cannot go back, and may arrive again from another snapshot
 		if f.From != f.To {

@@ -20,6 +20,7 @@ type search struct {
 	Watched     int32     // such a term, whose traces the target reads; 0: that of the source
 	SnapshotAt  time.Time // what the job did since is done again
 	Final       bool      // the snapshot was chosen behind the fence, and no other one of the source may replace it
+	Doubted     string    // the job came with this snapshot, and only a person may choose it
 	// Unusable is the last snapshot that the job could not start from. Missing: it could not be read.
 	Unusable, UnusableWhy string
 	Missing               bool

@@ -42,7 +42,8 @@ func (r Resume) candidates(o flink.Order) []flink.Version {
 	if f.Running == nil || !f.IsRefused() && (r.Failover || r.Request == "") {
 		all = append(all, flink.Version{Generation: o.Generation, Spec: o.Spec})
 	}
-	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() {
+	lacksItsState := f.Good != nil && f.Good.Spec.Stateful() && !all[0].Spec.Stateful() // a stateless job arrives without one
+	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() && !lacksItsState {
 		all = append(all, *f.Good, all[0]) // only the first may be able to read its state, and what kept it from starting may pass
 	}
 	return all[min(r.Failed, len(all)-1):]

@@ -11,6 +11,9 @@ import (
 // as it is, until its run is known to have started.
 func (p *ledger) beginIntents(r *RunRecord) {
 	head, naming := p.head(), p.open().Naming()
+	if naming.IsRestart() && history.HasOnlyAChoice(p.history()) { // this restart has overtaken it
+		head.Kind = flink.HeadMayBeOlder
+	}
 	r.Intents, r.Emptied = p.intentsFor(r.Spec), head.Kind == flink.HeadEmptied
 	p.m.History.Head = flink.Head{Generation: head.Generation}
 	switch c := p.m.Current; {

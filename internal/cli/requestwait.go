@@ -66,6 +66,9 @@ func (h *hub) concludeRequests(cmd *cobra.Command, answer *flinkv1.Job, ids []st
 	case waitErr == nil:
 		return checkRequestsActed(cmd, j, ids)
 	}
+	if open := history.OpenIn(wire.HistoryOf(j)).Restart; isReopenedByFailover(open, intentOf(answer, ids[0]), j) {
+		ids = append(slices.Clip(ids), open.ID.String())
+	}
 	if exit, ok := errors.AsType[*exitError](waitErr); ok && exit.code == ExitError {
 		j = h.withdrawAfterFailure(cmd, j, ids)
 	}
@@ -76,6 +79,12 @@ func (h *hub) concludeRequests(cmd *cobra.Command, answer *flinkv1.Job, ids []st
 		cmd.PrintErrln(inContext(cmd, r.GetMessage()))
 	}
 	return waitErr
+}
+
+// isReopenedByFailover reports whether a failover could not start from a person's choice, and keeps it under another id.
+func isReopenedByFailover(open, own flink.Intent, j *flinkv1.Job) bool {
+	isSameChoice := open.From != "" && open.From == own.From && open.Who == own.Who
+	return isSameChoice && open.ID != own.ID && j.GetStatus().GetMove().GetFailover()
 }
 
 // lastLook reads a job again, since a watch has no requests.
