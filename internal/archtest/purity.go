@@ -20,7 +20,7 @@ var clock = []string{"Now", "Since", "Until", "After", "AfterFunc", "Tick", "New
 var purePlaces = map[string][]string{
 	"flink":              {"github.com/google/cel-go"}, // has no clock, files or network; only flink/condition may see it
 	"internal/failures":  nil,
-	"internal/timeline":  nil,
+	"internal/timeline":  {module + "/internal/requests"},
 	"internal/requests":  nil,
 	"internal/rehearsal": nil,
 	"hub/internal":       {module + "/hub/store"},                                                                        // for its rows
