@@ -19,6 +19,8 @@ func Asks(i flink.Intent) string {
 		return "restart without state"
 	case flink.IntentStartUnsaved:
 		return "restart without a savepoint"
+	case flink.IntentStateNotKnown:
+		return "wait until a person names a state"
 	case flink.IntentAllow:
 		if len(flink.ValidateStateChange("", i.Change)) > 0 { // an agent can report any text
 			return "allow a change"
