@@ -46,6 +46,7 @@ func (s *scenario) undelete(flags ...string) {
 			s.oracle.breaks(lastGoodRuns, "the job is back with %s, which never ran", back)
 		}
 	})
+	s.endRequests("has ended with its job", func(r *request) bool { return r.allows == changedState })
 	warns := doubtedSnapshot.MatchString(out)
 	warnsAgain := warns && s.doubted == s.newestPath()
 	if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) || warnsAgain {
