@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"connectrpc.com/connect/v2"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
@@ -231,6 +232,9 @@ func (s *scenario) connected(cluster string) bool {
 		return false
 	}
 	resp, err := s.world.Clusters.GetCluster(s.t.Context(), adminv1.GetClusterRequest_builder{Name: cluster}.Build())
+	if connect.CodeOf(err) == connect.CodeNotFound { // a restored hub does not know it yet
+		return false
+	}
 	s.must(err)
 	return resp.GetCluster().GetConnected()
 }
