@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"flag"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,7 @@ func (m mix) withRestore() mix {
 	m.steps[at].verb.do = func(s *scenario) {
 		next.do(s)
 		s.waitAMoment()
-		backups[s] = s.backUp()
+		backups[s], s.password.closedAtBackup = s.backUp(), maps.Clone(s.password.closed)
 	}
 	m.steps = append(m.steps, step{verb{do: func(s *scenario) {
 		if file := backups[s]; file != "" {
@@ -51,6 +52,9 @@ func (s *scenario) restore(file string) {
 		sleep(2 * time.Minute)
 	}
 	s.password.newest = "" // the hub has lost a value that no job had yet
+	for cluster := range s.password.closedAtBackup {
+		s.password.closedTo(cluster)
+	}
 	switch out := s.repeatLostCommands(); {
 	case strings.Contains(out, "StoppedForMove"):
 		s.obey("recover accept clicks", out)

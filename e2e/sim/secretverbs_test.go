@@ -23,6 +23,8 @@ type password struct {
 	values int
 	newest string          // empty: not known
 	closed map[string]bool // clusters that have joined since it was set
+
+	closedAtBackup map[string]bool
 }
 
 func (p *password) closedTo(cluster string) {
