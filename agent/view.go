@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -71,8 +72,11 @@ func (v *view) all() []seenJob {
 
 // running are the jobs whose figures can be read.
 func (v *view) running() []figures.Running {
+	v.mu.Lock()
+	defer v.mu.Unlock()
 	var out []figures.Running
-	for _, j := range v.all() {
+	for _, uid := range slices.Sorted(maps.Keys(v.jobs)) {
+		j := v.jobs[uid]
 		s := j.status
 		hasTasks := s.State == flink.Running || s.State == flink.Upgrading || s.State == flink.Failing
 		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {

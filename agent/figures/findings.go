@@ -86,7 +86,9 @@ func (s *Sampler) note(r Running, before watched, sample diagnose.Sample, partit
 	version.Run = r.JobID
 	w := watched{before.Next(version, sample), r.JobID, sample.At, partitions}
 	s.mu.Lock()
-	s.watches[r.UID] = w
+	if s.jobs[r.UID] != nil { // else it may be forgotten already
+		s.watches[r.UID] = w
+	}
 	s.mu.Unlock()
 	if changed := !slices.Equal(w.Findings, before.Findings) || w.Limit != before.Limit || w.jobID != before.jobID; changed && s.Changed != nil {
 		s.Changed(r.UID)
@@ -124,4 +126,5 @@ func (s *Sampler) Forget(uid string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.watches, uid)
+	delete(s.jobs, uid)
 }

@@ -10,13 +10,11 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/diagnose"
-	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
 // Bounds of the cost.
 const (
 	every    = 10 * time.Second // for each job
-	atOnce   = 16               // jobs that are looked at together; most of a look is waiting
 	patient  = 5 * time.Second  // for each part of a look: the names of metrics, the load, and the sample
 	kept     = 7                // figures of a job: a minute of them
 	loads    = 30               // of a job that is scaled: five minutes
@@ -52,9 +50,12 @@ type Sampler struct {
 	log     *slog.Logger
 	ready   chan struct{}
 
-	mu      sync.Mutex // guards jobs and watches
+	mu      sync.Mutex // guards what follows
 	jobs    map[string]*job
 	watches map[string]watched
+	looking map[string]bool // by uid, so that a look at the next run waits for that at the last one
+	arrived int             // runs that were ever given a beat
+	hasNews bool            // a look has ended since Ready got a value
 }
 
 type job struct {
@@ -68,65 +69,19 @@ type job struct {
 	load   flink.Load // the last one
 
 	firstSeen time.Time
+	beat      int       // at which its looks start
+	dueAt     time.Time // by when its next look should have ended
 }
 
 // New makes a Sampler of the jobs that running lists.
 func New(f Flink, running func() []Running, log *slog.Logger) *Sampler {
-	return &Sampler{flink: f, running: running, log: log, ready: make(chan struct{}, 1), jobs: map[string]*job{}, watches: map[string]watched{}}
-}
-
-// Run measures until ctx ends.
-func (s *Sampler) Run(ctx context.Context) error {
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-		all := s.running()
-		s.keepOnly(all)
-		places, done := make(chan struct{}, atOnce), new(sync.WaitGroup)
-		for _, r := range all {
-			places <- struct{}{}
-			done.Go(func() {
-				defer func() { <-places }()
-				if err := s.look(ctx, r); err != nil && ctx.Err() == nil {
-					s.log.Debug("job not measured", telemetry.KeyUID, r.UID, telemetry.Err(err))
-				}
-			})
-		}
-		done.Wait()
-		select {
-		case s.ready <- struct{}{}:
-		default:
-		}
+	return &Sampler{
+		flink: f, running: running, log: log, ready: make(chan struct{}, 1),
+		jobs: map[string]*job{}, watches: map[string]watched{}, looking: map[string]bool{},
 	}
 }
 
-// keepOnly forgets jobs that do not run any more.
-func (s *Sampler) keepOnly(all []Running) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	next := make(map[string]*job, len(all))
-	for _, r := range all {
-		j := s.jobs[r.UID]
-		if j == nil || j.of.JobID != r.JobID || j.of.Endpoint != r.Endpoint || j.of.Term != r.Term {
-			j = &job{of: r, firstSeen: time.Now()}
-		}
-		if !r.Scaled {
-			j.loads = nil
-		}
-		next[r.UID] = j
-	}
-	s.jobs = next
-}
-
-func (s *Sampler) look(ctx context.Context, r Running) error {
-	s.mu.Lock()
-	j := s.jobs[r.UID]
-	s.mu.Unlock()
+func (s *Sampler) look(ctx context.Context, r Running, j *job) error {
 	f, load, err := s.measure(ctx, r, j) // only this goroutine looks at the job now
 	s.diagnose(ctx, r, j.gauges, &load)
 	s.mu.Lock()
