@@ -381,3 +381,30 @@ INSERT INTO printed SELECT k, COUNT(*) FROM (SELECT {clean|CLEAN}(firm) AS k FRO
 
 -- as if: operands change places in a key over upserts
 INSERT INTO printed SELECT 'sum', SUM({cents * id|id * cents}) FROM stock GROUP BY {cents + 1|1 + cents}
+
+-- as if: another interval for watching files, a prefix for printing, and the size of a mini-batch
+SET 'table.exec.mini-batch.size' = '{100|200}';
+CREATE TABLE files (firm STRING, cents BIGINT) WITH ('connector' = 'filesystem', 'path' = '/nowhere', 'format' = 'csv', 'source.monitor-interval' = '{10s|1min}');
+CREATE TABLE shown (firm STRING, cents BIGINT) WITH ('connector' = 'print'{|, 'print-identifier' = 'sums'});
+INSERT INTO shown SELECT firm, SUM(cents) FROM files GROUP BY firm
+
+-- from now on: a column that only a new INSERT reads
+CREATE TABLE bills (firm STRING, cents BIGINT{|, tip BIGINT}) WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'format' = 'json');
+INSERT INTO printed SELECT firm, SUM(cents) FROM bills GROUP BY firm {|; INSERT INTO dropped SELECT firm, tip FROM bills}
+
+-- from now on: another format of appended rows
+CREATE TABLE bills (firm STRING, cents BIGINT) WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'format' = '{csv|json}');
+INSERT INTO printed SELECT firm, SUM(cents) FROM bills GROUP BY firm
+
+-- from now on: more retries of a lookup
+CREATE TABLE shops (firm STRING, region STRING) WITH ('connector' = 'oracle', 'input' = 'APPENDED', 'seed' = '1', 'lookup.cache' = 'NONE');
+INSERT INTO printed SELECT /*+ LOOKUP('table' = 's', 'retry-predicate' = 'lookup_miss', 'retry-strategy' = 'fixed_delay', 'fixed-delay' = '1s', 'max-attempts' = '{2|3}') */
+  s.region, o.cents FROM orders o JOIN shops FOR SYSTEM_TIME AS OF o.p s ON o.firm = s.firm
+
+-- from now on: a time zone that only a result depends on
+SET 'table.local-time-zone' = '{UTC|Asia/Tokyo}';
+INSERT INTO printed SELECT CAST(ts AS STRING), cents FROM orders
+
+-- from now on: other casts in a plain copy
+{|SET 'table.exec.legacy-cast-behaviour' = 'enabled';}
+INSERT INTO printed SELECT firm, cents FROM orders

@@ -177,7 +177,7 @@ final class Rules {
                         .when(d -> d.edit.appends() && !d.old.reachesState() && !d.now.reachesState())
                         .when(d ->
                                 d.kind == STRUCTURE ? d.keepsItsHolders : !d.concernsAPosition() && isOutsideState(d)),
-                new Rule("a table that only a new INSERT reads so", AS_IF, SOURCE)
+                new Rule("columns that only a new INSERT reads", AS_IF, SOURCE)
                         .when(d -> d.edit.old == null && !d.concernsAPosition()),
                 new Rule("a filter on appended rows", FROM_NOW_ON, FILTER)
                         .when(d -> !d.now.is(Operation.SUBQUERY)
