@@ -33,7 +33,7 @@ func TestTheConfinedValuesCloseWhatEarlierValuesOpen(t *testing.T) {
 	if err := os.WriteFile(open, []byte("{inspect: {logs: true, flinkUI: true, rows: true}, jobs: {failureTexts: masked}}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got := agentConfig(t, c, c.render(t, "-f", open, "-f", filepath.Join(c.dir(), "values-confined.yaml")))
+	got := agentConfig(t, c, c.render(t, "-f", open, "-f", filepath.Join(c.source(), "values-confined.yaml")))
 	if got.Jobs.FailureTexts != agent.TextsNone || got.Inspect != (agent.InspectConfig{}) {
 		t.Errorf("the agent gets %+v and %+v", got.Jobs, got.Inspect)
 	}
