@@ -24,6 +24,7 @@ func command() *cobra.Command {
 	}
 	root.PersistentFlags().StringVar(&file, "config", "agent.yaml", "the agent's configuration file")
 	root.Flags().StringVar(&mirror, "maven-mirror", "", "`URL` of the Maven repository for connectors and jars (default: maven.mirror of the file, or Maven Central)")
+	build.AddFlag(root, build.Version(version))
 	root.AddCommand(
 		rbacCommand(&file), doctorCommand(&file), controllerCommand(),
 		&cobra.Command{

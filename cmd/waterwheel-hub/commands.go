@@ -20,6 +20,7 @@ func command() *cobra.Command {
 	}
 	root.Flags().StringVar(&file, "config", "", "the hub's configuration file")
 	root.Flags().StringVar(&replicaHost, "replica-host", "", "name or address at which other replicas reach this one, in place of database.replicaHost")
+	build.AddFlag(root, build.Version(version))
 	root.AddCommand(initCommand(), adminCommand(), contextCommand(), reachCommand(), keysCommand(), restoreCommand(), idleCommand(), databaseCommand(),
 		build.Command("waterwheel-hub", build.Version(version)))
 

@@ -14,8 +14,10 @@ type Release struct{ Version, ImageRepository, ImageTag string }
 
 // upgradeOf is nil unless an agent is known to be older: by its version, or since it lacks the newest feature.
 func (r Release) upgradeOf(agent Session) *adminv1.AgentUpgrade {
-	isOrdered := func(version string) bool { return semver.IsValid("v"+version) && !strings.Contains(version, "dev") }
-	isEarlier := isOrdered(r.Version) && isOrdered(agent.AgentVersion) && semver.Compare("v"+agent.AgentVersion, "v"+r.Version) < 0
+	ofHub, ofAgent := "v"+r.Version, "v"+agent.AgentVersion
+	// Two versions such as 0.0.0-dev-COMMIT have no order.
+	areOrdered := semver.IsValid(ofHub) && semver.IsValid(ofAgent) && !strings.Contains(semver.Prerelease(ofHub), "dev")
+	isEarlier := areOrdered && semver.Compare(ofAgent, ofHub) < 0
 	if r.Version == "" || agent.AgentVersion == "" || !isEarlier && agent.Features&feed.Rollouts != 0 {
 		return nil
 	}

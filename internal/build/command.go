@@ -16,13 +16,35 @@ type info struct {
 	Platform string `json:"platform"`
 }
 
+func infoOf(version string) info {
+	return info{version, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+}
+
+func (i info) line(program string) string {
+	return fmt.Sprintf("%s %s %s %s", program, i.Version, i.Go, i.Platform)
+}
+
+// AddFlag gives a program --version, which prints the same line as Command in place of root.RunE. Cobra's own flag
+// would need a template for that line, and with templates the linker keeps all unused methods.
+func AddFlag(root *cobra.Command, version string) {
+	isAsked, run := root.Flags().Bool("version", false, "print the version of this command"), root.RunE
+	root.RunE = func(c *cobra.Command, args []string) error {
+		if !*isAsked {
+			return run(c, args)
+		}
+		_, err := fmt.Fprintln(c.OutOrStdout(), infoOf(version).line(root.Name()))
+
+		return err
+	}
+}
+
 // Command is the verb version of a program.
 func Command(program, version string) *cobra.Command {
 	var form format
 	c := &cobra.Command{
 		Use: "version", Short: "Print the version of this command", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			text, err := form.print(program, info{version, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH})
+			text, err := form.print(program, infoOf(version))
 			if err == nil {
 				_, err = fmt.Fprintln(c.OutOrStdout(), text)
 			}
@@ -64,6 +86,6 @@ func (f *format) print(program string, i info) (string, error) {
 
 		return string(text[:max(0, len(text)-1)]), err // the caller ends the last line
 	default:
-		return fmt.Sprintf("%s %s %s %s", program, i.Version, i.Go, i.Platform), nil
+		return i.line(program), nil
 	}
 }

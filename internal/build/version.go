@@ -7,23 +7,30 @@ import (
 	"strings"
 )
 
-// unknown is the version of a build that has none, such as one of `go test`.
-const unknown = "dev"
+// Release is the number of this source's release. `make version RELEASE=…` changes it, with its copies in charts and manual.
+const Release = "1.0.0-rc.1"
 
-// Version is the version that was set at link time. Where none was set, it is the one that the Go command recorded for
-// the module: 0.2.0, or 0.0.0-TIME-COMMIT.
+// Version is the version that was set at link time. Any other build can differ from the release, so it is RELEASE+COMMIT,
+// or RELEASE+dev if the Go command recorded no commit.
 func Version(linked string) string {
 	info, _ := debug.ReadBuildInfo() // nil if nothing was recorded
 
-	return version(linked, info)
+	return cmp.Or(linked, recordedVersion(info))
 }
 
-func version(linked string, info *debug.BuildInfo) string {
-	if linked != "" || info == nil || info.Main.Version == "(devel)" {
-		return cmp.Or(linked, unknown)
+func recordedVersion(info *debug.BuildInfo) string {
+	var module string
+	if info != nil {
+		module = strings.TrimPrefix(info.Main.Version, "v")
 	}
-
-	return cmp.Or(strings.TrimPrefix(info.Main.Version, "v"), unknown)
+	switch {
+	case module == Release:
+		return Release
+	case between.MatchString(module):
+		return Release + "+" + strings.ReplaceAll(Short(module), "+", ".")
+	default:
+		return Release + "+dev"
+	}
 }
 
 // between matches what the Go command calls a commit between two releases.

@@ -1,29 +1,66 @@
 package build
 
 import (
+	"os"
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 )
 
-func TestVersionComesFromTheLinkerThenFromTheModule(t *testing.T) {
-	recorded := func(v string) *debug.BuildInfo { return &debug.BuildInfo{Main: debug.Module{Version: v}} }
-	for _, c := range []struct {
-		linked string
-		info   *debug.BuildInfo
-		want   string
-	}{
-		{"0.2.0", recorded("v0.1.0"), "0.2.0"},
-		{"0.2.0", nil, "0.2.0"},
-		{"", recorded("v0.2.0"), "0.2.0"},
-		{"", recorded("v0.0.0-20261218174200-f30ad84b1c2d"), "0.0.0-20261218174200-f30ad84b1c2d"},
-		{"", recorded("(devel)"), "dev"},
-		{"", recorded(""), "dev"},
-		{"", nil, "dev"},
+func TestOnlyAReleaseHasTheBareNumber(t *testing.T) {
+	for recorded, want := range map[string]string{
+		"v" + Release:                                Release,
+		"v" + Release + "+dirty":                     Release + "+dev",
+		"v0.0.0-20261218174200-f30ad84b1c2d":         Release + "+f30ad84b1c2d",
+		"v0.2.1-0.20261218174200-f30ad84b1c2d+dirty": Release + "+f30ad84b1c2d.dirty",
+		"(devel)": Release + "+dev",
 	} {
-		if got := version(c.linked, c.info); got != c.want {
-			t.Errorf("linked %q, recorded %+v: got %s, want %s", c.linked, c.info, got, c.want)
+		if got := recordedVersion(&debug.BuildInfo{Main: debug.Module{Version: recorded}}); got != want {
+			t.Errorf("recorded %s: got %s, want %s", recorded, got, want)
 		}
+	}
+	if got := Version("7.0.0"); got != "7.0.0" {
+		t.Errorf("linked as 7.0.0: got %s", got)
+	}
+}
+
+func TestChartsAndManualHaveTheNumberOfTheRelease(t *testing.T) {
+	inChart := "\nversion: " + Release + "\nappVersion: \"" + Release + "\"\n"
+	for file, want := range map[string]string{
+		"charts/waterwheel-hub/Chart.yaml":        inChart,
+		"charts/waterwheel-agent/Chart.yaml":      inChart,
+		"charts/waterwheel-controller/Chart.yaml": inChart,
+		"docs/operations/versions.md":             "describes release " + Release + ". ",
+	} {
+		if text, err := os.ReadFile("../../" + file); !strings.Contains(string(text), want) {
+			t.Errorf("%s lacks %q (%v): run make version RELEASE=%s", file, want, err, Release)
+		}
+	}
+}
+
+func TestTheFlagPrintsWhatTheCommandPrints(t *testing.T) {
+	printed := func(args ...string) string {
+		var out strings.Builder
+		root := &cobra.Command{Use: "hub", RunE: func(*cobra.Command, []string) error {
+			_, err := out.WriteString("serving")
+			return err
+		}}
+		root.AddCommand(Command("hub", "7.0.0"))
+		AddFlag(root, "7.0.0")
+		root.SetOut(&out)
+		root.SetArgs(args)
+		if err := root.Execute(); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
+	}
+	if got, want := printed("--version"), printed("version"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := printed("--version=false"); got != "serving" {
+		t.Errorf("without the flag: %q", got)
 	}
 }
 
