@@ -30,15 +30,20 @@ func (a *app) inviteCmd() *cobra.Command {
 	var address string
 	var replace bool
 	var tenants []string
+	var flux fluxChannel
 	inv := invitation{windows: a.os == "windows"}
 	cmd := &cobra.Command{
 		Use: "invite NAME", Short: "Add a cluster: prints the command that installs its agent, with a one-time token", Args: args(1, 1),
-		Example: "  waterwheel cluster invite eu-1 --tenants acme\n  waterwheel cluster invite eu-1 --hub-address hub.example.org:7443 --chart ./waterwheel-agent-0.2.0.tgz",
+		Example: "  waterwheel cluster invite eu-1 --tenants acme\n  waterwheel cluster invite eu-1 --hub-address hub.example.org:7443 --chart ./waterwheel-agent-1.0.0.tgz\n" +
+			"  waterwheel cluster invite eu-1 --flux stable --chart " + examplePublishedChart + " --public-key cosign.pub > eu-1.yaml",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := form.check(); err != nil {
 				return err
 			}
 			if err := checkInviteFlags(cmd, inv.spiffeID, tenants, address); err != nil {
+				return err
+			}
+			if err := flux.readFlags(cmd, inv.chart); err != nil {
 				return err
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, args []string) error {
@@ -59,15 +64,8 @@ func (a *app) inviteCmd() *cobra.Command {
 				if address != "" {
 					inv.SetHubAddress(address)
 				}
-				if form == asJSON || form == asYAML {
-					return form.one(cmd.OutOrStdout(), inv.InviteClusterResponse)
-				}
 				inv.now = a.now()
-				if err := inv.write(cmd.OutOrStdout()); err != nil {
-					return err
-				}
-				say(cmd, "\nWhen the agent has joined, prove that the cluster can run jobs:\n\n  waterwheel cluster check %s", name)
-				return nil
+				return inv.print(cmd, form, flux)
 			})(cmd, args)
 		},
 	}
@@ -79,7 +77,25 @@ func (a *app) inviteCmd() *cobra.Command {
 	f.StringVar(&inv.spiffeID, "spiffe-id", "", "no token: bind the cluster to the agent that gets this SPIFFE ID from a Workload API")
 	f.StringVar(&inv.chart, "chart", "charts/waterwheel-agent", "the agent's Helm chart: a directory, a file or a URL")
 	f.StringVar(&inv.namespace, "namespace", "waterwheel-agent", "namespace for the agent")
+	f.StringVar(&flux.name, "flux", "", "print objects for Flux that follow this `channel` of --chart: early or stable")
+	f.StringVar(&flux.keyFile, "public-key", "", "with --flux: `file` with cosign's public key, which verifies each release")
 	return cmd
+}
+
+const checkAfterJoining = "\nWhen the agent has joined, prove that the cluster can run jobs:\n\n  waterwheel cluster check %s"
+
+func (v invitation) print(cmd *cobra.Command, form output, flux fluxChannel) error {
+	switch {
+	case form == asJSON || form == asYAML:
+		return form.one(cmd.OutOrStdout(), v.InviteClusterResponse)
+	case flux.name != "":
+		return v.printForFlux(cmd, flux)
+	}
+	if err := v.write(cmd.OutOrStdout()); err != nil {
+		return err
+	}
+	say(cmd, checkAfterJoining, oneLine(v.GetCluster().GetName()))
+	return nil
 }
 
 func checkInviteFlags(cmd *cobra.Command, spiffeID string, tenants []string, address string) error {
