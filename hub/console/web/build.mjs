@@ -33,9 +33,16 @@ files.set("index.html", readFileSync("src/index.html", "utf8").replace("<!-- ass
 files.set("icon.svg", readFileSync("src/icon.svg", "utf8"));
 
 const packages = new Set(Object.keys(metafile.inputs).flatMap((path) => path.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? []));
+// A package without a file for its licence has the notices at the top of its sources.
+const noticesInSources = (dir) => {
+  const sources = Object.keys(metafile.inputs).filter((path) => path.startsWith(`${dir}/`));
+  const notices = sources.flatMap((path) => readFileSync(path, "utf8").match(/^\/\/ Copyright.*\n(\/\/.*\n)*/)?.[0] ?? []);
+  return [...new Set(notices)].sort().join("\n");
+};
 const licenses = [...packages].sort().map((dir) => {
   const { name, version, license } = JSON.parse(readFileSync(join(dir, "package.json"), "utf8"));
-  const text = existsSync(join(dir, "LICENSE")) ? readFileSync(join(dir, "LICENSE"), "utf8").replaceAll("\r", "").trim() : "";
+  const file = join(dir, "LICENSE");
+  const text = existsSync(file) ? readFileSync(file, "utf8").replaceAll("\r", "").trim() : noticesInSources(dir);
   return `${name} ${version}: ${license}\n\n${text}`.trim();
 });
 files.set("licenses.txt", `${licenses.join("\n\n----\n\n")}\n`);
