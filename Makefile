@@ -60,8 +60,21 @@ images: ## build and push the images of hub and agent; REGISTRY=registry.example
 	@go run ./internal/tools/release images -registry '$(REGISTRY)' -version '$(RELEASE)' -arch '$(ARCH)'
 
 .PHONY: package
-package: ## build a release into dist/: programs, charts and images; RELEASE=0.2.0
-	go run ./internal/tools/release package -version '$(RELEASE)' -arch '$(ARCH)' -out dist
+package: ## build a release into dist/: programs, charts, images, and lists of their contents; ARCH=amd64 SYSTEMS=linux
+	go run ./internal/tools/release package -version '$(RELEASE)' -arch '$(ARCH)' -systems '$(SYSTEMS)' -out dist
+
+.PHONY: publish
+publish: ## push and sign the images and charts of dist/; REGISTRY=… KEY=cosign.key
+	@go run ./internal/tools/release publish -registry '$(REGISTRY)' -version '$(RELEASE)' -key '$(KEY)' -from dist
+
+.PHONY: channel
+channel: ## move a channel to a published release; CHANNEL=early REGISTRY=… PUBLIC_KEY=cosign.pub
+	@go run ./internal/tools/release channel -registry '$(REGISTRY)' -version '$(RELEASE)' -channel '$(CHANNEL)' -public-key '$(PUBLIC_KEY)'
+
+.PHONY: version
+version: ## set the number of the release in programs, charts and manual; RELEASE=1.2.0
+	@[[ '$(RELEASE)' =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { echo 'RELEASE "$(RELEASE)": must be a number such as 1.2.0 or 1.2.0-rc.1' >&2; exit 1; }
+	perl -pi -e 's/^(const Release = "|version: |appVersion: "|This manual describes release )\K[\w.-]*\w/$(RELEASE)/' internal/build/version.go charts/*/Chart.yaml docs/operations/versions.md
 
 .PHONY: generate
 generate: proto-plugins console ## Go code, OpenAPI and descriptions of fields from proto/, the launcher's jar, and the console's pages
@@ -263,7 +276,7 @@ test-kind:
 	@$(SUITE) -tags e2e,kind -short -run '^Test(Upgrade|Move|Partition|ClusterCheck|KubectlDeletesObjectsOfARun|NodesDrainReplaces.*|Helm.*)$$'
 
 .PHONY: test-package
-test-package: ## install from dist/ and run a job; test the packed charts
+test-package: need-flink ## install from dist/ and run a job; publish, sign and verify it; test the packed charts
 	go test -count=1 -timeout 30m -tags long ./e2e/install
 	go test -count=1 ./e2e/charts -packed '$(CURDIR)/dist'
 

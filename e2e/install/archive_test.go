@@ -76,9 +76,11 @@ func findRelease(t *testing.T) (dist, version string) {
 
 func checkVersion(t *testing.T, path, name, version string) {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), path, "version").CombinedOutput()
-	if want := name + " " + version + " "; err != nil || !strings.HasPrefix(string(out), want) {
-		t.Errorf("%s version: %q, %v; want %s", path, out, err, want)
+	for _, arg := range []string{"version", "--version"} {
+		out, err := exec.CommandContext(t.Context(), path, arg).CombinedOutput()
+		if want := name + " " + version + " "; err != nil || !strings.HasPrefix(string(out), want) {
+			t.Errorf("%s %s: %q, %v; want %s", path, arg, out, err, want)
+		}
 	}
 }
 

@@ -1,7 +1,8 @@
-// Package install tests a release as its users get it: the archive for this machine, and the images from a registry.
+// Package install tests a release as its users get it: the archive for this machine, and signed images and charts from a registry.
 //
 //	make package
 //	go test -tags long -count=1 -timeout 30m ./e2e/install
 //
 // WATERWHEEL_DIST is the release's directory; the default is dist in the checkout. Flink comes from the user's cache.
+// cosign is compiled, unless it is on PATH.
 package install

@@ -44,5 +44,10 @@ func TestPushedImagesRun(t *testing.T) {
 		unpack.Stdin, unpack.Stderr = mutate.Extract(img), t.Output()
 		check(t, unpack.Run())
 		checkVersion(t, filepath.Join(root, config.Config.Entrypoint[0]), program, version)
+		if got := config.Config.Labels["org.opencontainers.image.version"]; got != version {
+			t.Errorf("%s has the label of version %q", tag, got)
+		}
+		_, err = os.Stat(filepath.Join(root, "licenses/NOTICES.txt"))
+		check(t, err)
 	}
 }

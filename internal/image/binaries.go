@@ -66,15 +66,15 @@ func (p Programs) Image(ctx context.Context, log *slog.Logger, root string) (Arc
 		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
 	}
 	log.InfoContext(ctx, "commands built", "names", strings.Join(p, " "), "seconds", time.Since(began).Seconds())
-	layer, err := p.part(bin)
+	layer, err := p.part(bin, nil)
 	if err != nil {
 		return Archive{}, fmt.Errorf("image %s: %w", repository, err)
 	}
 	return Write(ctx, log, repository, p.config(), layer)
 }
 
-// part is the only layer: the programs in bin, and what a system has at least.
-func (p Programs) part(bin string) (Part, error) {
+// part is the only layer: the programs in bin, their texts, and what a system has at least.
+func (p Programs) part(bin string, texts files.Tree) (Part, error) {
 	t := files.Tree{
 		"etc/passwd": {Mode: 0o644, Content: "root:x:0:0::/:/sbin/nologin\nwaterwheel:x:65532:65532::/:/sbin/nologin\n"},
 		"etc/group":  {Mode: 0o644, Content: "root:x:0:\nwaterwheel:x:65532:\n"},
@@ -82,6 +82,9 @@ func (p Programs) part(bin string) (Part, error) {
 	}
 	for _, name := range p {
 		t["usr/local/bin/"+name] = files.Node{Source: filepath.Join(bin, name)}
+	}
+	for name, node := range texts {
+		t["licenses/"+name] = node
 	}
 	return TreePart(strings.Join(p, ", "), t)
 }
@@ -102,6 +105,11 @@ type Platform struct{ OS, Arch string }
 func Linux(arch string) Platform { return Platform{OS: "linux", Arch: arch} }
 
 func (p Platform) String() string { return p.OS + "/" + p.Arch }
+
+// BuildEnv is the environment in which the go command builds for the platform.
+func (p Platform) BuildEnv() []string {
+	return append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.OS, "GOARCH="+p.Arch, "GOWORK=off", "GOFLAGS=")
+}
 
 // File is the name of a program's file.
 func (p Platform) File(program string) string {
@@ -131,7 +139,7 @@ func compileIn(ctx context.Context, root, bin string, p Platform, version string
 	}
 	for _, name := range names {
 		cmd := run.Command(ctx, "go", append(slices.Clone(args), "-o", filepath.Join(bin, p.File(name)), "./cmd/"+name)...)
-		cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.OS, "GOARCH="+p.Arch, "GOWORK=off", "GOFLAGS=")
+		cmd.Dir, cmd.Env = root, p.BuildEnv()
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("build %s for %s: %w: %s", name, p, err, strings.TrimSpace(string(out)))
 		}

@@ -19,12 +19,18 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 )
 
-// Index is the programs' image for several architectures. bins has, by
-// architecture, the directory with the programs.
-func (p Programs) Index(bins map[string]string) (v1.ImageIndex, error) {
+// Release is what the images of a release are made of.
+type Release struct {
+	Version  string
+	Bins     map[string]string // the directory with the programs, by architecture
+	Licences files.Tree        // go into /licenses
+}
+
+// Index is the programs' image for several architectures.
+func (p Programs) Index(r Release) (v1.ImageIndex, error) {
 	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
-	for _, arch := range slices.Sorted(maps.Keys(bins)) {
-		img, err := p.oci(bins[arch], arch)
+	for _, arch := range slices.Sorted(maps.Keys(r.Bins)) {
+		img, err := p.oci(r, arch)
 		if err != nil {
 			return nil, fmt.Errorf("image %s for %s: %w", p[0], arch, err)
 		}
@@ -33,21 +39,17 @@ func (p Programs) Index(bins map[string]string) (v1.ImageIndex, error) {
 	return index, nil
 }
 
-// WriteOCI writes the Index into an OCI archive.
+// WriteOCI writes an Index into an OCI archive.
 //
 // An engine that does not know OCI archives reads the older list in it, and has
 // one image for each architecture, with the architecture at the end of its tag.
-func (p Programs) WriteOCI(path, repository, tag string, bins map[string]string) error {
+func WriteOCI(path, repository, tag string, index v1.ImageIndex) error {
 	dir, err := os.MkdirTemp(filepath.Dir(path), ".oci-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
 	ref := repository + ":" + tag
-	index, err := p.Index(bins)
-	if err != nil {
-		return err
-	}
 	older, err := olderList(index, ref)
 	if err != nil {
 		return fmt.Errorf("image %s: %w", ref, err)
@@ -70,15 +72,17 @@ func (p Programs) WriteOCI(path, repository, tag string, bins map[string]string)
 }
 
 // oci is the image for one architecture, in OCI's formats and compressed.
-func (p Programs) oci(bin, arch string) (v1.Image, error) {
-	programs, err := p.part(bin)
+func (p Programs) oci(r Release, arch string) (v1.Image, error) {
+	programs, err := p.part(r.Bins[arch], r.Licences)
 	if err != nil {
 		return nil, err
 	}
 	if programs.Layer, err = tarball.LayerFromOpener(programs.Layer.Uncompressed, tarball.WithMediaType(types.OCILayer)); err != nil {
 		return nil, err
 	}
-	img, err := assemble(p.config(), arch, types.OCILayer, []Part{programs})
+	config := p.config()
+	config.Labels = map[string]string{"org.opencontainers.image.version": r.Version}
+	img, err := assemble(config, arch, types.OCILayer, []Part{programs})
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,11 @@ func ociArchive(t *testing.T) string {
 		}
 	}
 	path := filepath.Join(dir, "hub.tar")
-	if err := HubPrograms.WriteOCI(path, "example.org/waterwheel-hub", "0.2.0", bins); err != nil {
+	index, err := HubPrograms.Index(Release{Version: "0.2.0", Bins: bins})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := WriteOCI(path, "example.org/waterwheel-hub", "0.2.0", index); err != nil {
 		t.Fatal(err)
 	}
 	return path

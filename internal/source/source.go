@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"strings"
 	"time"
 
@@ -33,6 +34,18 @@ func Build(ctx context.Context, dir string, env []string, args ...string) error 
 func Tool(ctx context.Context, root, file, name string) (string, error) {
 	out, err := patient(ctx, root, nil, "tool", "-n", "-modfile=.ci/tools/"+file+".mod", name)
 	return strings.TrimSpace(out), err
+}
+
+// LongTool returns the path of a tool that takes long to compile: the one on PATH, or else the one that .ci/tools/long pins.
+func LongTool(ctx context.Context, name string) (string, error) {
+	if path, err := exec.LookPath(name); err == nil {
+		return path, nil
+	}
+	root, err := Root(ctx)
+	if err != nil {
+		return "", err
+	}
+	return Tool(ctx, root, "long/"+name, name)
 }
 
 // patient runs the go command and returns its output. It tries a few times: the go command gives up at the first request

@@ -9,28 +9,31 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-
-	"sigs.k8s.io/yaml"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
-// chartTag is the tag that the checkout's charts pull unless they are given another. Both have the same.
-func chartTag(root string) (string, error) {
-	path := filepath.Join(root, "charts", "waterwheel-hub", "Chart.yaml")
-	text, err := os.ReadFile(path)
+// agentChart is the chart that channels name.
+const agentChart = "waterwheel-agent"
+
+// charts are those of a release, each with the image that it runs.
+var charts = []struct{ name, image string }{
+	{"waterwheel-hub", "waterwheel-hub"}, {agentChart, "waterwheel-agent"}, {"waterwheel-controller", "waterwheel-agent"},
+}
+
+// helm runs the pinned Helm, and returns its output.
+func helm(ctx context.Context, root string, args ...string) ([]byte, error) {
+	cmd := run.Command(ctx, "go", append([]string{"tool", "-modfile=.ci/tools/helm.mod", "helm"}, args...)...)
+	var said strings.Builder
+	cmd.Dir, cmd.Stderr = root, &said
+	out, err := cmd.Output()
 	if err != nil {
-		return "", err
-	}
-	var chart struct {
-		AppVersion string `json:"appVersion"`
-	}
-	if err := yaml.Unmarshal(text, &chart); err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("helm %s: %w: %s", strings.Join(args, " "), err, &said)
 	}
 
-	return chart.AppVersion, nil
+	return out, nil
 }
 
 // packageChart is what Helm packs of a chart, with the release's version for the chart and for the images that it names.
@@ -40,11 +43,8 @@ func packageChart(ctx context.Context, root, name, version string) (files.Tree, 
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	cmd := run.Command(ctx, "go", "tool", "-modfile=.ci/tools/helm.mod", "helm", "package", "charts/"+name,
-		"--version", version, "--app-version", version, "--destination", dir)
-	cmd.Dir = root
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("pack the chart %s: %w: %s", name, err, out)
+	if _, err := helm(ctx, root, "package", "charts/"+name, "--version", version, "--app-version", version, "--destination", dir); err != nil {
+		return nil, err
 	}
 	packed, err := os.Open(filepath.Join(dir, name+"-"+version+".tgz"))
 	if err != nil {
@@ -61,6 +61,11 @@ func unpack(packed io.Reader) (files.Tree, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	return untar(plain)
+}
+
+func untar(plain io.Reader) (files.Tree, error) {
 	t, in := files.Tree{}, tar.NewReader(plain)
 	for {
 		h, err := in.Next()
@@ -69,6 +74,9 @@ func unpack(packed io.Reader) (files.Tree, error) {
 		}
 		if err != nil {
 			return nil, err
+		}
+		if h.Typeflag == tar.TypeDir {
+			continue
 		}
 		text, err := io.ReadAll(in)
 		if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -14,6 +15,9 @@ import (
 
 // sums is the file of checksums, as sha256sum writes and reads it.
 const sums = "SHA256SUMS"
+
+// sumsSignature is what publish adds to a release.
+const sumsSignature = sums + ".sigstore.json"
 
 // directory is where a release is written. While it has no checksums it is not complete.
 type directory struct {
@@ -40,8 +44,10 @@ func open(path string) (*directory, error) {
 			return nil, err
 		}
 	}
-	if err := os.Remove(d.file(sums)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+	for _, name := range []string{sumsSignature, sums} {
+		if err := os.Remove(d.file(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
 	}
 
 	return d, nil
@@ -75,6 +81,20 @@ func (d *directory) seal() error {
 	}
 
 	return os.WriteFile(d.file(sums), []byte(text.String()), 0o644)
+}
+
+// read returns a file of a complete release, unless it has changed since.
+func (d *directory) read(name string) ([]byte, error) {
+	listed, sumsErr := os.ReadFile(d.file(sums))
+	content, err := os.ReadFile(d.file(name))
+	if err := cmp.Or(sumsErr, err); err != nil {
+		return nil, fmt.Errorf("%w: run make package first, with the same RELEASE", err)
+	}
+	if !strings.Contains(string(listed), fmt.Sprintf("%x  %s\n", sha256.Sum256(content), name)) {
+		return nil, fmt.Errorf("%s does not match %s: run make package again", d.file(name), sums)
+	}
+
+	return content, nil
 }
 
 func sumOf(path string) ([]byte, error) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
+	"github.com/waterwheel-io/waterwheel/internal/build"
 	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/shell"
 )
@@ -28,15 +28,7 @@ const checkTimeout = 20 * time.Second
 var registries = regexp.MustCompile(`^[^/\s@]+(/[a-z0-9]+(([._]|__|-+)[a-z0-9]+)*)*$`)
 
 // images checks the registry, compiles, pushes, and prints how to install.
-func (r release) images(ctx context.Context, told, registry string) error {
-	pulled, err := chartTag(r.root)
-	if err != nil {
-		return err
-	}
-	if r.version, err = parseVersion(cmp.Or(told, pulled)); err != nil {
-		return err
-	}
-	registry = strings.TrimSuffix(registry, "/")
+func (r release) images(ctx context.Context, registry string) error {
 	tags, err := imageTags(registry, r.version)
 	if err != nil {
 		return err
@@ -47,19 +39,23 @@ func (r release) images(ctx context.Context, told, registry string) error {
 			return err
 		}
 	}
-	bins := map[string]string{}
+	components, err := r.components(ctx)
+	if err != nil {
+		return err
+	}
+	built := image.Release{Version: r.version, Bins: map[string]string{}, Licences: r.licences(components)}
 	for _, arch := range r.archs {
 		bin, done, err := r.compile(ctx, image.Linux(arch))
 		if err != nil {
 			return err
 		}
 		defer done()
-		bins[arch] = bin
+		built.Bins[arch] = bin
 	}
 	for i, tag := range tags {
 		var replaced bool
 		if err := r.step("pushing "+tag.String(), func() (err error) {
-			replaced, err = push(ctx, tag, products[i], bins)
+			replaced, err = push(ctx, tag, products[i], built)
 
 			return err
 		}); err != nil {
@@ -70,26 +66,36 @@ func (r release) images(ctx context.Context, told, registry string) error {
 		}
 	}
 	fmt.Fprintf(r.out, "\nInstall the hub, with your own trustDomain. For agents in other clusters, see docs/operations/install.md.\n\n  %s\n",
-		installCommand(registry, r.version, pulled))
+		installCommand(registry, r.version))
 
 	return nil
 }
 
-// imageTags names the image of each product. The host must be explicit, so that nothing goes to Docker Hub by mistake.
+// imageTags names the image of each product.
 func imageTags(registry, version string) ([]name.Tag, error) {
-	if registry == "" {
-		return nil, errors.New("REGISTRY is required: make images REGISTRY=" + exampleRegistry)
-	}
 	var tags []name.Tag
 	for _, p := range products {
-		tag, err := name.NewTag(registry+"/"+p[0]+":"+version, name.StrictValidation)
-		if err != nil || !registries.MatchString(registry) {
-			return nil, fmt.Errorf("REGISTRY %q: must be HOST/PATH in lower case, without https:// or a tag, such as %s or docker.io/NAME", registry, exampleRegistry)
+		tag, err := tagIn(registry, p[0], version)
+		if err != nil {
+			return nil, err
 		}
 		tags = append(tags, tag)
 	}
 
 	return tags, nil
+}
+
+// tagIn needs an explicit host, so that nothing goes to Docker Hub by mistake.
+func tagIn(registry, repository, version string) (name.Tag, error) {
+	if registry == "" {
+		return name.Tag{}, errors.New("REGISTRY is required, such as REGISTRY=" + exampleRegistry)
+	}
+	tag, err := name.NewTag(registry+"/"+repository+":"+version, name.StrictValidation)
+	if err != nil || !registries.MatchString(registry) {
+		return name.Tag{}, fmt.Errorf("REGISTRY %q: must be HOST/PATH in lower case, without https:// or a tag, such as %s or docker.io/NAME", registry, exampleRegistry)
+	}
+
+	return tag, nil
 }
 
 // checkPush asks the registry whether the user may push.
@@ -118,8 +124,8 @@ func checkPush(ctx context.Context, tag name.Tag) (err error) {
 }
 
 // push uploads one image for all architectures, and reports whether the tag named another image before.
-func push(ctx context.Context, tag name.Tag, p image.Programs, bins map[string]string) (replaced bool, err error) {
-	index, err := p.Index(bins)
+func push(ctx context.Context, tag name.Tag, p image.Programs, built image.Release) (replaced bool, err error) {
+	index, err := p.Index(built)
 	if err != nil {
 		return false, err
 	}
@@ -127,18 +133,22 @@ func push(ctx context.Context, tag name.Tag, p image.Programs, bins map[string]s
 	if err != nil {
 		return false, err
 	}
-	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)}
+	options := withLogin(ctx)
 	before, err := remote.Head(tag, options...) // fails for a new tag
 
 	return err == nil && before.Digest != digest, remote.WriteIndex(tag, index, options...)
 }
 
+func withLogin(ctx context.Context) []remote.Option {
+	return []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)}
+}
+
 // installCommand installs the hub from the checkout. It names a tag only if the charts would pull another: Helm keeps a
 // named one through upgrades of the chart.
-func installCommand(registry, version, pulled string) string {
+func installCommand(registry, version string) string {
 	command := "helm upgrade --install waterwheel-hub charts/waterwheel-hub -n waterwheel --create-namespace \\\n" +
 		"    --set trustDomain=example.org --set " + shell.Word("image.repository="+registry+"/waterwheel-hub")
-	if version != pulled {
+	if version != build.Release {
 		command += " --set image.tag=" + version
 	}
 

@@ -26,6 +26,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/source"
+	"github.com/waterwheel-io/waterwheel/internal/tools/release/contents"
 )
 
 func must[T any](v T, err error) T {
@@ -75,13 +76,17 @@ func standIn(_ context.Context, bin string, p image.Platform, version string, na
 	return os.WriteFile(filepath.Join(bin, p.File(names[0])), fmt.Appendf(nil, "%s %s %s", names[0], version, p), 0o755)
 }
 
+func oneLibrary(context.Context, string, map[image.Platform][]string) ([]contents.Component, error) {
+	return []contents.Component{{Kind: "npm", Name: "wheel", Version: "1.0.0", Licence: "MIT", Notice: "Copyright Jo", Programs: []string{"waterwheel-hub"}}}, nil
+}
+
 // runRelease runs the command with stand-ins, which stay out of the user's cache.
 func runRelease(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	t.Setenv("GOCACHE", strings.TrimSpace(string(must(exec.Command("go", "env", "GOCACHE").Output())))) // it has Helm
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	var out strings.Builder
-	err := release{out: &out, compiler: standIn}.run(t.Context(), args)
+	err := release{out: &out, compiler: standIn, lister: oneLibrary}.run(t.Context(), args)
 
 	return out.String(), err
 }
@@ -123,12 +128,18 @@ func TestWrongInputFailsBeforeCompiling(t *testing.T) {
 	host, stop := serveRegistry(t, false)
 	stop()
 	for args, want := range map[string]string{
-		"":                         "usage",
-		"images -registry=":        "REGISTRY is required",
-		"images " + host:           "takes only flags",
-		"images -version latest":   `RELEASE "latest"`,
-		"package -arch x86_64":     `ARCH "x86_64"`,
-		"images -registry " + host: "your network",
+		"":                                 "usage",
+		"images -registry=":                "REGISTRY is required",
+		"images " + host:                   "takes only flags",
+		"images -version latest":           `RELEASE "latest"`,
+		"package -systems darwin":          `SYSTEMS "darwin"`,
+		"publish -key k":                   "REGISTRY is required",
+		"publish -registry " + host:        "KEY is required",
+		"publish -key k -registry " + host: "run make package first",
+		"channel -channel beta -registry " + host:  `CHANNEL "beta": must be early or stable`,
+		"channel -channel early -registry " + host: "PUBLIC_KEY is required",
+		"package -arch x86_64":                     `ARCH "x86_64"`,
+		"images -registry " + host:                 "your network",
 	} {
 		out, err := runRelease(t, strings.Fields(args)...)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(out, "compiling") {
@@ -202,7 +213,7 @@ func TestAPackageHasAnArchiveForEachPlatform(t *testing.T) {
 	}
 	archive := must(zip.OpenReader(filepath.Join(dist, "waterwheel-0.2.0-windows-amd64.zip")))
 	defer archive.Close()
-	for file, want := range map[string]string{"bin/waterwheel.exe": "waterwheel 0.2.0 windows/amd64", "charts/waterwheel-agent/Chart.yaml": "appVersion: 0.2.0"} {
+	for file, want := range map[string]string{"NOTICES.txt": "Copyright Jo", "bin/waterwheel.exe": "waterwheel 0.2.0 windows/amd64", "charts/waterwheel-agent/Chart.yaml": "appVersion: 0.2.0"} {
 		if got, err := fs.ReadFile(archive, "waterwheel-0.2.0-windows-amd64/"+file); !strings.Contains(string(got), want) {
 			t.Errorf("%s: %q, %v", file, got, err)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -22,10 +23,7 @@ const defaultRegistry = "ghcr.io/waterwheel-io/"
 var readme string
 
 // pack writes a release into a directory.
-func (r release) pack(ctx context.Context, told, out string) (err error) {
-	if r.version, err = chooseVersion(told, func(args ...string) (string, error) { return git(ctx, r.root, args...) }); err != nil {
-		return err
-	}
+func (r release) pack(ctx context.Context, out string) (err error) {
 	if r.dir, err = open(out); err != nil {
 		return err
 	}
@@ -37,29 +35,66 @@ func (r release) pack(ctx context.Context, told, out string) (err error) {
 	if err := r.texts(beside); err != nil {
 		return err
 	}
-	bins := map[string]string{}
-	for _, p := range platforms(r.archs) {
+	components, err := r.components(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.describe(components); err != nil {
+		return err
+	}
+	built := image.Release{Version: r.version, Bins: map[string]string{}, Licences: r.licences(components)}
+	maps.Copy(beside, built.Licences)
+	for _, p := range r.platforms() {
 		bin, done, err := r.compile(ctx, p)
 		if err != nil {
 			return err
 		}
 		defer done() // the images need them too
 		if p.OS == "linux" {
-			bins[p.Arch] = bin
+			built.Bins[p.Arch] = bin
 		}
 		if err := r.archive(p, bin, beside); err != nil {
 			return err
 		}
 	}
-	for _, programs := range products {
-		if err := r.write(programs[0]+"-"+r.version+"-oci.tar", func(path string) error {
-			return programs.WriteOCI(path, defaultRegistry+programs[0], r.version, bins)
-		}); err != nil {
-			return err
-		}
+	images, err := r.imageArchives(built)
+	if err != nil {
+		return err
+	}
+	if err := r.mirrorLists(ctx, images); err != nil {
+		return err
 	}
 
 	return r.dir.seal()
+}
+
+func (r release) imageFile(name string) string { return name + "-" + r.version + "-oci.tar" }
+
+func (r release) chartFile(name string) string { return name + "-" + r.version + ".tgz" }
+
+// imageArchives writes the images, and returns the name of each with its digest.
+func (r release) imageArchives(built image.Release) (images []string, err error) {
+	for _, programs := range products {
+		index, err := programs.Index(built)
+		if err != nil {
+			return nil, err
+		}
+		digest, err := index.Digest()
+		if err != nil {
+			return nil, err
+		}
+		repository := defaultRegistry + programs[0]
+		if err := r.write(r.imageFile(programs[0]), func(path string) error { return image.WriteOCI(path, repository, r.version, index) }); err != nil {
+			return nil, err
+		}
+		images = append(images, repository+":"+r.version+"@"+digest.String())
+	}
+
+	return images, nil
+}
+
+func (r release) writeText(name, text string) error {
+	return r.write(name, func(path string) error { return os.WriteFile(path, []byte(text), 0o644) })
 }
 
 // write writes one file and tells its size.
@@ -76,10 +111,10 @@ func (r release) write(name string, write func(path string) error) error {
 // charts writes the charts, and returns their files as they lie in a checkout.
 func (r release) charts(ctx context.Context) (files.Tree, error) {
 	all := files.Tree{}
-	for _, name := range []string{"waterwheel-hub", "waterwheel-agent", "waterwheel-controller"} {
+	for _, c := range charts {
 		var chart files.Tree
-		if err := r.write(name+"-"+r.version+".tgz", func(path string) (err error) {
-			if chart, err = packageChart(ctx, r.root, name, r.version); err != nil {
+		if err := r.write(r.chartFile(c.name), func(path string) (err error) {
+			if chart, err = packageChart(ctx, r.root, c.name, r.version); err != nil {
 				return err
 			}
 
@@ -98,7 +133,6 @@ func (r release) charts(ctx context.Context) (files.Tree, error) {
 // texts adds what people read.
 func (r release) texts(to files.Tree) error {
 	to["README.md"] = files.Node{Mode: 0o644, Content: strings.ReplaceAll(readme, "VERSION", r.version)}
-	to["LICENSE"] = files.Node{Mode: 0o644, Source: filepath.Join(r.root, "LICENSE")}
 
 	return filepath.WalkDir(filepath.Join(r.root, "docs"), func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || strings.HasPrefix(d.Name(), ".") {

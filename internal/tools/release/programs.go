@@ -27,17 +27,30 @@ func chooseArchs(told string) ([]string, error) {
 	return slices.Compact(archs), nil
 }
 
-// platforms are those of a release with these architectures.
-func platforms(archs []string) []image.Platform {
-	all := []image.Platform{
-		image.Linux("amd64"),
-		image.Linux("arm64"),
-		{OS: "darwin", Arch: "amd64"},
-		{OS: "darwin", Arch: "arm64"},
-		{OS: "windows", Arch: "amd64"},
+// chooseSystems reads a list of operating systems; an empty one means all.
+func chooseSystems(told string) ([]string, error) {
+	systems := strings.Split(cmp.Or(told, "linux,darwin,windows"), ",")
+	isUnknown := func(s string) bool { return s != "linux" && s != "darwin" && s != "windows" }
+	if slices.ContainsFunc(systems, isUnknown) || !slices.Contains(systems, "linux") {
+		return nil, fmt.Errorf("SYSTEMS %q: must have linux for the images, and can add darwin and windows, as in linux,darwin", told)
 	}
 
-	return slices.DeleteFunc(all, func(p image.Platform) bool { return !slices.Contains(archs, p.Arch) })
+	return systems, nil
+}
+
+var allPlatforms = []image.Platform{
+	image.Linux("amd64"),
+	image.Linux("arm64"),
+	{OS: "darwin", Arch: "amd64"},
+	{OS: "darwin", Arch: "arm64"},
+	{OS: "windows", Arch: "amd64"},
+}
+
+// platforms are those that were asked for.
+func (r release) platforms() []image.Platform {
+	return slices.DeleteFunc(slices.Clone(allPlatforms), func(p image.Platform) bool {
+		return !slices.Contains(r.archs, p.Arch) || !slices.Contains(r.systems, p.OS)
+	})
 }
 
 // programs are those that run on a platform.

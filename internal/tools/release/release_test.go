@@ -12,45 +12,14 @@ import (
 	"time"
 )
 
-func TestTheVersionIsToldOrComesFromGit(t *testing.T) {
-	for _, c := range []struct {
-		told, tag, changes string
-		want               string // "": refused
-	}{
-		{told: "0.2.0", want: "0.2.0"},
-		{told: "v0.2.0-rc.1", tag: "v0.1.0", changes: " M x", want: "0.2.0-rc.1"},
-		{told: "0.2"},
-		{told: "0.2.0+build"}, // no image can be tagged so
-		{told: "latest"},
-		{told: "0.2.0 "},
-		{tag: "v0.2.0", want: "0.2.0"},
-		{tag: "v2", want: "0.0.0-dev-f30ad84b1c2d"},
-		{want: "0.0.0-dev-f30ad84b1c2d"},
-		{tag: "v0.2.0", changes: " M x", want: "0.0.0-dev-f30ad84b1c2d-changed"},
+func TestAVersionFitsChartsImagesAndFiles(t *testing.T) {
+	for told, want := range map[string]string{
+		"0.2.0": "0.2.0", "v0.2.0-rc.1": "0.2.0-rc.1",
+		"0.2": "", "0.2.0+build": "", "latest": "", "0.2.0 ": "",
 	} {
-		got, err := chooseVersion(c.told, func(args ...string) (string, error) {
-			switch args[0] {
-			case "rev-parse":
-				return "f30ad84b1c2d", nil
-			case "status":
-				return c.changes, nil
-			}
-			if c.tag == "" {
-				return "", errors.New("no tag")
-			}
-
-			return c.tag, nil
-		})
-		if got != c.want || (err != nil) != (c.want == "") {
-			t.Errorf("%+v: got %q, %v", c, got, err)
+		if got, err := parseVersion(told); got != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q, %v", told, got, err)
 		}
-	}
-}
-
-func TestWithoutGitTheVersionHasToBeTold(t *testing.T) {
-	_, err := chooseVersion("", func(...string) (string, error) { return "", errors.New("no repository") })
-	if err == nil || !strings.Contains(err.Error(), "RELEASE=0.2.0") {
-		t.Errorf("got %v", err)
 	}
 }
 
