@@ -24,10 +24,10 @@ var charts = []struct{ name, image string }{
 }
 
 // helm runs the pinned Helm, and returns its output.
-func helm(ctx context.Context, root string, args ...string) ([]byte, error) {
-	cmd := run.Command(ctx, "go", append([]string{"tool", "-modfile=.ci/tools/helm.mod", "helm"}, args...)...)
+func (r release) helm(ctx context.Context, args ...string) ([]byte, error) {
+	cmd := run.Command(ctx, r.helmPath, args...)
 	var said strings.Builder
-	cmd.Dir, cmd.Stderr = root, &said
+	cmd.Dir, cmd.Stderr = r.root, &said
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("helm %s: %w: %s", strings.Join(args, " "), err, &said)
@@ -37,16 +37,16 @@ func helm(ctx context.Context, root string, args ...string) ([]byte, error) {
 }
 
 // packageChart is what Helm packs of a chart, with the release's version for the chart and for the images that it names.
-func packageChart(ctx context.Context, root, name, version string) (files.Tree, error) {
+func (r release) packageChart(ctx context.Context, name string) (files.Tree, error) {
 	dir, err := os.MkdirTemp("", "waterwheel-chart-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	if _, err := helm(ctx, root, "package", "charts/"+name, "--version", version, "--app-version", version, "--destination", dir); err != nil {
+	if _, err := r.helm(ctx, "package", "charts/"+name, "--version", r.version, "--app-version", r.version, "--destination", dir); err != nil {
 		return nil, err
 	}
-	packed, err := os.Open(filepath.Join(dir, name+"-"+version+".tgz"))
+	packed, err := os.Open(filepath.Join(dir, r.chartFile(name)))
 	if err != nil {
 		return nil, err
 	}

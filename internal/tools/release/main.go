@@ -52,11 +52,12 @@ type release struct {
 	compiler func(ctx context.Context, bin string, p image.Platform, version string, names ...string) error
 	lister   func(ctx context.Context, root string, programs map[image.Platform][]string) ([]contents.Component, error)
 
-	root    string // of the repository; only for images and package
-	version string
-	archs   []string
-	systems []string
-	dir     *directory // only for package and publish
+	root     string // of the repository; only for images and package
+	version  string
+	archs    []string
+	systems  []string
+	dir      *directory // only for package and publish
+	helmPath string     // only for package
 }
 
 var errUsage = errors.New("usage: release images|package|publish|channel [flags]; -h after the command lists its flags")

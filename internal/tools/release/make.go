@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/internal/image"
 	"github.com/waterwheel-io/waterwheel/internal/image/files"
+	"github.com/waterwheel-io/waterwheel/internal/source"
 )
 
 // defaultRegistry is where the charts look for the images.
@@ -28,6 +29,9 @@ func (r release) pack(ctx context.Context, out string) (err error) {
 		return err
 	}
 	fmt.Fprintf(r.out, "Waterwheel %s into %s\n", r.version, r.dir.path)
+	if r.helmPath, err = source.Tool(ctx, r.root, "helm", "helm"); err != nil {
+		return err
+	}
 	beside, err := r.charts(ctx)
 	if err != nil {
 		return err
@@ -114,7 +118,7 @@ func (r release) charts(ctx context.Context) (files.Tree, error) {
 	for _, c := range charts {
 		var chart files.Tree
 		if err := r.write(r.chartFile(c.name), func(path string) (err error) {
-			if chart, err = packageChart(ctx, r.root, c.name, r.version); err != nil {
+			if chart, err = r.packageChart(ctx, c.name); err != nil {
 				return err
 			}
 

@@ -14,7 +14,7 @@ import (
 
 // mirrorLists writes which images and jars a cluster can ask for, if it has the defaults of the charts.
 func (r release) mirrorLists(ctx context.Context, ownImages []string) error {
-	ofFlink, err := flinkImages(ctx, r.root)
+	ofFlink, err := r.flinkImages(ctx)
 	if err != nil {
 		return err
 	}
@@ -30,8 +30,8 @@ func (r release) mirrorLists(ctx context.Context, ownImages []string) error {
 }
 
 // flinkImages reads the default images from the configuration that the chart gives an agent.
-func flinkImages(ctx context.Context, root string) ([]string, error) {
-	rendered, err := helm(ctx, root, "template", "charts/"+agentChart, "--namespace", agentChart, "--show-only", "templates/deployment.yaml",
+func (r release) flinkImages(ctx context.Context) ([]string, error) {
+	rendered, err := r.helm(ctx, "template", "charts/"+agentChart, "--namespace", agentChart, "--show-only", "templates/deployment.yaml",
 		"--set", "hub.address=hub.example.org:7443,hub.spiffeID=spiffe://example.org/hub")
 	if err != nil {
 		return nil, err
