@@ -40,7 +40,9 @@ type Refusal struct {
 func (r Refusal) Error() string { return r.Text }
 
 // wireError is the one place where an error becomes a Connect error.
-func (s *service) wireError(err error) *connect.Error {
+func (s *service) wireError(err error) *connect.Error { return shortenError(s.withCode(err)) }
+
+func (s *service) withCode(err error) *connect.Error {
 	if ready, ok := errors.AsType[*connect.Error](err); ok {
 		return ready
 	}
@@ -102,7 +104,7 @@ func invalid(r Refusal) *connect.Error {
 	}
 	fields := make([]*adminv1.BadField, len(r.Faults))
 	for i, f := range r.Faults {
-		fields[i] = adminv1.BadField_builder{Field: f.Field, Value: f.Value, Remedy: f.Remedy}.Build()
+		fields[i] = adminv1.BadField_builder{Field: shortenValue(f.Field), Value: shortenValue(f.Value), Remedy: shortenValues(f.Remedy)}.Build()
 	}
 	detail, err := connectproto.NewErrorDetail(adminv1.BadFields_builder{Fields: fields}.Build())
 	if err != nil { // the text says the same, less readably
@@ -128,7 +130,7 @@ func (s *service) logRefusal(ctx context.Context, method string, caller access.P
 	}
 	log := func() {
 		s.cfg.Logger.Log(ctx, level, "call refused", telemetry.KeyMethod, method, telemetry.KeyPeer, caller.Name,
-			telemetry.KeyCode, wire.Code().String(), telemetry.Err(cause))
+			telemetry.KeyCode, wire.Code().String(), telemetry.KeyError, shortenValues(cause.Error()))
 	}
 	if caller.Name == "" || errors.Is(cause, access.ErrUnauthenticated) || errors.Is(cause, access.ErrTooManyCalls) {
 		s.noisy.Do(log)

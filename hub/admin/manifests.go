@@ -110,7 +110,7 @@ func (s *service) withManifest(ctx context.Context, tenant string, m *adminv1.Ma
 	unread = unread[:min(len(unread), maxFaults)]
 	var faults []*adminv1.ManifestFault
 	for _, f := range unread {
-		faults = append(faults, adminv1.ManifestFault_builder{Source: inYAML, Line: clamp(f.Line), Column: clamp(f.Col), Message: f.Text}.Build())
+		faults = append(faults, adminv1.ManifestFault_builder{Source: inYAML, Line: clamp(f.Line), Column: clamp(f.Col), Message: shortenValues(f.Text)}.Build())
 	}
 	switch {
 	case len(unread) == 0:
@@ -209,5 +209,7 @@ func placed(doc manifests.Document[*flinkv1.Job], bad *adminv1.BadField) *adminv
 		source, line, col = inSQL, 0, 0
 	}
 
-	return adminv1.ManifestFault_builder{Source: source, Line: clamp(line), Column: clamp(col), Field: f.Field, Message: f.String()}.Build()
+	return adminv1.ManifestFault_builder{
+		Source: source, Line: clamp(line), Column: clamp(col), Field: shortenValue(f.Field), Message: shortenValues(f.String()),
+	}.Build()
 }
