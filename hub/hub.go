@@ -23,6 +23,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/ca"
 	"github.com/waterwheel-io/waterwheel/hub/console"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
+	"github.com/waterwheel-io/waterwheel/hub/internal/expiry"
 	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/jars"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
@@ -70,12 +71,13 @@ type Hub struct {
 	members   *ca.Members
 	sessions  *session.Server
 	live      func(string) session.Live   // of sessions, by cluster uid; tests play the agents
-	loops     []run.Task                  // of hub/jobs
+	loops     []run.Task                  // see loopsOf
 	backups   func(context.Context) error // writes scheduled backups; nil: there are none
 	fleet     *fleet.Fleet                // drains, and what else concerns several clusters
 	traces    *traces.Traces
 	webhooks  *notify.Service
 	jars      *jars.Spool
+	expiry    *expiry.Tracker
 
 	rehearsals *rehearsals.Service
 
@@ -136,6 +138,8 @@ func (h *Hub) wire(deps Deps) error {
 		return err
 	}
 	telemetry.ExpiryGauge(registry, func() time.Time { return source.Certificate().Leaf.NotAfter })
+	h.expiry = expiry.New(h.store, h.authority)
+	registry.MustRegister(h.expiry)
 	desired := jobs.New(h.store, wire.OrderBytes, nil)
 	desired.RefusePlainPasswords = h.cfg.RefusePlainPasswords
 	if deps.NextMove != nil {
@@ -225,7 +229,7 @@ func (h *Hub) wire(deps Deps) error {
 		},
 		IssueAdmin: h.issueAdmin, Backup: h.newDownloads().Open,
 		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
-		Session: h.session, Jars: h.jars, Rehearsals: h.rehearsals,
+		Session: h.session, Jars: h.jars, Rehearsals: h.rehearsals, Expiry: h.expiry,
 		Agent: admin.Release{Version: deps.Version, ImageRepository: h.cfg.AgentImage.Repository, ImageTag: h.cfg.AgentImage.Tag},
 		Now:   measured.Now, Past: measured.Past,
 		Started: time.Now(), Stopping: stopping, CallAgent: h.sessions.Call,

@@ -8,7 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
-// loopsOf are the tasks that change jobs by themselves. Each logs a write that fails, and tries it again.
+// loopsOf are the tasks that change jobs and tokens by themselves. Each logs a write that fails, and tries it again.
 func (h *Hub) loopsOf(desired *jobs.Service) []run.Task {
 	loop := func(name, failure string, keep func(context.Context, func(error))) run.Task {
 		return run.Task{Name: name, Run: func(ctx context.Context) error {
@@ -27,6 +27,7 @@ func (h *Hub) loopsOf(desired *jobs.Service) []run.Task {
 		loop("fallbacks", "the last good version cannot be saved yet", desired.SaveFallbacks),
 		loop("deleted jobs", "old deleted jobs cannot be forgotten yet", desired.ForgetDeleted),
 		loop("rollouts", "a rollout cannot continue yet", desired.RollOut),
+		loop("tokens", "the last use of tokens cannot be saved yet", h.expiry.SaveUses),
 		loop("secrets", "", func(ctx context.Context, _ func(error)) { desired.KeepRenewing(ctx) }),
 	}
 }

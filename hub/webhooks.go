@@ -10,10 +10,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
-// newWebhooks makes events of what the admin API shows, so that they tell nothing that viewers cannot see.
+// newWebhooks makes events of what the admin API shows, so that they tell nothing that their creators cannot see.
 func (h *Hub) newWebhooks(deps Deps, api admin.Config) (*notify.Service, error) {
 	return notify.New(h.cfg.Webhooks, notify.Deps{
 		Store: h.store, Key: h.mac.webhooks(), Hub: h.authority.TrustDomain(), Network: deps.Receivers, Registry: deps.Registry, Logger: h.log,
+		Expiry: h.expiry,
 		Summaries: func(view *store.View) func(store.Job) notify.Summary {
 			of := admin.Summaries(api, view)
 

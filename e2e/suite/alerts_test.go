@@ -184,7 +184,7 @@ func TestAlertsOverTime(t *testing.T) {
 	} {
 		framework.Must(t, os.WriteFile(filepath.Join(dir, name), rules, 0o600))
 	}
-	for _, name := range []string{"alerts.yaml", "alerts-replicas.yaml"} {
+	for _, name := range []string{"alerts.yaml", "alerts-replicas.yaml", "alerts-expiry.yaml"} {
 		cases, err := os.ReadFile(filepath.Join("testdata", name))
 		framework.Must(t, err)
 		framework.Must(t, os.WriteFile(filepath.Join(dir, name), cases, 0o600))

@@ -63,6 +63,10 @@ func (s *service) CreateToken(ctx context.Context, req *adminv1.CreateTokenReque
 	if token.Parent != "" {
 		resp.Notes = append(resp.Notes, fmt.Sprintf("It ends when %s expires or is revoked.", by.Name))
 	}
+	if token.Parent != "" && token.ExpiresAt.Equal(by.ExpiresAt) {
+		resp.Notes = append(resp.Notes, "Its lifetime was cut short, because a token cannot create one that outlasts it. "+
+			"For a longer one, ask an admin with a login or a certificate.")
+	}
 	if scope != access.Hub && len(clusterNames(&view, ownedBy(scope))) == 0 {
 		resp.Notes = append(resp.Notes, fmt.Sprintf("Tenant %s has no cluster, so the token cannot apply jobs yet: %s.", scope, howToGetACluster(scope)))
 	}
@@ -79,11 +83,11 @@ func (s *service) ListTokens(ctx context.Context, req *adminv1.ListTokensRequest
 			return nil, err
 		}
 
-		return adminv1.ListTokensResponse_builder{Items: showTokens(view.ServiceTokensOf(tenant))}.Build(), nil
+		return adminv1.ListTokensResponse_builder{Items: showTokens(s.withLastUse(view.ServiceTokensOf(tenant)))}.Build(), nil
 	}
 	own := slices.DeleteFunc(view.ServiceTokens(), func(t store.ServiceToken) bool { return !callerIn(ctx).Holds(access.Admin, t.Grant.Scope) })
 
-	return adminv1.ListTokensResponse_builder{Items: showTokens(own)}.Build(), nil
+	return adminv1.ListTokensResponse_builder{Items: showTokens(s.withLastUse(own))}.Build(), nil
 }
 
 // RevokeToken implements AccessService.
@@ -161,6 +165,7 @@ func showGrant(g access.Grant) *adminv1.Grant {
 func showToken(t store.ServiceToken) *adminv1.Token {
 	return adminv1.Token_builder{
 		Name: t.Name, Grant: showGrant(t.Grant), CreatedAt: stamp(t.CreatedAt), CreatedBy: t.CreatedBy, ExpiresAt: stamp(t.ExpiresAt),
+		LastUsedAt: stamp(t.LastUsedAt),
 	}.Build()
 }
 

@@ -56,6 +56,7 @@ func (s *service) guard(next connect.ServerFunc) connect.ServerFunc {
 	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
 		caller, err := s.admit(ctx, spec.Procedure)
 		if err == nil {
+			s.noteUse(caller)
 			s.addWarning(ctx, spec.Procedure, caller)
 			err = s.serve(context.WithValue(ctx, callerKey{}, caller), next, spec, stream)
 		}
@@ -121,6 +122,8 @@ func (s *service) serve(ctx context.Context, next connect.ServerFunc, spec conne
 		err := cmp.Or(s.cfg.Callers.Check(caller), s.checkRoot(ctx))
 		if err != nil {
 			end(err)
+		} else {
+			s.noteUse(caller)
 		}
 
 		return err

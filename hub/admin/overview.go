@@ -7,13 +7,15 @@ import (
 	"strconv"
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
 // Lengths of the lists of an overview.
 const (
-	overviewJobs     = 20
-	overviewClusters = 100
+	overviewJobs        = 20
+	overviewClusters    = 100
+	overviewCredentials = 10
 )
 
 // GetOverview implements FleetService.
@@ -42,9 +44,15 @@ func (s *service) GetOverview(ctx context.Context, req *adminv1.GetOverviewReque
 		Jobs: one.showAll(ctx, worst, true), JobCounts: counts, ClusterCounts: countClusters(clusters), Tenants: clamp(len(sheets)),
 		WatchToken: s.boards.token(at),
 	}
+	var scopes []string
+	if req.GetTenant() == "" {
+		scopes = append(scopes, access.Hub)
+	}
 	for _, sheet := range sheets {
+		scopes = append(scopes, sheet.tenant)
 		resp.FailoverObstacles = append(resp.FailoverObstacles, s.failoverObstacles(ctx, &view, sheet.tenant, true)...)
 	}
+	resp.ExpiringCredentials, resp.ExpiringCredentialCount = s.expiringCredentials(caller, scopes)
 	resp.FailoverObstacles = resp.FailoverObstacles[:min(len(resp.FailoverObstacles), overviewJobs)]
 	clusters = slices.DeleteFunc(clusters, func(c *adminv1.Cluster) bool { return c.GetState() != store.ClusterJoined || c.GetMessage() == "" })
 	slices.SortStableFunc(clusters, func(a, b *adminv1.Cluster) int { return cmp.Compare(b.GetRows(), a.GetRows()) })

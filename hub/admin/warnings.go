@@ -45,7 +45,7 @@ func (h hubHealth) warning(isHubAdmin bool) string {
 	return strings.Join(sentences, " ")
 }
 
-// addWarning puts what is wrong with the hub into the header of an answer to a caller who has signed in.
+// addWarning puts what is wrong with the hub, or with the caller's credential, into the header of an answer to a caller who has signed in.
 func (s *service) addWarning(ctx context.Context, method string, caller access.Principal) {
 	call, ok := connect.CallInfoForServerContext(ctx)
 	if !ok || caller.Name == "" || s.cfg.Store == nil {
@@ -58,7 +58,11 @@ func (s *service) addWarning(ctx context.Context, method string, caller access.P
 		health.lostRecently = now.Sub(loss.FoundAt) < warnOfLossFor
 		health.awaitsClusters = slices.ContainsFunc(view.Clusters(), store.Cluster.Awaited)
 	}
-	if text := health.warning(caller.Holds(access.Admin, access.Hub)); text != "" {
+	text := health.warning(caller.Holds(access.Admin, access.Hub))
+	if s.cfg.Expiry != nil {
+		text = strings.TrimSpace(text + " " + s.cfg.Expiry.WarningFor(caller, now))
+	}
+	if text != "" {
 		call.ResponseHeader().Set(access.WarningHeader, text)
 	}
 }

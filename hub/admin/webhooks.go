@@ -2,10 +2,14 @@ package admin
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/report"
+	"github.com/waterwheel-io/waterwheel/hub/notify"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/access"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 )
 
@@ -21,6 +25,9 @@ func (s *service) CreateWebhook(ctx context.Context, req *adminv1.CreateWebhookR
 	tenant, err := tenantOf(new(s.cfg.Store.View()), req.GetTenant())
 	if err != nil {
 		return nil, err
+	}
+	if i := slices.IndexFunc(req.GetEvents(), notify.IsHubEvent); i >= 0 && !callerIn(ctx).Holds(access.Admin, access.Hub) {
+		return nil, fmt.Errorf("%w: events: only an admin of the hub can ask for %s; token.expiring has the tenant's tokens", ErrDenied, req.GetEvents()[i])
 	}
 	want := store.Webhook{Tenant: tenant, Name: req.GetName(), Format: req.GetFormat(), Events: req.GetEvents()}
 	w, secret, err := s.cfg.Webhooks.Create(ctx, whoIs(ctx), want, req.GetUrl())

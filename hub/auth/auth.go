@@ -13,7 +13,6 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
-	"github.com/waterwheel-io/waterwheel/internal/identity"
 )
 
 // Service verifies, creates and revokes credentials. Make one with New. It is safe for concurrent use.
@@ -120,7 +119,7 @@ func (s *Service) Check(p access.Principal) error {
 			return errNoToken
 		}
 	case access.ByCertificate:
-		if a, _ := view.Admin(adminName(p)); !a.Revoked.Allows(p.ID) {
+		if a, _ := view.Admin(p.AdminName()); !a.Revoked.Allows(p.ID) {
 			return refuse("admin %s was revoked at %s; another admin can run `waterwheel admin create %[1]s`. "+
 				"If none is left, run `waterwheel-hub admin NEW-NAME --offline` on the hub's machine", a.Name, stamp(a.Revoked.At))
 		}
@@ -134,16 +133,6 @@ func (s *Service) Check(p access.Principal) error {
 	}
 
 	return nil
-}
-
-// adminName is the name in a caller's certificate; empty if the caller is no admin with a certificate.
-func adminName(p access.Principal) string {
-	id, err := identity.ParseID(p.Name)
-	if err != nil || id.Role() != identity.RoleAdmin {
-		return ""
-	}
-
-	return id.Name()
 }
 
 func refuse(format string, args ...any) error {

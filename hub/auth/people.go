@@ -16,12 +16,12 @@ func (s *Service) RevokeAdmin(ctx context.Context, by access.Principal, name str
 	if _, err := identity.AdminID("any", name); err != nil || len(name) > maxName {
 		return nil, &flink.Invalid{Faults: []flink.Fault{{Field: "name", Value: name, Remedy: "must be the last part of an admin's SPIFFE ID"}}}
 	}
-	if adminName(by) == name {
+	if by.AdminName() == name {
 		return nil, fmt.Errorf("%w: admin %s would lock itself out: create another admin with `waterwheel admin create NAME`, and revoke as that one",
 			ErrConflict, name)
 	}
 	_, err := s.store.Write(ctx, store.Audit{Who: by.Name, Verb: "admin.revoke", Object: name}, func(t *store.Txn) error {
-		if me, _ := t.Admin(adminName(by)); !me.Revoked.Allows(by.ID) { // two admins revoke each other at once
+		if me, _ := t.Admin(by.AdminName()); !me.Revoked.Allows(by.ID) { // two admins revoke each other at once
 			return refuse("admin %s was revoked", me.Name)
 		}
 		a, listed := t.Admin(name)
@@ -43,7 +43,7 @@ func (s *Service) RevokeAdmin(ctx context.Context, by access.Principal, name str
 		return nil, err
 	}
 
-	return s.createdBy(func(creator string) bool { return adminName(access.Principal{Name: creator}) == name }), nil
+	return s.createdBy(func(creator string) bool { return access.Principal{Name: creator}.AdminName() == name }), nil
 }
 
 // SignOut ends the ID tokens that a person has now, and returns the tokens that the person created.

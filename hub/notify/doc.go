@@ -1,4 +1,4 @@
-// Package notify tells the webhooks of tenants about failovers, rollbacks, stopped jobs and lost clusters.
+// Package notify tells the webhooks of tenants about failovers, rollbacks, stopped jobs, lost clusters and expiring tokens.
 //
 // It looks at the jobs of tenants that have a webhook, and pure functions (events.go) compare them with what the tenant has been
 // told. One write saves that together with the new events, so a restart neither loses an event nor makes it anew. Each webhook has

@@ -32,7 +32,7 @@ const (
 // eventTypes are those that a webhook can choose from.
 var eventTypes = []string{
 	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, clusterLost,
-	clusterBack, rolloutStarted, rolloutHalted, rolloutFinished,
+	clusterBack, rolloutStarted, rolloutHalted, rolloutFinished, tokenExpiring, hubCredentialExpiring,
 }
 
 const (

@@ -57,7 +57,7 @@ func encode(w store.Webhook, e store.Event, hub string) (body []byte, contentTyp
 	}
 	c := cloudEvent{
 		SpecVersion: "1.0", ID: e.ID, Source: "waterwheel://" + hub + "/tenants/" + w.Tenant, Type: typePrefix + e.Type,
-		Time: e.At.UTC(), DataContentType: "application/json",
+		Subject: e.Credential, Time: e.At.UTC(), DataContentType: "application/json",
 		Data: eventData{
 			Title: title(w.Tenant, e), Tenant: w.Tenant, Job: e.Job, Cluster: e.Cluster, From: e.From, By: e.By,
 			Generation: e.Generation, Reason: e.Reason, Message: e.Message, More: e.More, Others: e.Others,
@@ -95,6 +95,8 @@ func title(tenant string, e store.Event) string {
 		return fmt.Sprintf("Cluster %s is lost", e.Cluster)
 	case clusterBack:
 		return fmt.Sprintf("Cluster %s is back", e.Cluster)
+	case tokenExpiring, hubCredentialExpiring:
+		return fmt.Sprintf("Credential %s expires soon", e.Credential)
 	case rolloutStarted:
 		return "A rollout restarts jobs of tenant " + tenant
 	case rolloutHalted:

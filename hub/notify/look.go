@@ -60,8 +60,15 @@ func (s *Service) look(tenant string) news {
 		note(rolloutID(r), next)
 		n.events = append(n.events, events...)
 	}
-	for gone := range told {
-		n.notices[gone] = store.Notice{}
+	for _, c := range s.dueCredentials(&view, tenant, at.now) {
+		next, events := credentialEvents(told[credentialID(c)], c, tenant, at.now)
+		note(credentialID(c), next)
+		n.events = append(n.events, events...)
+	}
+	for gone, notice := range told {
+		if notice.Expires < at.now.Unix() { // after its start, the hub knows some admins only when they call again
+			n.notices[gone] = store.Notice{}
+		}
 	}
 
 	return n

@@ -20,7 +20,7 @@ const (
 func enqueue(w store.Webhook, events []store.Event, now time.Time) store.Webhook {
 	w.Queue = slices.Clone(w.Queue)
 	for _, e := range events {
-		if len(w.Events) > 0 && !slices.Contains(w.Events, e.Type) {
+		if !wants(w, e.Type) {
 			continue
 		}
 		i := len(w.Queue) - 1
@@ -36,11 +36,15 @@ func enqueue(w store.Webhook, events []store.Event, now time.Time) store.Webhook
 		group := &w.Queue[i]
 		group.ID, group.QueuedAt, group.More = digest(group.ID, e.ID), now, group.More+1
 		if len(group.Others) < maxOthers {
-			group.Others = append(slices.Clip(group.Others), cmp.Or(e.Job, e.Cluster))
+			group.Others = append(slices.Clip(group.Others), cmp.Or(e.Job, e.Cluster, e.Credential))
 		}
 	}
 
 	return w
+}
+
+func wants(w store.Webhook, typ string) bool {
+	return slices.Contains(w.Events, typ) || len(w.Events) == 0 && !IsHubEvent(typ)
 }
 
 // outcome is what follows from an attempt.

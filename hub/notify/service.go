@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/waterwheel-io/waterwheel/hub/internal/expiry"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
@@ -23,7 +24,7 @@ const (
 
 var retries = run.Backoff{Min: 5 * time.Second, Max: 5 * time.Minute}
 
-// Deps is what a Service is given. All but Network is required.
+// Deps is what a Service is given. All but Network and Expiry is required.
 type Deps struct {
 	Store *store.Store
 	Key   Key
@@ -32,6 +33,7 @@ type Deps struct {
 	Summaries func(*store.View) func(store.Job) Summary
 	Contact   func(clusterUID string) Contact
 	Network   Network
+	Expiry    *expiry.Tracker
 	Registry  prometheus.Registerer
 	Logger    *slog.Logger
 }

@@ -16,6 +16,8 @@ type ServiceToken struct {
 	CreatedBy string
 	ExpiresAt time.Time
 	Parent    string `json:",omitempty"` // hash of the token that it was created with
+
+	LastUsedAt time.Time `json:",omitzero"` // zero: no use is known
 }
 
 // SignOut ends the ID tokens of a person that were issued until At.

@@ -21,7 +21,7 @@ import (
 //	5  one file and no log; rows carry their indexed fields
 //	6  more tables: deleted jobs, roles, secrets, rollouts, and the archive of the audit log
 //	7  more fields in specs, statuses and notices: replays and findings; a table of rehearsals
-//	8  more fields in jobs, specs and statuses: histories, seeks, and the accounts of replays
+//	8  more fields in jobs, specs and statuses: histories, seeks, and the accounts of replays; in tokens and notices: last use, expiry
 const writtenSchema = 8
 
 // WrittenSchema is the version that this package writes. It is a function, since an exported constant must keep its value.

@@ -29,13 +29,14 @@ func (w Webhook) Waiting() (n int) {
 	return n
 }
 
-// Event is something that happened to a job or a cluster.
+// Event is something that happened to a job, a cluster or a credential.
 type Event struct {
 	ID, Type string
 	At       time.Time
 	QueuedAt time.Time
 
 	Job, Cluster    string   `json:",omitempty"` // names
+	Credential      string   `json:",omitempty"` // its full name
 	From            string   `json:",omitempty"` // the cluster that a failover leaves
 	By              string   `json:",omitempty"`
 	Reason, Message string   `json:",omitempty"`
@@ -52,7 +53,7 @@ type Delivery struct {
 	Result             string
 }
 
-// Notice is what the webhooks of a tenant have been told about one job, cluster or rollout. It is saved with the events that tell it.
+// Notice is what the webhooks of a tenant have been told about one job, cluster, rollout or credential. It is saved with the events that tell it.
 type Notice struct {
 	Failover   string   `json:",omitzero"` // id of the last one that started
 	Blocked    bool     `json:",omitzero"` // that failover
@@ -64,6 +65,7 @@ type Notice struct {
 	Finding    string   `json:",omitzero"` // its kind, while the job needs a person for it
 	Lost       bool     `json:",omitzero"`
 	Rollout    string   `json:",omitzero"` // its state, and since when
+	Expires    int64    `json:",omitzero"` // Unix time of the end of a credential
 }
 
 // Rollback is a person's return to an earlier spec of a job.

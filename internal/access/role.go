@@ -86,6 +86,16 @@ func (p Principal) OnlyTenant() string {
 	return p.Grants[0].Scope
 }
 
+// AdminName is the name in the caller's certificate; empty if the caller is no admin with a certificate.
+func (p Principal) AdminName() string {
+	id, err := identity.ParseID(p.Name)
+	if err != nil || id.Role() != identity.RoleAdmin {
+		return ""
+	}
+
+	return id.Name()
+}
+
 // Account is whose limits the caller's calls count against: its tenant's, or else its own.
 func (p Principal) Account() string {
 	if tenant := p.OnlyTenant(); tenant != "" {

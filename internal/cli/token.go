@@ -163,16 +163,25 @@ func (a *app) tokenListCmd() *cobra.Command {
 				say(cmd, "No tokens. Create one with waterwheel token create NAME --role ROLE")
 				return nil
 			}
-			t := newTable("TENANT", "NAME", "ROLE", "EXPIRES", "AGE", "CREATED-BY")
+			t := newTable("TENANT", "NAME", "ROLE", "EXPIRES", "AGE", "CREATED-BY", "LAST-USED")
 			for _, token := range got.GetItems() {
 				t.add(plain(cmp.Or(token.GetGrant().GetTenant(), "(all)")), plain(token.GetName()), plain(token.GetGrant().GetRole()),
-					plain(until(a.now(), token.GetExpiresAt())), plain(age(a.now(), token.GetCreatedAt())), plain(caller(token.GetCreatedBy())))
+					plain(until(a.now(), token.GetExpiresAt())), plain(age(a.now(), token.GetCreatedAt())), plain(caller(token.GetCreatedBy())),
+					plain(lastUse(a.now(), token)))
 			}
 			return t.write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
 		}),
 	}
 	cmd.Flags().StringVarP((*string)(&form), "output", "o", "", "json or yaml")
 	return cmd
+}
+
+// lastUse does not say "never": an earlier hub recorded no use.
+func lastUse(now time.Time, token *adminv1.Token) string {
+	if !token.HasLastUsedAt() {
+		return "not known"
+	}
+	return age(now, token.GetLastUsedAt()) + " ago"
 }
 
 func (a *app) tokenRevokeCmd() *cobra.Command {

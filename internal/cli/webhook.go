@@ -37,7 +37,10 @@ job.rolledback      the agent or a person took a job back to an earlier version
 job.stopped         a job does not work, and needs a person
 job.finding         a job loses rows or writes none, or soon will
 cluster.lost        a cluster has been silent for 90 seconds
-cluster.back        it is connected again`,
+cluster.back        it is connected again
+token.expiring      a token of the tenant has 14 days left
+
+An admin of the hub can also name hub.credential.expiring: the same for the hub's tokens, admins and root.`,
 		Example: "  waterwheel webhook create pager --url https://hooks.example.org/waterwheel > pager.secret\n" +
 			"  waterwheel webhook create chat --format slack --url-file slack.url --events job.stopped,cluster.lost",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) (err error) {

@@ -7,8 +7,10 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"connectrpc.com/connect/v2"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,7 +48,8 @@ type controller struct {
 
 	stores   []cache.Indexer
 	queue    workqueue.TypedRateLimitingInterface[string]
-	compared sync.Map // a comparison for each key
+	compared sync.Map     // a comparison for each key
+	logged   atomic.Value // the last warning of the hub
 }
 
 // Run keeps objects and jobs together until ctx ends. Two at a time do no harm, since each write names the version that it expects.
@@ -179,7 +182,12 @@ func (c *controller) look(ctx context.Context, key string) error {
 	if isDeleted {
 		return nil
 	}
-	found, err := c.sync(ctx, o)
+	calls, lastCall := connect.NewClientContext(ctx)
+	found, err := c.sync(calls, o)
+	found.warning = lastCall.ResponseHeader().Get(client.WarningHeader)
+	if found.warning != "" && c.logged.Swap(found.warning) != found.warning {
+		c.Logger.Warn("the hub warns", "warning", found.warning)
+	}
 	return errors.Join(err, c.show(context.WithoutCancel(ctx), u, o, found)) // also if the hub has used up the time
 }
 

@@ -23,13 +23,14 @@ type status struct {
 	Image   string `json:"image,omitempty"`
 }
 
-// The conditions that kstatus reads, and two warnings.
+// The conditions that kstatus reads, and three warnings.
 const (
 	ready       = "Ready"
 	reconciling = "Reconciling"
 	stalled     = "Stalled"
-	drifted     = "Drifted"  // the hub has another spec
-	unquoted    = "Unquoted" // the job was applied with values that Kubernetes may have changed
+	drifted     = "Drifted"    // the hub has another spec
+	unquoted    = "Unquoted"   // the job was applied with values that Kubernetes may have changed
+	hubWarning  = "HubWarning" // for example, the token expires soon
 )
 
 // health is how far an object is carried out.
@@ -53,6 +54,7 @@ type outcome struct {
 	applied string       // empty: as before
 	trouble verdict      // with the object itself; zero: none
 	drift   *string      // how the job differs; empty: it does not; nil: not known
+	warning string       // of the hub's last answer
 }
 
 // verdictOn a job is done also for one that is suspended as asked, or has finished.
@@ -95,6 +97,10 @@ func statusAfter(o object, found outcome) status {
 	if warning := unquotedWarning(o, next.Applied); warning != "" {
 		all = append(all, metav1.Condition{Type: unquoted, Status: metav1.ConditionTrue, Reason: "AppliedWithoutQuotes", Message: warning})
 		next.Message += ". Warning: " + warning // kubectl get and Argo CD show only this
+	}
+	if found.warning != "" {
+		all = append(all, metav1.Condition{Type: hubWarning, Status: metav1.ConditionTrue, Reason: "HubWarns", Message: found.warning})
+		next.Message += ". Warning: " + found.warning
 	}
 	for _, c := range st.GetConditions() {
 		if !slices.Contains([]string{ready, reconciling, stalled}, c.GetType()) {

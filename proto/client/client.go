@@ -29,6 +29,9 @@ const (
 	maxAnswer    = 256 << 20 // bytes
 )
 
+// WarningHeader of an answer has sentences for people: the caller's credential expires soon, or something is wrong with the hub.
+const WarningHeader = access.WarningHeader
+
 // Config says which hub to call, and as whom. Set Token, or Certificate and Key.
 type Config struct {
 	// Hub is host:port of the admin API.

@@ -106,6 +106,24 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: {{ `A cluster is not connected, and {{ if eq $labels.cause "hub_not_trusted" }}a caller refuses the hub's certificate{{ else }}the hub refuses a caller's certificate{{ end }}; run waterwheel-agent doctor in that cluster` | quote }}
+        - alert: WaterwheelTokenExpires
+          expr: waterwheel_hub_credential_seconds_to_expiry{kind="token"} < 14 * 86400
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ `Token {{ $labels.name }} of {{ or $labels.tenant "the hub" }} {{ if gt $value 0.0 }}expires soon{{ else }}has expired{{ end }}; see waterwheel token list{{ with $labels.tenant }} --tenant {{ . }}{{ end }}, then replace it with waterwheel token create, or revoke it` | quote }}
+        - alert: WaterwheelAdminExpires
+          expr: waterwheel_hub_credential_seconds_to_expiry{kind="admin"} < 14 * 86400
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ `The certificate of admin {{ $labels.name }} {{ if gt $value 0.0 }}expires soon{{ else }}has expired{{ end }}; run waterwheel admin create {{ $labels.name }} --out NEW-DIR, or revoke the admin` | quote }}
+        - alert: WaterwheelRootExpires
+          expr: waterwheel_hub_credential_seconds_to_expiry{kind="root"} < 90 * 86400
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: A root certificate of the hub expires soon; waterwheel root status names the next step
         {{- if not ($.Values.database).secret }}
         - alert: WaterwheelDiskAlmostFull
           expr: waterwheel_hub_store_free_bytes < waterwheel_hub_store_low_free_bytes

@@ -164,7 +164,7 @@ function Tokens({ tenants }: { tenants: string[] }) {
               <p>A token lets CI or a customer's script call the hub, with one role.</p>
             </Empty>
           ) : (
-            <Table columns={["Token", "Role", "Created", "Expires", ""]}>
+            <Table columns={["Token", "Role", "Created", "Expires", "Last used", ""]}>
               {items.map((t) => (
                 <tr key={`${t.grant?.tenant}/${t.name}`}>
                   <th scope="row">{t.name}</th>
@@ -174,6 +174,9 @@ function Tokens({ tenants }: { tenants: string[] }) {
                   </td>
                   <td>
                     <Ago at={t.expiresAt} />
+                  </td>
+                  <td>
+                    <Ago at={t.lastUsedAt} />
                   </td>
                   <td class="end">
                     <Button kind="small" onClick={() => revoke(t)}>

@@ -8,6 +8,7 @@ import { Remedies } from "../parts/actions";
 import { Ago, Badge, Bar, Card, ClusterLink, Empty, Head, Sentence, Show } from "../parts/basics";
 import { CauseBlock } from "../parts/cause";
 import { ClusterState } from "../parts/cluster";
+import { ExpiringCredentials } from "../parts/credentials";
 import { OtherFindings } from "../parts/findings";
 import { FailoverObstacles } from "../parts/obstacles";
 import { UnprovenTargets } from "../parts/rehearsals";
@@ -31,6 +32,7 @@ export function Overview() {
           <>
             <Tiles of={o} />
             <Needs of={o} />
+            <ExpiringCredentials of={o.expiringCredentials} total={o.expiringCredentialCount} />
             <FailoverObstacles of={o.failoverObstacles} />
             <UnprovenTargets />
             {o.jobCounts && <States counts={o.jobCounts} />}
@@ -99,7 +101,7 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
   return (
     <Card title="Needs a person" tools={all > o.jobs.length && <a href="/jobs?needs=1">All {plural(all, "job")}</a>}>
       {o.jobs.length + o.clusters.length === 0 && (
-        <Empty title="Nothing needs you">
+        <Empty title={o.expiringCredentialCount > 0 ? "No job or cluster needs you" : "Nothing needs you"}>
           <p>A job appears here when it fails, loses rows, falls behind or is stuck, and a cluster when it is not connected.</p>
         </Empty>
       )}

@@ -479,14 +479,15 @@ func (b0 WhoAmIResponse_builder) Build() *WhoAmIResponse {
 }
 
 type Token struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name      string                 `protobuf:"bytes,1,opt,name=name"`
-	xxx_hidden_Grant     *Grant                 `protobuf:"bytes,2,opt,name=grant"`
-	xxx_hidden_CreatedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=created_at,json=createdAt"`
-	xxx_hidden_CreatedBy string                 `protobuf:"bytes,4,opt,name=created_by,json=createdBy"`
-	xxx_hidden_ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name       string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Grant      *Grant                 `protobuf:"bytes,2,opt,name=grant"`
+	xxx_hidden_CreatedAt  *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=created_at,json=createdAt"`
+	xxx_hidden_CreatedBy  string                 `protobuf:"bytes,4,opt,name=created_by,json=createdBy"`
+	xxx_hidden_ExpiresAt  *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt"`
+	xxx_hidden_LastUsedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=last_used_at,json=lastUsedAt"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Token) Reset() {
@@ -549,6 +550,13 @@ func (x *Token) GetExpiresAt() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *Token) GetLastUsedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_LastUsedAt
+	}
+	return nil
+}
+
 func (x *Token) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -567,6 +575,10 @@ func (x *Token) SetCreatedBy(v string) {
 
 func (x *Token) SetExpiresAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_ExpiresAt = v
+}
+
+func (x *Token) SetLastUsedAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_LastUsedAt = v
 }
 
 func (x *Token) HasGrant() bool {
@@ -590,6 +602,13 @@ func (x *Token) HasExpiresAt() bool {
 	return x.xxx_hidden_ExpiresAt != nil
 }
 
+func (x *Token) HasLastUsedAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_LastUsedAt != nil
+}
+
 func (x *Token) ClearGrant() {
 	x.xxx_hidden_Grant = nil
 }
@@ -602,6 +621,10 @@ func (x *Token) ClearExpiresAt() {
 	x.xxx_hidden_ExpiresAt = nil
 }
 
+func (x *Token) ClearLastUsedAt() {
+	x.xxx_hidden_LastUsedAt = nil
+}
+
 type Token_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -610,6 +633,8 @@ type Token_builder struct {
 	CreatedAt *timestamppb.Timestamp
 	CreatedBy string
 	ExpiresAt *timestamppb.Timestamp
+	// Absent: no use is known. A hub that is killed forgets the uses of up to an hour.
+	LastUsedAt *timestamppb.Timestamp
 }
 
 func (b0 Token_builder) Build() *Token {
@@ -621,6 +646,7 @@ func (b0 Token_builder) Build() *Token {
 	x.xxx_hidden_CreatedAt = b.CreatedAt
 	x.xxx_hidden_CreatedBy = b.CreatedBy
 	x.xxx_hidden_ExpiresAt = b.ExpiresAt
+	x.xxx_hidden_LastUsedAt = b.LastUsedAt
 	return m0
 }
 
@@ -1637,7 +1663,7 @@ const file_waterwheel_admin_v1_access_proto_rawDesc = "" +
 	"expires_at\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x16\n" +
 	"\x06groups\x18\x04 \x03(\tR\x06groups\x12\x14\n" +
 	"\x05notes\x18\x05 \x03(\tR\x05notes\x12(\n" +
-	"\fusual_tenant\x18\x06 \x01(\tB\x05\xaa\x01\x02\b\x01R\vusualTenant\"\xe2\x01\n" +
+	"\fusual_tenant\x18\x06 \x01(\tB\x05\xaa\x01\x02\b\x01R\vusualTenant\"\xa0\x02\n" +
 	"\x05Token\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\x05grant\x18\x02 \x01(\v2\x1a.waterwheel.admin.v1.GrantR\x05grant\x129\n" +
@@ -1646,7 +1672,9 @@ const file_waterwheel_admin_v1_access_proto_rawDesc = "" +
 	"\n" +
 	"created_by\x18\x04 \x01(\tR\tcreatedBy\x129\n" +
 	"\n" +
-	"expires_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\"\x91\x01\n" +
+	"expires_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12<\n" +
+	"\flast_used_at\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"lastUsedAt\"\x91\x01\n" +
 	"\x12CreateTokenRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\x05grant\x18\x02 \x01(\v2\x1a.waterwheel.admin.v1.GrantR\x05grant\x125\n" +
@@ -1730,37 +1758,38 @@ var file_waterwheel_admin_v1_access_proto_depIdxs = []int32{
 	0,  // 2: waterwheel.admin.v1.Token.grant:type_name -> waterwheel.admin.v1.Grant
 	19, // 3: waterwheel.admin.v1.Token.created_at:type_name -> google.protobuf.Timestamp
 	19, // 4: waterwheel.admin.v1.Token.expires_at:type_name -> google.protobuf.Timestamp
-	0,  // 5: waterwheel.admin.v1.CreateTokenRequest.grant:type_name -> waterwheel.admin.v1.Grant
-	20, // 6: waterwheel.admin.v1.CreateTokenRequest.lifetime:type_name -> google.protobuf.Duration
-	5,  // 7: waterwheel.admin.v1.CreateTokenResponse.token:type_name -> waterwheel.admin.v1.Token
-	5,  // 8: waterwheel.admin.v1.ListTokensResponse.items:type_name -> waterwheel.admin.v1.Token
-	5,  // 9: waterwheel.admin.v1.RevokeTokenResponse.revoked:type_name -> waterwheel.admin.v1.Token
-	19, // 10: waterwheel.admin.v1.Admin.issued_at:type_name -> google.protobuf.Timestamp
-	19, // 11: waterwheel.admin.v1.Admin.expires_at:type_name -> google.protobuf.Timestamp
-	12, // 12: waterwheel.admin.v1.ListAdminsResponse.items:type_name -> waterwheel.admin.v1.Admin
-	5,  // 13: waterwheel.admin.v1.RevokeAdminResponse.tokens:type_name -> waterwheel.admin.v1.Token
-	5,  // 14: waterwheel.admin.v1.SignOutUserResponse.tokens:type_name -> waterwheel.admin.v1.Token
-	1,  // 15: waterwheel.admin.v1.AccessService.GetLogin:input_type -> waterwheel.admin.v1.GetLoginRequest
-	3,  // 16: waterwheel.admin.v1.AccessService.WhoAmI:input_type -> waterwheel.admin.v1.WhoAmIRequest
-	6,  // 17: waterwheel.admin.v1.AccessService.CreateToken:input_type -> waterwheel.admin.v1.CreateTokenRequest
-	8,  // 18: waterwheel.admin.v1.AccessService.ListTokens:input_type -> waterwheel.admin.v1.ListTokensRequest
-	10, // 19: waterwheel.admin.v1.AccessService.RevokeToken:input_type -> waterwheel.admin.v1.RevokeTokenRequest
-	13, // 20: waterwheel.admin.v1.AccessService.ListAdmins:input_type -> waterwheel.admin.v1.ListAdminsRequest
-	15, // 21: waterwheel.admin.v1.AccessService.RevokeAdmin:input_type -> waterwheel.admin.v1.RevokeAdminRequest
-	17, // 22: waterwheel.admin.v1.AccessService.SignOutUser:input_type -> waterwheel.admin.v1.SignOutUserRequest
-	2,  // 23: waterwheel.admin.v1.AccessService.GetLogin:output_type -> waterwheel.admin.v1.GetLoginResponse
-	4,  // 24: waterwheel.admin.v1.AccessService.WhoAmI:output_type -> waterwheel.admin.v1.WhoAmIResponse
-	7,  // 25: waterwheel.admin.v1.AccessService.CreateToken:output_type -> waterwheel.admin.v1.CreateTokenResponse
-	9,  // 26: waterwheel.admin.v1.AccessService.ListTokens:output_type -> waterwheel.admin.v1.ListTokensResponse
-	11, // 27: waterwheel.admin.v1.AccessService.RevokeToken:output_type -> waterwheel.admin.v1.RevokeTokenResponse
-	14, // 28: waterwheel.admin.v1.AccessService.ListAdmins:output_type -> waterwheel.admin.v1.ListAdminsResponse
-	16, // 29: waterwheel.admin.v1.AccessService.RevokeAdmin:output_type -> waterwheel.admin.v1.RevokeAdminResponse
-	18, // 30: waterwheel.admin.v1.AccessService.SignOutUser:output_type -> waterwheel.admin.v1.SignOutUserResponse
-	23, // [23:31] is the sub-list for method output_type
-	15, // [15:23] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	19, // 5: waterwheel.admin.v1.Token.last_used_at:type_name -> google.protobuf.Timestamp
+	0,  // 6: waterwheel.admin.v1.CreateTokenRequest.grant:type_name -> waterwheel.admin.v1.Grant
+	20, // 7: waterwheel.admin.v1.CreateTokenRequest.lifetime:type_name -> google.protobuf.Duration
+	5,  // 8: waterwheel.admin.v1.CreateTokenResponse.token:type_name -> waterwheel.admin.v1.Token
+	5,  // 9: waterwheel.admin.v1.ListTokensResponse.items:type_name -> waterwheel.admin.v1.Token
+	5,  // 10: waterwheel.admin.v1.RevokeTokenResponse.revoked:type_name -> waterwheel.admin.v1.Token
+	19, // 11: waterwheel.admin.v1.Admin.issued_at:type_name -> google.protobuf.Timestamp
+	19, // 12: waterwheel.admin.v1.Admin.expires_at:type_name -> google.protobuf.Timestamp
+	12, // 13: waterwheel.admin.v1.ListAdminsResponse.items:type_name -> waterwheel.admin.v1.Admin
+	5,  // 14: waterwheel.admin.v1.RevokeAdminResponse.tokens:type_name -> waterwheel.admin.v1.Token
+	5,  // 15: waterwheel.admin.v1.SignOutUserResponse.tokens:type_name -> waterwheel.admin.v1.Token
+	1,  // 16: waterwheel.admin.v1.AccessService.GetLogin:input_type -> waterwheel.admin.v1.GetLoginRequest
+	3,  // 17: waterwheel.admin.v1.AccessService.WhoAmI:input_type -> waterwheel.admin.v1.WhoAmIRequest
+	6,  // 18: waterwheel.admin.v1.AccessService.CreateToken:input_type -> waterwheel.admin.v1.CreateTokenRequest
+	8,  // 19: waterwheel.admin.v1.AccessService.ListTokens:input_type -> waterwheel.admin.v1.ListTokensRequest
+	10, // 20: waterwheel.admin.v1.AccessService.RevokeToken:input_type -> waterwheel.admin.v1.RevokeTokenRequest
+	13, // 21: waterwheel.admin.v1.AccessService.ListAdmins:input_type -> waterwheel.admin.v1.ListAdminsRequest
+	15, // 22: waterwheel.admin.v1.AccessService.RevokeAdmin:input_type -> waterwheel.admin.v1.RevokeAdminRequest
+	17, // 23: waterwheel.admin.v1.AccessService.SignOutUser:input_type -> waterwheel.admin.v1.SignOutUserRequest
+	2,  // 24: waterwheel.admin.v1.AccessService.GetLogin:output_type -> waterwheel.admin.v1.GetLoginResponse
+	4,  // 25: waterwheel.admin.v1.AccessService.WhoAmI:output_type -> waterwheel.admin.v1.WhoAmIResponse
+	7,  // 26: waterwheel.admin.v1.AccessService.CreateToken:output_type -> waterwheel.admin.v1.CreateTokenResponse
+	9,  // 27: waterwheel.admin.v1.AccessService.ListTokens:output_type -> waterwheel.admin.v1.ListTokensResponse
+	11, // 28: waterwheel.admin.v1.AccessService.RevokeToken:output_type -> waterwheel.admin.v1.RevokeTokenResponse
+	14, // 29: waterwheel.admin.v1.AccessService.ListAdmins:output_type -> waterwheel.admin.v1.ListAdminsResponse
+	16, // 30: waterwheel.admin.v1.AccessService.RevokeAdmin:output_type -> waterwheel.admin.v1.RevokeAdminResponse
+	18, // 31: waterwheel.admin.v1.AccessService.SignOutUser:output_type -> waterwheel.admin.v1.SignOutUserResponse
+	24, // [24:32] is the sub-list for method output_type
+	16, // [16:24] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_access_proto_init() }

@@ -10,6 +10,7 @@ import (
 	v1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -95,16 +96,18 @@ func (b0 GetOverviewRequest_builder) Build() *GetOverviewRequest {
 }
 
 type GetOverviewResponse struct {
-	state                        protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Jobs              *[]*v1.Job             `protobuf:"bytes,1,rep,name=jobs"`
-	xxx_hidden_Clusters          *[]*Cluster            `protobuf:"bytes,2,rep,name=clusters"`
-	xxx_hidden_JobCounts         *JobCounts             `protobuf:"bytes,3,opt,name=job_counts,json=jobCounts"`
-	xxx_hidden_ClusterCounts     *ClusterCounts         `protobuf:"bytes,4,opt,name=cluster_counts,json=clusterCounts"`
-	xxx_hidden_Tenants           int32                  `protobuf:"varint,5,opt,name=tenants"`
-	xxx_hidden_WatchToken        string                 `protobuf:"bytes,6,opt,name=watch_token,json=watchToken"`
-	xxx_hidden_FailoverObstacles *[]*FailoverObstacle   `protobuf:"bytes,7,rep,name=failover_obstacles,json=failoverObstacles"`
-	unknownFields                protoimpl.UnknownFields
-	sizeCache                    protoimpl.SizeCache
+	state                              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Jobs                    *[]*v1.Job             `protobuf:"bytes,1,rep,name=jobs"`
+	xxx_hidden_Clusters                *[]*Cluster            `protobuf:"bytes,2,rep,name=clusters"`
+	xxx_hidden_JobCounts               *JobCounts             `protobuf:"bytes,3,opt,name=job_counts,json=jobCounts"`
+	xxx_hidden_ClusterCounts           *ClusterCounts         `protobuf:"bytes,4,opt,name=cluster_counts,json=clusterCounts"`
+	xxx_hidden_Tenants                 int32                  `protobuf:"varint,5,opt,name=tenants"`
+	xxx_hidden_WatchToken              string                 `protobuf:"bytes,6,opt,name=watch_token,json=watchToken"`
+	xxx_hidden_FailoverObstacles       *[]*FailoverObstacle   `protobuf:"bytes,7,rep,name=failover_obstacles,json=failoverObstacles"`
+	xxx_hidden_ExpiringCredentials     *[]*ExpiringCredential `protobuf:"bytes,8,rep,name=expiring_credentials,json=expiringCredentials"`
+	xxx_hidden_ExpiringCredentialCount int32                  `protobuf:"varint,9,opt,name=expiring_credential_count,json=expiringCredentialCount"`
+	unknownFields                      protoimpl.UnknownFields
+	sizeCache                          protoimpl.SizeCache
 }
 
 func (x *GetOverviewResponse) Reset() {
@@ -187,6 +190,22 @@ func (x *GetOverviewResponse) GetFailoverObstacles() []*FailoverObstacle {
 	return nil
 }
 
+func (x *GetOverviewResponse) GetExpiringCredentials() []*ExpiringCredential {
+	if x != nil {
+		if x.xxx_hidden_ExpiringCredentials != nil {
+			return *x.xxx_hidden_ExpiringCredentials
+		}
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetExpiringCredentialCount() int32 {
+	if x != nil {
+		return x.xxx_hidden_ExpiringCredentialCount
+	}
+	return 0
+}
+
 func (x *GetOverviewResponse) SetJobs(v []*v1.Job) {
 	x.xxx_hidden_Jobs = &v
 }
@@ -213,6 +232,14 @@ func (x *GetOverviewResponse) SetWatchToken(v string) {
 
 func (x *GetOverviewResponse) SetFailoverObstacles(v []*FailoverObstacle) {
 	x.xxx_hidden_FailoverObstacles = &v
+}
+
+func (x *GetOverviewResponse) SetExpiringCredentials(v []*ExpiringCredential) {
+	x.xxx_hidden_ExpiringCredentials = &v
+}
+
+func (x *GetOverviewResponse) SetExpiringCredentialCount(v int32) {
+	x.xxx_hidden_ExpiringCredentialCount = v
 }
 
 func (x *GetOverviewResponse) HasJobCounts() bool {
@@ -251,6 +278,10 @@ type GetOverviewResponse_builder struct {
 	WatchToken string
 	// Of the jobs that no cluster could take over. At most 20.
 	FailoverObstacles []*FailoverObstacle
+	// Of the tenants in which the caller is an admin, and of the hub for its admins. The most urgent first, at most 10.
+	ExpiringCredentials []*ExpiringCredential
+	// Also counts those that the list leaves out.
+	ExpiringCredentialCount int32
 }
 
 func (b0 GetOverviewResponse_builder) Build() *GetOverviewResponse {
@@ -264,6 +295,123 @@ func (b0 GetOverviewResponse_builder) Build() *GetOverviewResponse {
 	x.xxx_hidden_Tenants = b.Tenants
 	x.xxx_hidden_WatchToken = b.WatchToken
 	x.xxx_hidden_FailoverObstacles = &b.FailoverObstacles
+	x.xxx_hidden_ExpiringCredentials = &b.ExpiringCredentials
+	x.xxx_hidden_ExpiringCredentialCount = b.ExpiringCredentialCount
+	return m0
+}
+
+// ExpiringCredential is a token or an admin's certificate in its last 14 days, or a root in its last 90. Unless its end is
+// expected, it stays for 3 days after that.
+type ExpiringCredential struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name      string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=expires_at,json=expiresAt"`
+	xxx_hidden_Expected  bool                   `protobuf:"varint,3,opt,name=expected"`
+	xxx_hidden_Message   string                 `protobuf:"bytes,4,opt,name=message"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *ExpiringCredential) Reset() {
+	*x = ExpiringCredential{}
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExpiringCredential) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExpiringCredential) ProtoMessage() {}
+
+func (x *ExpiringCredential) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ExpiringCredential) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *ExpiringCredential) GetExpiresAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_ExpiresAt
+	}
+	return nil
+}
+
+func (x *ExpiringCredential) GetExpected() bool {
+	if x != nil {
+		return x.xxx_hidden_Expected
+	}
+	return false
+}
+
+func (x *ExpiringCredential) GetMessage() string {
+	if x != nil {
+		return x.xxx_hidden_Message
+	}
+	return ""
+}
+
+func (x *ExpiringCredential) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *ExpiringCredential) SetExpiresAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_ExpiresAt = v
+}
+
+func (x *ExpiringCredential) SetExpected(v bool) {
+	x.xxx_hidden_Expected = v
+}
+
+func (x *ExpiringCredential) SetMessage(v string) {
+	x.xxx_hidden_Message = v
+}
+
+func (x *ExpiringCredential) HasExpiresAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_ExpiresAt != nil
+}
+
+func (x *ExpiringCredential) ClearExpiresAt() {
+	x.xxx_hidden_ExpiresAt = nil
+}
+
+type ExpiringCredential_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// token/TENANT/NAME, token/NAME, admin/NAME or root.
+	Name      string
+	ExpiresAt *timestamppb.Timestamp
+	// It was created for at most 14 days, or its successor has taken over. It causes no alert and no event.
+	Expected bool
+	// When it expires and what the caller can do, in sentences.
+	Message string
+}
+
+func (b0 ExpiringCredential_builder) Build() *ExpiringCredential {
+	m0 := &ExpiringCredential{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_ExpiresAt = b.ExpiresAt
+	x.xxx_hidden_Expected = b.Expected
+	x.xxx_hidden_Message = b.Message
 	return m0
 }
 
@@ -282,7 +430,7 @@ type ClusterCounts struct {
 
 func (x *ClusterCounts) Reset() {
 	*x = ClusterCounts{}
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[2]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -294,7 +442,7 @@ func (x *ClusterCounts) String() string {
 func (*ClusterCounts) ProtoMessage() {}
 
 func (x *ClusterCounts) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[2]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -412,7 +560,7 @@ type WatchJobsRequest struct {
 
 func (x *WatchJobsRequest) Reset() {
 	*x = WatchJobsRequest{}
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[3]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -424,7 +572,7 @@ func (x *WatchJobsRequest) String() string {
 func (*WatchJobsRequest) ProtoMessage() {}
 
 func (x *WatchJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[3]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +716,7 @@ type WatchJobsResponse struct {
 
 func (x *WatchJobsResponse) Reset() {
 	*x = WatchJobsResponse{}
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[4]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -580,7 +728,7 @@ func (x *WatchJobsResponse) String() string {
 func (*WatchJobsResponse) ProtoMessage() {}
 
 func (x *WatchJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[4]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -698,7 +846,7 @@ type JobName struct {
 
 func (x *JobName) Reset() {
 	*x = JobName{}
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[5]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -710,7 +858,7 @@ func (x *JobName) String() string {
 func (*JobName) ProtoMessage() {}
 
 func (x *JobName) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[5]
+	mi := &file_waterwheel_admin_v1_fleet_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -763,10 +911,10 @@ var File_waterwheel_admin_v1_fleet_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_fleet_proto_rawDesc = "" +
 	"\n" +
-	"\x1fwaterwheel/admin/v1/fleet.proto\x12\x13waterwheel.admin.v1\x1a\x1fwaterwheel/admin/v1/admin.proto\x1a waterwheel/admin/v1/secret.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"B\n" +
+	"\x1fwaterwheel/admin/v1/fleet.proto\x12\x13waterwheel.admin.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fwaterwheel/admin/v1/admin.proto\x1a waterwheel/admin/v1/secret.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"B\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\x05R\x05limit\"\x98\x03\n" +
+	"\x05limit\x18\x02 \x01(\x05R\x05limit\"\xb0\x04\n" +
 	"\x13GetOverviewResponse\x12,\n" +
 	"\x04jobs\x18\x01 \x03(\v2\x18.waterwheel.flink.v1.JobR\x04jobs\x128\n" +
 	"\bclusters\x18\x02 \x03(\v2\x1c.waterwheel.admin.v1.ClusterR\bclusters\x12=\n" +
@@ -776,7 +924,15 @@ const file_waterwheel_admin_v1_fleet_proto_rawDesc = "" +
 	"\atenants\x18\x05 \x01(\x05R\atenants\x12\x1f\n" +
 	"\vwatch_token\x18\x06 \x01(\tR\n" +
 	"watchToken\x12T\n" +
-	"\x12failover_obstacles\x18\a \x03(\v2%.waterwheel.admin.v1.FailoverObstacleR\x11failoverObstacles\"\xbd\x01\n" +
+	"\x12failover_obstacles\x18\a \x03(\v2%.waterwheel.admin.v1.FailoverObstacleR\x11failoverObstacles\x12Z\n" +
+	"\x14expiring_credentials\x18\b \x03(\v2'.waterwheel.admin.v1.ExpiringCredentialR\x13expiringCredentials\x12:\n" +
+	"\x19expiring_credential_count\x18\t \x01(\x05R\x17expiringCredentialCount\"\x99\x01\n" +
+	"\x12ExpiringCredential\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x129\n" +
+	"\n" +
+	"expires_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\texpiresAt\x12\x1a\n" +
+	"\bexpected\x18\x03 \x01(\bR\bexpected\x12\x18\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\"\xbd\x01\n" +
 	"\rClusterCounts\x12\x14\n" +
 	"\x05total\x18\x01 \x01(\x05R\x05total\x12\x1c\n" +
 	"\tconnected\x18\x02 \x01(\x05R\tconnected\x12\x18\n" +
@@ -808,39 +964,43 @@ const file_waterwheel_admin_v1_fleet_proto_rawDesc = "" +
 	"\x17com.waterwheel.admin.v1B\n" +
 	"FleetProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1;adminv1\xa2\x02\x03WAX\xaa\x02\x13Waterwheel.Admin.V1\xca\x02\x13Waterwheel\\Admin\\V1\xe2\x02\x1fWaterwheel\\Admin\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Admin::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_admin_v1_fleet_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_waterwheel_admin_v1_fleet_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_waterwheel_admin_v1_fleet_proto_goTypes = []any{
-	(*GetOverviewRequest)(nil),  // 0: waterwheel.admin.v1.GetOverviewRequest
-	(*GetOverviewResponse)(nil), // 1: waterwheel.admin.v1.GetOverviewResponse
-	(*ClusterCounts)(nil),       // 2: waterwheel.admin.v1.ClusterCounts
-	(*WatchJobsRequest)(nil),    // 3: waterwheel.admin.v1.WatchJobsRequest
-	(*WatchJobsResponse)(nil),   // 4: waterwheel.admin.v1.WatchJobsResponse
-	(*JobName)(nil),             // 5: waterwheel.admin.v1.JobName
-	(*v1.Job)(nil),              // 6: waterwheel.flink.v1.Job
-	(*Cluster)(nil),             // 7: waterwheel.admin.v1.Cluster
-	(*JobCounts)(nil),           // 8: waterwheel.admin.v1.JobCounts
-	(*FailoverObstacle)(nil),    // 9: waterwheel.admin.v1.FailoverObstacle
-	(*JobFilter)(nil),           // 10: waterwheel.admin.v1.JobFilter
+	(*GetOverviewRequest)(nil),    // 0: waterwheel.admin.v1.GetOverviewRequest
+	(*GetOverviewResponse)(nil),   // 1: waterwheel.admin.v1.GetOverviewResponse
+	(*ExpiringCredential)(nil),    // 2: waterwheel.admin.v1.ExpiringCredential
+	(*ClusterCounts)(nil),         // 3: waterwheel.admin.v1.ClusterCounts
+	(*WatchJobsRequest)(nil),      // 4: waterwheel.admin.v1.WatchJobsRequest
+	(*WatchJobsResponse)(nil),     // 5: waterwheel.admin.v1.WatchJobsResponse
+	(*JobName)(nil),               // 6: waterwheel.admin.v1.JobName
+	(*v1.Job)(nil),                // 7: waterwheel.flink.v1.Job
+	(*Cluster)(nil),               // 8: waterwheel.admin.v1.Cluster
+	(*JobCounts)(nil),             // 9: waterwheel.admin.v1.JobCounts
+	(*FailoverObstacle)(nil),      // 10: waterwheel.admin.v1.FailoverObstacle
+	(*timestamppb.Timestamp)(nil), // 11: google.protobuf.Timestamp
+	(*JobFilter)(nil),             // 12: waterwheel.admin.v1.JobFilter
 }
 var file_waterwheel_admin_v1_fleet_proto_depIdxs = []int32{
-	6,  // 0: waterwheel.admin.v1.GetOverviewResponse.jobs:type_name -> waterwheel.flink.v1.Job
-	7,  // 1: waterwheel.admin.v1.GetOverviewResponse.clusters:type_name -> waterwheel.admin.v1.Cluster
-	8,  // 2: waterwheel.admin.v1.GetOverviewResponse.job_counts:type_name -> waterwheel.admin.v1.JobCounts
-	2,  // 3: waterwheel.admin.v1.GetOverviewResponse.cluster_counts:type_name -> waterwheel.admin.v1.ClusterCounts
-	9,  // 4: waterwheel.admin.v1.GetOverviewResponse.failover_obstacles:type_name -> waterwheel.admin.v1.FailoverObstacle
-	10, // 5: waterwheel.admin.v1.WatchJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	6,  // 6: waterwheel.admin.v1.WatchJobsResponse.jobs:type_name -> waterwheel.flink.v1.Job
-	5,  // 7: waterwheel.admin.v1.WatchJobsResponse.removed:type_name -> waterwheel.admin.v1.JobName
-	8,  // 8: waterwheel.admin.v1.WatchJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	0,  // 9: waterwheel.admin.v1.FleetService.GetOverview:input_type -> waterwheel.admin.v1.GetOverviewRequest
-	3,  // 10: waterwheel.admin.v1.FleetService.WatchJobs:input_type -> waterwheel.admin.v1.WatchJobsRequest
-	1,  // 11: waterwheel.admin.v1.FleetService.GetOverview:output_type -> waterwheel.admin.v1.GetOverviewResponse
-	4,  // 12: waterwheel.admin.v1.FleetService.WatchJobs:output_type -> waterwheel.admin.v1.WatchJobsResponse
-	11, // [11:13] is the sub-list for method output_type
-	9,  // [9:11] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	7,  // 0: waterwheel.admin.v1.GetOverviewResponse.jobs:type_name -> waterwheel.flink.v1.Job
+	8,  // 1: waterwheel.admin.v1.GetOverviewResponse.clusters:type_name -> waterwheel.admin.v1.Cluster
+	9,  // 2: waterwheel.admin.v1.GetOverviewResponse.job_counts:type_name -> waterwheel.admin.v1.JobCounts
+	3,  // 3: waterwheel.admin.v1.GetOverviewResponse.cluster_counts:type_name -> waterwheel.admin.v1.ClusterCounts
+	10, // 4: waterwheel.admin.v1.GetOverviewResponse.failover_obstacles:type_name -> waterwheel.admin.v1.FailoverObstacle
+	2,  // 5: waterwheel.admin.v1.GetOverviewResponse.expiring_credentials:type_name -> waterwheel.admin.v1.ExpiringCredential
+	11, // 6: waterwheel.admin.v1.ExpiringCredential.expires_at:type_name -> google.protobuf.Timestamp
+	12, // 7: waterwheel.admin.v1.WatchJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	7,  // 8: waterwheel.admin.v1.WatchJobsResponse.jobs:type_name -> waterwheel.flink.v1.Job
+	6,  // 9: waterwheel.admin.v1.WatchJobsResponse.removed:type_name -> waterwheel.admin.v1.JobName
+	9,  // 10: waterwheel.admin.v1.WatchJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	0,  // 11: waterwheel.admin.v1.FleetService.GetOverview:input_type -> waterwheel.admin.v1.GetOverviewRequest
+	4,  // 12: waterwheel.admin.v1.FleetService.WatchJobs:input_type -> waterwheel.admin.v1.WatchJobsRequest
+	1,  // 13: waterwheel.admin.v1.FleetService.GetOverview:output_type -> waterwheel.admin.v1.GetOverviewResponse
+	5,  // 14: waterwheel.admin.v1.FleetService.WatchJobs:output_type -> waterwheel.admin.v1.WatchJobsResponse
+	13, // [13:15] is the sub-list for method output_type
+	11, // [11:13] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_fleet_proto_init() }
@@ -856,7 +1016,7 @@ func file_waterwheel_admin_v1_fleet_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_admin_v1_fleet_proto_rawDesc), len(file_waterwheel_admin_v1_fleet_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
