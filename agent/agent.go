@@ -21,6 +21,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/enrol"
 	"github.com/waterwheel-io/waterwheel/agent/figures"
 	"github.com/waterwheel-io/waterwheel/agent/flinkrest"
+	"github.com/waterwheel-io/waterwheel/agent/internal/vitals"
 	"github.com/waterwheel-io/waterwheel/agent/observe"
 	"github.com/waterwheel-io/waterwheel/agent/process"
 	"github.com/waterwheel-io/waterwheel/agent/reconcile"
@@ -35,6 +36,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/internal/agenthealth"
 	"github.com/waterwheel-io/waterwheel/internal/confine"
 	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
@@ -57,6 +59,7 @@ type Deps struct {
 	Snapshots reconcile.Snapshots
 
 	registry *prometheus.Registry
+	process  *vitals.Process // set by Serve; nil: the agent is a part of another program, and reports no health
 }
 
 // Agent is one agent. New builds it, Run is called once, Close after it.
@@ -252,6 +255,7 @@ func (a *Agent) wire(p place) error {
 		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
 		Encode: wire.StatusToProto, Censor: a.censor, Withhold: a.withholding(),
 		Facts: a.facts, Figures: a.measured, FiguresReady: measured,
+		Health: func() *agenthealth.Report { return a.health(deps.process) },
 		Answer: inspector.Answer, Fences: fences, Uploads: takesUploads, AgentVersion: deps.Version, Metrics: metrics, Logger: a.log,
 	})
 	if err != nil {

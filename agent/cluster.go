@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/enrol"
 	"github.com/waterwheel-io/waterwheel/agent/flinkrest"
+	"github.com/waterwheel-io/waterwheel/agent/internal/vitals"
 	"github.com/waterwheel-io/waterwheel/agent/kube"
 	"github.com/waterwheel-io/waterwheel/agent/kube/lease"
 	"github.com/waterwheel-io/waterwheel/agent/kube/store"
@@ -54,6 +55,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	if err != nil {
 		return place{}, err
 	}
+	api.Wrap(deps.process.CountRequests)
 	lease.Confine(ctx, api)
 	tenants, err := k.places(cfg.StateStorage.Root, selector())
 	if err != nil {
@@ -64,7 +66,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 		t.IPv6 = hasIPv6Host(api.Host)
 		tenants[name] = t
 	}
-	member, err := inSecrets(ctx, k)
+	member, err := inSecrets(ctx, k, deps.process)
 	if err != nil {
 		return place{}, err
 	}
@@ -105,11 +107,12 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 }
 
 // inSecrets keeps a membership in Secrets of the agent's namespace. It asks for nothing yet.
-func inSecrets(leading context.Context, k KubernetesConfig) (enrol.Config, error) {
+func inSecrets(leading context.Context, k KubernetesConfig, process *vitals.Process) (enrol.Config, error) {
 	api, err := kube.Connect(k.Kubeconfig)
 	if err != nil {
 		return enrol.Config{}, err
 	}
+	api.Wrap(process.CountRequests)
 	lease.Confine(leading, api)
 	identity, err := store.NewSecret(api, k.Namespace, k.Secrets.Identity)
 	if err != nil {
@@ -125,10 +128,22 @@ func inSecrets(leading context.Context, k KubernetesConfig) (enrol.Config, error
 // Serve is an agent from its start to its end. In a cluster several replicas may do so at once: one of them acts, the
 // others are ready, and wait.
 func Serve(ctx context.Context, cfg Config, deps Deps) error {
-	if cfg.Runtime.Kind == kindKubernetes {
-		return serveInTurn(ctx, cfg, deps)
+	if deps.Logger == nil {
+		deps.Logger = slog.New(slog.DiscardHandler)
 	}
-	a, err := New(ctx, cfg, deps)
+	deps.process = vitals.Begin(cfg.Dir, deps.Logger)
+	serve := serveAlone
+	if cfg.Runtime.Kind == kindKubernetes {
+		serve = serveInTurn
+	}
+	start := &startWatch{cfg: cfg, deps: deps}
+	err := serve(ctx, cfg, deps, start)
+	start.end(ctx, err)
+	return err
+}
+
+func serveAlone(ctx context.Context, cfg Config, deps Deps, start *startWatch) error {
+	a, err := start.build(ctx, func() (*Agent, error) { return New(ctx, cfg, deps) })
 	if err != nil {
 		return err
 	}
@@ -136,16 +151,14 @@ func Serve(ctx context.Context, cfg Config, deps Deps) error {
 }
 
 // serveInTurn acts while it holds the Lease. Its listeners answer before.
-func serveInTurn(ctx context.Context, cfg Config, deps Deps) error {
-	if deps.Logger == nil {
-		deps.Logger = slog.New(slog.DiscardHandler)
-	}
+func serveInTurn(ctx context.Context, cfg Config, deps Deps, start *startWatch) error {
 	kube.LogTo(deps.Logger)
 	k := cfg.Runtime.Kubernetes
 	api, err := kube.Connect(k.Kubeconfig)
 	if err != nil {
 		return err
 	}
+	api.Wrap(deps.process.CountRequests)
 	name, err := os.Hostname() // in a pod, its name
 	if err != nil {
 		return fmt.Errorf("name this replica: %w", err)
@@ -162,7 +175,7 @@ func serveInTurn(ctx context.Context, cfg Config, deps Deps) error {
 	if err != nil {
 		return err
 	}
-	var tasks []run.Task
+	tasks := []run.Task{followKubernetes(k, deps.process)}
 	for _, l := range listeners {
 		tasks = append(tasks, run.Task{Name: "listener", Run: l.Run})
 	}
@@ -178,7 +191,7 @@ func serveInTurn(ctx context.Context, cfg Config, deps Deps) error {
 	}
 	tasks = append(tasks, run.Task{Name: "lease", Run: func(ctx context.Context) error {
 		return lease.Run(ctx, turn, func(ctx context.Context) error {
-			a, err := build(ctx, cfg, deps)
+			a, err := start.build(ctx, func() (*Agent, error) { return build(ctx, cfg, deps) })
 			if err != nil {
 				return err
 			}

@@ -124,7 +124,7 @@ func membership(cfg Config) (enrol.Config, error) {
 		return enrol.Config{Dir: filepath.Join(cfg.Dir, identityDir), TokenFile: cfg.Hub.TokenFile}, nil
 	}
 
-	return inSecrets(context.Background(), cfg.Runtime.Kubernetes) // a doctor holds no lease
+	return inSecrets(context.Background(), cfg.Runtime.Kubernetes, nil) // a doctor holds no lease
 }
 
 // runningSays is what an agent that runs here with this file says is wrong with its membership: "" if all is well, or if

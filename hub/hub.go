@@ -270,7 +270,7 @@ func (h *Hub) session(clusterUID string) admin.Session {
 		Up: l.Up, LastSeen: l.LastSeen, AgentVersion: l.AgentVersion, Pending: l.Pending, Resumes: int(l.Resumes),
 		Message: l.Message, MemoryTotal: l.MemoryTotal, MemoryUsed: l.MemoryUsed, FlinkVersions: l.FlinkVersions,
 		Largest: l.Largest, StateRoot: l.StateRoot, Tenants: l.Tenants.Names, Policy: l.Policy, Features: l.Features,
-		NoAPIServerSince: l.NoAPIServerSince, OutageHeard: l.OutageHeard,
+		NoAPIServerSince: l.NoAPIServerSince, OutageHeard: l.OutageHeard, Health: l.Health,
 	}
 }
 

@@ -60,6 +60,7 @@ func (h *Hub) liveStatus(view store.View, uid string) (store.Cluster, flink.Stat
 
 // exportHealth exports the state of jobs and clusters, as an API with that configuration reports it.
 func (h *Hub) exportHealth(registry prometheus.Registerer, api admin.Config) {
+	registry.MustRegister(agentMetrics{h})
 	registry.MustRegister(figures.Health{
 		Jobs: func(yield func(figures.Job) bool) { h.eachJob(api, yield) }, Clusters: h.eachCluster, MaxJobs: h.cfg.Metrics.MaxJobs,
 	})

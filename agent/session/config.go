@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/agenthealth"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -101,6 +102,8 @@ type Config struct {
 	Withhold func(uid string, st flink.Status) flink.Status
 	// Facts about the place, asked at each Tick. nil: nothing is said.
 	Facts func() Facts
+	// Health of the agent, asked for the Hello and at each Tick. It must not block. nil, also as its result: nothing is said.
+	Health func() *agenthealth.Report
 	// Figures are what was measured of at most so many jobs since the last call. They are sent when nothing else is to be said.
 	// nil: nothing is measured.
 	Figures func(most int) []Measured

@@ -57,7 +57,7 @@ func (s *stream) tick(n int64) error {
 	st := s.c.cfg.Store.Standing()
 	s.out.facts, s.out.meant = true, true
 
-	tick := agentv1.Tick_builder{N: n, Cursor: cursorToProto(st.Cursor), Root: st.Root[:]}.Build()
+	tick := agentv1.Tick_builder{N: n, Cursor: cursorToProto(st.Cursor), Root: st.Root[:], Health: s.c.cfg.health()}.Build()
 
 	return s.send(agentv1.SyncRequest_builder{Tick: tick}.Build())
 }

@@ -108,7 +108,7 @@ func (s *stream) greet(progress func()) error {
 		Version: feed.ProtocolVersion, Features: feed.LooksAgain | feed.Replays | feed.Seeks | feed.Histories | feed.Fallbacks | feed.IgnoresSpelling | feed.Heartbeats | feed.Failures | feed.SeparateChecks | feed.RescalesInPlace | feed.Rollouts | feed.Rehearsals | feed.PlainExports,
 		AgentVersion: s.c.cfg.AgentVersion, SiteUid: st.SiteUID,
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
-		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)),
+		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)), Health: s.c.cfg.health(),
 	}.Build()
 	if s.c.cfg.Fences {
 		hello.SetFeatures(hello.GetFeatures() | feed.Fences)

@@ -43,6 +43,7 @@ func command() *cobra.Command {
 func run(ctx context.Context, file, mirror string) error {
 	cfg, err := agent.LoadConfig(file)
 	if err != nil {
+		agent.ReportInvalidConfig(ctx, file, build.Version(version))
 		return err
 	}
 	cfg.Maven.Mirror = cmp.Or(mirror, cfg.Maven.Mirror, os.Getenv(connector.EnvMirror))

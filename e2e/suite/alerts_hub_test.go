@@ -158,6 +158,7 @@ type pinnedAgent struct {
 	env                  *framework.Env
 	dir, config, address string
 	settings             map[string]any
+	environment          []string
 }
 
 func invitePinnedAgent(t *testing.T, env *framework.Env, cluster string) *pinnedAgent {
@@ -187,6 +188,7 @@ func (a *pinnedAgent) start(t *testing.T) (stop func()) {
 	framework.Must(t, err)
 	defer log.Close()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(a.env.Client.Bin, "waterwheel-agent"), "--config", a.config)
+	cmd.Env = append(os.Environ(), a.environment...)
 	cmd.Stderr, cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	framework.Must(t, cmd.Start())
 	return framework.Undo(t, func() { _, _ = cmd.Process.Kill(), cmd.Wait() })

@@ -156,6 +156,7 @@ func (s *service) showCluster(view *store.View, c store.Cluster) *adminv1.Cluste
 		Resumes: clamp(session.Resumes), Labels: c.Labels, Cordoned: c.Cordoned, Drain: showDrain(c.Drain),
 		LargestProcess: session.Largest, StateRoot: session.StateRoot, Tenants: c.Tenants,
 		AgentTenants: session.Tenants, Warning: openWarning(view, c), Policy: showPolicy(session.Policy, nil), Upgrade: s.cfg.Agent.upgradeOf(session),
+		AgentHealth: wire.AgentHealthToProto(session.Health),
 	}.Build()
 }
 
@@ -176,6 +177,9 @@ func explainCluster(c store.Cluster, s Session, now time.Time) string {
 	case !s.NoAPIServerSince.IsZero():
 		return fmt.Sprintf("Its API server has not answered its agent since %s. Jobs with state storage stop until it answers, and changes wait",
 			s.NoAPIServerSince.UTC().Format(time.RFC3339))
+	case s.Health != nil && s.Health.FailedStart != nil:
+		return fmt.Sprintf("Not connected: its agent reported a failed start at %s. %s",
+			s.Health.ReportedAt.UTC().Format(time.RFC3339), s.Health.FailedStart.Cause.Explain())
 	case !s.Up && !now.Before(c.CertNotAfter) && c.SPIFFEID == "":
 		return fmt.Sprintf("Not connected; its certificate expired %s. The agent gets a new one when it reaches the hub; "+
 			"invite the cluster again only if the agent's identity is lost", c.CertNotAfter.UTC().Format(time.RFC3339))

@@ -21,6 +21,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/rehearsals"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/hub/traces"
+	"github.com/waterwheel-io/waterwheel/internal/agenthealth"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
 )
@@ -179,6 +180,8 @@ type Session struct {
 	// NoAPIServerSince is set while its agent says that the cluster's API server does not answer. Up is false then.
 	NoAPIServerSince time.Time
 	OutageHeard      time.Time // when it last said so
+
+	Health *agenthealth.Report // the last one of its agent; nil: not known
 }
 
 // Handler is the admin API, to be served behind TLS that has verified the client's certificate, if there is one.

@@ -63,6 +63,10 @@ func (s *service) showClusterTo(p access.Principal, view *store.View, c store.Cl
 	}
 	if seesAll(p, c) {
 		b.RowsPending, b.MemoryTotal, b.MemoryUsed, b.LargestProcess = all.GetRowsPending(), all.GetMemoryTotal(), all.GetMemoryUsed(), all.GetLargestProcess()
+		b.AgentHealth = all.GetAgentHealth()
+		if f := b.AgentHealth.GetFailedStart(); f != nil {
+			f.SetText("") // it can name any tenant of the agent's configuration
+		}
 	}
 	if d := c.Drain; d != nil {
 		b.Drain = showDrain(&store.Drain{By: actorSeenBy(p, c, d.By, d.Since), Since: d.Since, AtOnce: d.AtOnce, Paused: d.Paused})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/agenthealth"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/policy"
 	agentv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/agent/v1"
@@ -47,6 +48,8 @@ type Live struct {
 	// NoAPIServerSince is set while the agent says that its API server does not answer. Up is false then, and LastSeen no later.
 	NoAPIServerSince time.Time
 	OutageHeard      time.Time // when it last said so
+
+	Health *agenthealth.Report // the last one; nil: not known
 }
 
 // NotKnown stands for a number that nobody can tell.
@@ -80,6 +83,7 @@ func (st *site) begun(sn *session, now time.Time) {
 	l.AgentVersion, l.SiteUID = bounded(sn.hello.GetAgentVersion(), versionText), sn.hello.GetSiteUid()
 	l.Serial, l.NotAfter = sn.peer.Serial, sn.peer.NotAfter
 	l.Cursor, l.Features = sn.cursor, sn.hello.GetFeatures()
+	l.Health = healthOf(sn.hello.GetHealth(), now)
 	l.Resumes++
 	l.Message, l.Flagged = "", false
 	sn.repaired = l.Apart != nil && bytes.Equal(l.Apart, sn.hello.GetRoot())

@@ -279,7 +279,7 @@ func (sn *session) tick(t *agentv1.Tick, now time.Time) error {
 		}
 	}
 	root := sn.compare(store.Revision(t.GetCursor().GetRevision()), t.GetRoot())
-	sn.srv.note(sn, func(l *Live) { l.LastTick = now })
+	sn.srv.note(sn, func(l *Live) { l.LastTick, l.Health = now, healthOf(t.GetHealth(), now) })
 	sn.mu.Lock()
 	sn.tock.due, sn.tock.n, sn.tock.root = true, t.GetN(), root
 	sn.mu.Unlock()

@@ -73,6 +73,8 @@ func (s *Server) serve(rpc syncStream) error {
 			return err
 		case first.HasOutage():
 			return s.serveOutage(rpc, peer, first.GetOutage())
+		case first.HasFailedStart():
+			return s.takeFailedStart(peer, first.GetFailedStart())
 		}
 		sn, err = s.greet(rpc, peer, first)
 

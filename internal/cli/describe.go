@@ -304,6 +304,7 @@ func (p *sheet) cluster(c *adminv1.Cluster, jobs []*flinkv1.Job) {
 	}
 	p.field("State storage", "%s", c.GetStateRoot())
 	p.field("Flink", "%s", strings.Join(c.GetFlinkVersions(), ", "))
+	p.agentHealth(c)
 	p.policy(c.GetPolicy())
 	p.section("Jobs")
 	if len(jobs) == 0 {

@@ -19,6 +19,7 @@ import (
 	"connectrpc.com/connect/v2/connectproto"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -437,6 +438,11 @@ func sampleClusters() []*adminv1.Cluster {
 			Name: "eu-1", Uid: "c1", State: "joined", CreatedAt: ago(72 * time.Hour), JoinedAt: ago(71 * time.Hour), Connected: true, LastSeen: ago(2 * time.Second),
 			AgentVersion: "v0.1.0", CertificateExpiresAt: ago(-13 * time.Hour), Rows: 3, MemoryTotal: 8 << 30, MemoryUsed: 3 << 29,
 			FlinkVersions: []string{"1.20", "2.3"}, Resumes: 2,
+			AgentHealth: flinkv1.AgentHealth_builder{
+				ReportedAt: ago(2 * time.Second), MemoryBytes: 128 << 20, MemoryLimitBytes: 512 << 20, Uptime: durationpb.New(5 * time.Minute),
+				RecentStarts: new(int32(1)), SamplerLag: durationpb.New(3 * time.Second), ApiRequests: 90, ApiFailures: 2,
+				Kubernetes: flinkv1.KubernetesVersion_builder{Major: 1, Minor: 34, Patch: 1}.Build(),
+			}.Build(),
 		}.Build(),
 		adminv1.Cluster_builder{
 			Name: "dark", Uid: "c2", State: "joined", LastSeen: ago(50 * time.Hour), AgentVersion: "v0.1.0", CertificateExpiresAt: ago(26 * time.Hour),

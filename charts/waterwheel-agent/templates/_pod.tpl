@@ -85,7 +85,7 @@ waterwheel.dev/hub-ca: {{ . | quote }}
       {{- if .Values.hub.ca }}
       - {path: hub-ca.pem, fieldRef: {fieldPath: "metadata.annotations['waterwheel.dev/hub-ca']"}}
       {{- end }}
-# Nothing that matters lies here: the agent's records are objects of the cluster.
+# Only the count of the container's starts is kept here: the agent's records are objects of the cluster.
 - name: dir
   emptyDir: {sizeLimit: 64Mi}
 {{- if .Values.hub.spiffeID }}

@@ -4,6 +4,8 @@
 {{- /* The label job is that of the scrape: the hub's Service. */}}
 {{- $job := "{{ $labels.tenant }}/{{ $labels.job_name }}" }}
 {{- $why := "see waterwheel why {{ $labels.job_name }} --tenant {{ $labels.tenant }}" }}
+{{- $agent := "The agent of cluster {{ $labels.cluster }}" }}
+{{- $describe := "see waterwheel describe cluster {{ $labels.cluster }}" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -80,6 +82,38 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: {{ "The agent of cluster {{ $labels.cluster }} is not connected to the hub; see waterwheel get clusters" | quote }}
+        - alert: WaterwheelAgentCannotStart
+          # The cause is no label, so that its change does not begin the wait again.
+          expr: max without (cause) (waterwheel_cluster_agent_start_failed) == 1
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: {{ printf "%s cannot start; %s" $agent $describe | quote }}
+        - alert: WaterwheelAgentRestarts
+          # Each replica counts its own starts, and they take turns.
+          expr: max_over_time(waterwheel_cluster_agent_recent_starts[15m]) > 3
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "%s starts again and again; %s" $agent $describe | quote }}
+        - alert: WaterwheelAgentMemoryHigh
+          # Memory falls for moments after a garbage collection.
+          expr: max_over_time(waterwheel_cluster_agent_memory_bytes[2m]) / waterwheel_cluster_agent_memory_limit_bytes >= 0.8
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "%s uses {{ $value | humanizePercentage }} of its memory limit; %s" $agent $describe | quote }}
+        - alert: WaterwheelAgentSamplesLate
+          expr: avg_over_time(waterwheel_cluster_agent_sampler_lag_seconds[5m]) > 30
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "%s samples its jobs late, which delays findings and scaling; %s" $agent $describe | quote }}
+        - alert: WaterwheelAgentRequestsFail
+          expr: rate(waterwheel_cluster_agent_api_failures_total[10m]) / rate(waterwheel_cluster_agent_api_requests_total[10m]) > 0.05
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "%s fails in {{ $value | humanizePercentage }} of its requests to the API server; %s" $agent $describe | quote }}
         - alert: WaterwheelNoAgents
           expr: waterwheel_hub_sessions == 0
           for: 15m

@@ -24,6 +24,22 @@ tests:
       - {series: 'waterwheel_jobs_not_exported{job_name="roomy"}', values: 0x90}
       - {series: 'waterwheel_cluster_connected{cluster="lost"}', values: 1x50 0x40}
       - {series: 'waterwheel_cluster_connected{cluster="restarts"}', values: 1x76 0x4 1x9}
+      - {series: 'waterwheel_cluster_agent_start_failed{cluster="two-causes", cause="Stuck"}', values: 1x78 stale}
+      - {series: 'waterwheel_cluster_agent_start_failed{cluster="two-causes", cause="Killed"}', values: _x79 1x10}
+      - {series: 'waterwheel_cluster_agent_start_failed{cluster="killed-once", cause="Killed"}', values: _x79 1x1 stale}
+      - {series: 'waterwheel_cluster_agent_recent_starts{cluster="in-turns"}', values: 1x60 5x10 1x20}
+      - {series: 'waterwheel_cluster_agent_recent_starts{cluster="upgraded"}', values: 0x60 2x30}
+      - {series: 'waterwheel_cluster_agent_memory_bytes{cluster="tight"}', values: 410x75 300 410x14}
+      - {series: 'waterwheel_cluster_agent_memory_limit_bytes{cluster="tight"}', values: 512x90}
+      - {series: 'waterwheel_cluster_agent_memory_bytes{cluster="one-peak"}', values: 400x76 500 400x13}
+      - {series: 'waterwheel_cluster_agent_memory_limit_bytes{cluster="one-peak"}', values: 512x90}
+      - {series: 'waterwheel_cluster_agent_memory_bytes{cluster="no-limit"}', values: 900x90}
+      - {series: 'waterwheel_cluster_agent_sampler_lag_seconds{cluster="starved"}', values: 60x70 0 60x19}
+      - {series: 'waterwheel_cluster_agent_sampler_lag_seconds{cluster="late-once"}', values: 0x70 90x6 0x13}
+      - {series: 'waterwheel_cluster_agent_api_requests_total{cluster="throttled"}', values: 0+10x90}
+      - {series: 'waterwheel_cluster_agent_api_failures_total{cluster="throttled"}', values: 0+1x90}
+      - {series: 'waterwheel_cluster_agent_api_requests_total{cluster="short-outage"}', values: 0+10x90}
+      - {series: 'waterwheel_cluster_agent_api_failures_total{cluster="short-outage"}', values: 0x64 10+10x3 40x21}
       - {series: 'waterwheel_hub_lost_changes_timestamp_seconds{job_name="hub"}', values: 0x60 1800x30}
       - {series: 'waterwheel_hub_lost_changes_timestamp_seconds{job_name="sound-hub"}', values: 0x90}
       - {series: 'waterwheel_hub_unclear_jobs{job_name="unsettled"}', values: 0x30 2x60}
@@ -56,6 +72,11 @@ tests:
           - {labels: '{alertname="WaterwheelJobHeapFull", job_name="full"}', value: 1}
           - {labels: '{alertname="WaterwheelJobsNotExported", job_name="crowded"}', value: 1}
           - {labels: '{alertname="WaterwheelClusterLost", cluster="lost"}', value: 1}
+          - {labels: '{alertname="WaterwheelAgentCannotStart", cluster="two-causes"}', value: 1}
+          - {labels: '{alertname="WaterwheelAgentRestarts", cluster="in-turns"}', value: 1}
+          - {labels: '{alertname="WaterwheelAgentMemoryHigh", cluster="tight"}', value: 1}
+          - {labels: '{alertname="WaterwheelAgentSamplesLate", cluster="starved"}', value: 1}
+          - {labels: '{alertname="WaterwheelAgentRequestsFail", cluster="throttled"}', value: 1}
           - {labels: '{alertname="WaterwheelLostChanges", job_name="hub"}', value: 1}
           - {labels: '{alertname="WaterwheelUnclearJobs", job_name="unsettled"}', value: 1}
           - {labels: '{alertname="WaterwheelAgentHandshakesFail", job_name="refused"}', value: 1}

@@ -1845,6 +1845,7 @@ type Cluster struct {
 	xxx_hidden_OtherTenants         int32                  `protobuf:"varint,32,opt,name=other_tenants,json=otherTenants"`
 	xxx_hidden_Upgrade              *AgentUpgrade          `protobuf:"bytes,33,opt,name=upgrade"`
 	xxx_hidden_NoApiServerSince     *timestamppb.Timestamp `protobuf:"bytes,40,opt,name=no_api_server_since,json=noApiServerSince"`
+	xxx_hidden_AgentHealth          *v1.AgentHealth        `protobuf:"bytes,41,opt,name=agent_health,json=agentHealth"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -2077,6 +2078,13 @@ func (x *Cluster) GetNoApiServerSince() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *Cluster) GetAgentHealth() *v1.AgentHealth {
+	if x != nil {
+		return x.xxx_hidden_AgentHealth
+	}
+	return nil
+}
+
 func (x *Cluster) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -2193,6 +2201,10 @@ func (x *Cluster) SetNoApiServerSince(v *timestamppb.Timestamp) {
 	x.xxx_hidden_NoApiServerSince = v
 }
 
+func (x *Cluster) SetAgentHealth(v *v1.AgentHealth) {
+	x.xxx_hidden_AgentHealth = v
+}
+
 func (x *Cluster) HasCreatedAt() bool {
 	if x == nil {
 		return false
@@ -2249,6 +2261,13 @@ func (x *Cluster) HasNoApiServerSince() bool {
 	return x.xxx_hidden_NoApiServerSince != nil
 }
 
+func (x *Cluster) HasAgentHealth() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_AgentHealth != nil
+}
+
 func (x *Cluster) ClearCreatedAt() {
 	x.xxx_hidden_CreatedAt = nil
 }
@@ -2279,6 +2298,10 @@ func (x *Cluster) ClearUpgrade() {
 
 func (x *Cluster) ClearNoApiServerSince() {
 	x.xxx_hidden_NoApiServerSince = nil
+}
+
+func (x *Cluster) ClearAgentHealth() {
+	x.xxx_hidden_AgentHealth = nil
 }
 
 type Cluster_builder struct {
@@ -2331,6 +2354,8 @@ type Cluster_builder struct {
 	Upgrade *AgentUpgrade
 	// Set while its agent is connected, but gets no answer from the cluster's API server. The statuses of its jobs are stale then.
 	NoApiServerSince *timestamppb.Timestamp
+	// The last report. Absent: not known, since the agent is older or has sent none since the hub started, or other_tenants is set.
+	AgentHealth *v1.AgentHealth
 }
 
 func (b0 Cluster_builder) Build() *Cluster {
@@ -2366,6 +2391,7 @@ func (b0 Cluster_builder) Build() *Cluster {
 	x.xxx_hidden_OtherTenants = b.OtherTenants
 	x.xxx_hidden_Upgrade = b.Upgrade
 	x.xxx_hidden_NoApiServerSince = b.NoApiServerSince
+	x.xxx_hidden_AgentHealth = b.AgentHealth
 	return m0
 }
 
@@ -8851,7 +8877,7 @@ var File_waterwheel_admin_v1_admin_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\n" +
-	"\x1fwaterwheel/admin/v1/admin.proto\x12\x13waterwheel.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\")\n" +
+	"\x1fwaterwheel/admin/v1/admin.proto\x12\x13waterwheel.admin.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a waterwheel/flink/v1/health.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\")\n" +
 	"\x13CreateTenantRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"e\n" +
 	"\x14CreateTenantResponse\x123\n" +
@@ -8929,7 +8955,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\tR\amessage\"(\n" +
 	"\x12SkipClusterRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x15\n" +
-	"\x13SkipClusterResponse\"\xcd\t\n" +
+	"\x13SkipClusterResponse\"\x92\n" +
+	"\n" +
 	"\aCluster\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03uid\x18\x02 \x01(\tR\x03uid\x12\x14\n" +
@@ -8963,7 +8990,8 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x06policy\x18\x1f \x01(\v2 .waterwheel.flink.v1.OwnerPolicyR\x06policy\x12#\n" +
 	"\rother_tenants\x18  \x01(\x05R\fotherTenants\x12;\n" +
 	"\aupgrade\x18! \x01(\v2!.waterwheel.admin.v1.AgentUpgradeR\aupgrade\x12I\n" +
-	"\x13no_api_server_since\x18( \x01(\v2\x1a.google.protobuf.TimestampR\x10noApiServerSince\x1a9\n" +
+	"\x13no_api_server_since\x18( \x01(\v2\x1a.google.protobuf.TimestampR\x10noApiServerSince\x12C\n" +
+	"\fagent_health\x18) \x01(\v2 .waterwheel.flink.v1.AgentHealthR\vagentHealth\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"p\n" +
@@ -9419,14 +9447,15 @@ var file_waterwheel_admin_v1_admin_proto_goTypes = []any{
 	(*v1.HealingRule)(nil),            // 92: waterwheel.flink.v1.HealingRule
 	(*timestamppb.Timestamp)(nil),     // 93: google.protobuf.Timestamp
 	(*v1.OwnerPolicy)(nil),            // 94: waterwheel.flink.v1.OwnerPolicy
-	(*durationpb.Duration)(nil),       // 95: google.protobuf.Duration
-	(*v1.Move)(nil),                   // 96: waterwheel.flink.v1.Move
-	(*v1.Job)(nil),                    // 97: waterwheel.flink.v1.Job
-	(*v1.SpecCheck)(nil),              // 98: waterwheel.flink.v1.SpecCheck
-	(*v1.JobSpec)(nil),                // 99: waterwheel.flink.v1.JobSpec
-	(*v1.Figures)(nil),                // 100: waterwheel.flink.v1.Figures
-	(*v1.EventTimeFigures)(nil),       // 101: waterwheel.flink.v1.EventTimeFigures
-	(*v1.Inventory)(nil),              // 102: waterwheel.flink.v1.Inventory
+	(*v1.AgentHealth)(nil),            // 95: waterwheel.flink.v1.AgentHealth
+	(*durationpb.Duration)(nil),       // 96: google.protobuf.Duration
+	(*v1.Move)(nil),                   // 97: waterwheel.flink.v1.Move
+	(*v1.Job)(nil),                    // 98: waterwheel.flink.v1.Job
+	(*v1.SpecCheck)(nil),              // 99: waterwheel.flink.v1.SpecCheck
+	(*v1.JobSpec)(nil),                // 100: waterwheel.flink.v1.JobSpec
+	(*v1.Figures)(nil),                // 101: waterwheel.flink.v1.Figures
+	(*v1.EventTimeFigures)(nil),       // 102: waterwheel.flink.v1.EventTimeFigures
+	(*v1.Inventory)(nil),              // 103: waterwheel.flink.v1.Inventory
 }
 var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	4,   // 0: waterwheel.admin.v1.CreateTenantResponse.tenant:type_name -> waterwheel.admin.v1.Tenant
@@ -9449,134 +9478,135 @@ var file_waterwheel_admin_v1_admin_proto_depIdxs = []int32{
 	94,  // 17: waterwheel.admin.v1.Cluster.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
 	23,  // 18: waterwheel.admin.v1.Cluster.upgrade:type_name -> waterwheel.admin.v1.AgentUpgrade
 	93,  // 19: waterwheel.admin.v1.Cluster.no_api_server_since:type_name -> google.protobuf.Timestamp
-	93,  // 20: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
-	95,  // 21: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
-	93,  // 22: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
-	90,  // 23: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
-	22,  // 24: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	25,  // 25: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	22,  // 26: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	25,  // 27: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	25,  // 28: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
-	22,  // 29: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	93,  // 30: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
-	22,  // 31: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
-	22,  // 32: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
-	40,  // 33: waterwheel.admin.v1.GetClusterResponse.events:type_name -> waterwheel.admin.v1.ClusterEvent
-	93,  // 34: waterwheel.admin.v1.ClusterEvent.at:type_name -> google.protobuf.Timestamp
-	96,  // 35: waterwheel.admin.v1.ClusterEvent.move:type_name -> waterwheel.flink.v1.Move
-	97,  // 36: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	97,  // 37: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	97,  // 38: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
-	47,  // 39: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
-	44,  // 40: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
-	48,  // 41: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
-	88,  // 42: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
-	97,  // 43: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	53,  // 44: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	98,  // 45: waterwheel.admin.v1.PreviewJobResponse.check:type_name -> waterwheel.flink.v1.SpecCheck
-	97,  // 46: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
-	93,  // 47: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
-	97,  // 48: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	57,  // 49: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
-	97,  // 50: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
-	59,  // 51: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
-	91,  // 52: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
-	62,  // 53: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
-	93,  // 54: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
-	53,  // 55: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
-	99,  // 56: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	97,  // 57: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	97,  // 58: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	93,  // 59: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
-	97,  // 60: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
-	53,  // 61: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
-	97,  // 62: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
-	25,  // 63: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
-	73,  // 64: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
-	100, // 65: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
-	100, // 66: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
-	101, // 67: waterwheel.admin.v1.GetJobFiguresResponse.hour_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
-	101, // 68: waterwheel.admin.v1.GetJobFiguresResponse.day_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
-	102, // 69: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
-	78,  // 70: waterwheel.admin.v1.ListSnapshotsResponse.plain_exports:type_name -> waterwheel.admin.v1.PlainExport
-	93,  // 71: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	93,  // 72: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
-	93,  // 73: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
-	88,  // 74: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
-	0,   // 75: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
-	2,   // 76: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
-	5,   // 77: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
-	7,   // 78: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
-	9,   // 79: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
-	12,  // 80: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
-	18,  // 81: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
-	20,  // 82: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
-	34,  // 83: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
-	36,  // 84: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
-	38,  // 85: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
-	41,  // 86: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
-	26,  // 87: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
-	28,  // 88: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
-	30,  // 89: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
-	32,  // 90: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
-	43,  // 91: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
-	45,  // 92: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
-	49,  // 93: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
-	51,  // 94: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
-	54,  // 95: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
-	56,  // 96: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
-	60,  // 97: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
-	63,  // 98: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
-	65,  // 99: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
-	67,  // 100: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
-	69,  // 101: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
-	71,  // 102: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
-	74,  // 103: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
-	76,  // 104: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
-	79,  // 105: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
-	81,  // 106: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
-	83,  // 107: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
-	85,  // 108: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
-	1,   // 109: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
-	3,   // 110: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
-	6,   // 111: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
-	8,   // 112: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
-	10,  // 113: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
-	13,  // 114: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
-	19,  // 115: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
-	21,  // 116: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
-	35,  // 117: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
-	37,  // 118: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
-	39,  // 119: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
-	42,  // 120: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
-	27,  // 121: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
-	29,  // 122: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
-	31,  // 123: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
-	33,  // 124: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
-	44,  // 125: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
-	46,  // 126: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
-	50,  // 127: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
-	52,  // 128: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
-	55,  // 129: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
-	58,  // 130: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
-	61,  // 131: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
-	64,  // 132: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
-	66,  // 133: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
-	68,  // 134: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
-	70,  // 135: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
-	72,  // 136: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
-	75,  // 137: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
-	77,  // 138: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
-	80,  // 139: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
-	82,  // 140: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
-	84,  // 141: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
-	86,  // 142: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
-	109, // [109:143] is the sub-list for method output_type
-	75,  // [75:109] is the sub-list for method input_type
-	75,  // [75:75] is the sub-list for extension type_name
-	75,  // [75:75] is the sub-list for extension extendee
-	0,   // [0:75] is the sub-list for field type_name
+	95,  // 20: waterwheel.admin.v1.Cluster.agent_health:type_name -> waterwheel.flink.v1.AgentHealth
+	93,  // 21: waterwheel.admin.v1.Drain.since:type_name -> google.protobuf.Timestamp
+	96,  // 22: waterwheel.admin.v1.PlannedMove.outage:type_name -> google.protobuf.Duration
+	93,  // 23: waterwheel.admin.v1.PlannedMove.snapshot_at:type_name -> google.protobuf.Timestamp
+	90,  // 24: waterwheel.admin.v1.UpdateClusterRequest.labels:type_name -> waterwheel.admin.v1.UpdateClusterRequest.LabelsEntry
+	22,  // 25: waterwheel.admin.v1.UpdateClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	25,  // 26: waterwheel.admin.v1.DrainClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	22,  // 27: waterwheel.admin.v1.DrainClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	25,  // 28: waterwheel.admin.v1.FailOverClusterResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	25,  // 29: waterwheel.admin.v1.RebalanceClustersResponse.plan:type_name -> waterwheel.admin.v1.PlannedMove
+	22,  // 30: waterwheel.admin.v1.InviteClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	93,  // 31: waterwheel.admin.v1.InviteClusterResponse.expires_at:type_name -> google.protobuf.Timestamp
+	22,  // 32: waterwheel.admin.v1.ListClustersResponse.items:type_name -> waterwheel.admin.v1.Cluster
+	22,  // 33: waterwheel.admin.v1.GetClusterResponse.cluster:type_name -> waterwheel.admin.v1.Cluster
+	40,  // 34: waterwheel.admin.v1.GetClusterResponse.events:type_name -> waterwheel.admin.v1.ClusterEvent
+	93,  // 35: waterwheel.admin.v1.ClusterEvent.at:type_name -> google.protobuf.Timestamp
+	97,  // 36: waterwheel.admin.v1.ClusterEvent.move:type_name -> waterwheel.flink.v1.Move
+	98,  // 37: waterwheel.admin.v1.ApplyJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	98,  // 38: waterwheel.admin.v1.ApplyJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	98,  // 39: waterwheel.admin.v1.ApplyJobsRequest.jobs:type_name -> waterwheel.flink.v1.Job
+	47,  // 40: waterwheel.admin.v1.ApplyJobsResponse.answers:type_name -> waterwheel.admin.v1.ApplyJobsAnswer
+	44,  // 41: waterwheel.admin.v1.ApplyJobsAnswer.applied:type_name -> waterwheel.admin.v1.ApplyJobResponse
+	48,  // 42: waterwheel.admin.v1.ApplyJobsAnswer.refusal:type_name -> waterwheel.admin.v1.Refusal
+	88,  // 43: waterwheel.admin.v1.Refusal.fields:type_name -> waterwheel.admin.v1.BadField
+	98,  // 44: waterwheel.admin.v1.PreviewJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	53,  // 45: waterwheel.admin.v1.PreviewJobResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	99,  // 46: waterwheel.admin.v1.PreviewJobResponse.check:type_name -> waterwheel.flink.v1.SpecCheck
+	98,  // 47: waterwheel.admin.v1.CheckJobRequest.job:type_name -> waterwheel.flink.v1.Job
+	93,  // 48: waterwheel.admin.v1.CheckJobRequest.not_after:type_name -> google.protobuf.Timestamp
+	98,  // 49: waterwheel.admin.v1.GetJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	57,  // 50: waterwheel.admin.v1.ListJobsRequest.filter:type_name -> waterwheel.admin.v1.JobFilter
+	98,  // 51: waterwheel.admin.v1.ListJobsResponse.items:type_name -> waterwheel.flink.v1.Job
+	59,  // 52: waterwheel.admin.v1.ListJobsResponse.counts:type_name -> waterwheel.admin.v1.JobCounts
+	91,  // 53: waterwheel.admin.v1.JobCounts.by_state:type_name -> waterwheel.admin.v1.JobCounts.ByStateEntry
+	62,  // 54: waterwheel.admin.v1.ListJobVersionsResponse.items:type_name -> waterwheel.admin.v1.JobVersion
+	93,  // 55: waterwheel.admin.v1.JobVersion.changed_at:type_name -> google.protobuf.Timestamp
+	53,  // 56: waterwheel.admin.v1.JobVersion.changes:type_name -> waterwheel.admin.v1.FieldChange
+	100, // 57: waterwheel.admin.v1.JobVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	98,  // 58: waterwheel.admin.v1.DeleteJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	98,  // 59: waterwheel.admin.v1.RestartJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	93,  // 60: waterwheel.admin.v1.AnswerDecisionRequest.not_after:type_name -> google.protobuf.Timestamp
+	98,  // 61: waterwheel.admin.v1.AnswerDecisionResponse.job:type_name -> waterwheel.flink.v1.Job
+	53,  // 62: waterwheel.admin.v1.AnswerDecisionResponse.changes:type_name -> waterwheel.admin.v1.FieldChange
+	98,  // 63: waterwheel.admin.v1.MoveJobResponse.job:type_name -> waterwheel.flink.v1.Job
+	25,  // 64: waterwheel.admin.v1.MoveJobResponse.preview:type_name -> waterwheel.admin.v1.PlannedMove
+	73,  // 65: waterwheel.admin.v1.ExplainPlacementResponse.items:type_name -> waterwheel.admin.v1.Candidate
+	101, // 66: waterwheel.admin.v1.GetJobFiguresResponse.hour:type_name -> waterwheel.flink.v1.Figures
+	101, // 67: waterwheel.admin.v1.GetJobFiguresResponse.day:type_name -> waterwheel.flink.v1.Figures
+	102, // 68: waterwheel.admin.v1.GetJobFiguresResponse.hour_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	102, // 69: waterwheel.admin.v1.GetJobFiguresResponse.day_event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	103, // 70: waterwheel.admin.v1.ListSnapshotsResponse.inventory:type_name -> waterwheel.flink.v1.Inventory
+	78,  // 71: waterwheel.admin.v1.ListSnapshotsResponse.plain_exports:type_name -> waterwheel.admin.v1.PlainExport
+	93,  // 72: waterwheel.admin.v1.CreateSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	93,  // 73: waterwheel.admin.v1.ExportSnapshotRequest.not_after:type_name -> google.protobuf.Timestamp
+	93,  // 74: waterwheel.admin.v1.PruneSnapshotsRequest.not_after:type_name -> google.protobuf.Timestamp
+	88,  // 75: waterwheel.admin.v1.BadFields.fields:type_name -> waterwheel.admin.v1.BadField
+	0,   // 76: waterwheel.admin.v1.TenantService.CreateTenant:input_type -> waterwheel.admin.v1.CreateTenantRequest
+	2,   // 77: waterwheel.admin.v1.TenantService.ListTenants:input_type -> waterwheel.admin.v1.ListTenantsRequest
+	5,   // 78: waterwheel.admin.v1.TenantService.SetTenantRules:input_type -> waterwheel.admin.v1.SetTenantRulesRequest
+	7,   // 79: waterwheel.admin.v1.AdminService.IssueAdmin:input_type -> waterwheel.admin.v1.IssueAdminRequest
+	9,   // 80: waterwheel.admin.v1.RecoveryService.CreateBackup:input_type -> waterwheel.admin.v1.CreateBackupRequest
+	12,  // 81: waterwheel.admin.v1.RecoveryService.GetRecovery:input_type -> waterwheel.admin.v1.GetRecoveryRequest
+	18,  // 82: waterwheel.admin.v1.RecoveryService.SettleJob:input_type -> waterwheel.admin.v1.SettleJobRequest
+	20,  // 83: waterwheel.admin.v1.RecoveryService.SkipCluster:input_type -> waterwheel.admin.v1.SkipClusterRequest
+	34,  // 84: waterwheel.admin.v1.ClusterService.InviteCluster:input_type -> waterwheel.admin.v1.InviteClusterRequest
+	36,  // 85: waterwheel.admin.v1.ClusterService.ListClusters:input_type -> waterwheel.admin.v1.ListClustersRequest
+	38,  // 86: waterwheel.admin.v1.ClusterService.GetCluster:input_type -> waterwheel.admin.v1.GetClusterRequest
+	41,  // 87: waterwheel.admin.v1.ClusterService.RemoveCluster:input_type -> waterwheel.admin.v1.RemoveClusterRequest
+	26,  // 88: waterwheel.admin.v1.ClusterService.UpdateCluster:input_type -> waterwheel.admin.v1.UpdateClusterRequest
+	28,  // 89: waterwheel.admin.v1.ClusterService.DrainCluster:input_type -> waterwheel.admin.v1.DrainClusterRequest
+	30,  // 90: waterwheel.admin.v1.ClusterService.FailOverCluster:input_type -> waterwheel.admin.v1.FailOverClusterRequest
+	32,  // 91: waterwheel.admin.v1.ClusterService.RebalanceClusters:input_type -> waterwheel.admin.v1.RebalanceClustersRequest
+	43,  // 92: waterwheel.admin.v1.JobService.ApplyJob:input_type -> waterwheel.admin.v1.ApplyJobRequest
+	45,  // 93: waterwheel.admin.v1.JobService.ApplyJobs:input_type -> waterwheel.admin.v1.ApplyJobsRequest
+	49,  // 94: waterwheel.admin.v1.JobService.PreviewJob:input_type -> waterwheel.admin.v1.PreviewJobRequest
+	51,  // 95: waterwheel.admin.v1.JobService.CheckJob:input_type -> waterwheel.admin.v1.CheckJobRequest
+	54,  // 96: waterwheel.admin.v1.JobService.GetJob:input_type -> waterwheel.admin.v1.GetJobRequest
+	56,  // 97: waterwheel.admin.v1.JobService.ListJobs:input_type -> waterwheel.admin.v1.ListJobsRequest
+	60,  // 98: waterwheel.admin.v1.JobService.ListJobVersions:input_type -> waterwheel.admin.v1.ListJobVersionsRequest
+	63,  // 99: waterwheel.admin.v1.JobService.DeleteJob:input_type -> waterwheel.admin.v1.DeleteJobRequest
+	65,  // 100: waterwheel.admin.v1.JobService.RestartJob:input_type -> waterwheel.admin.v1.RestartJobRequest
+	67,  // 101: waterwheel.admin.v1.JobService.AnswerDecision:input_type -> waterwheel.admin.v1.AnswerDecisionRequest
+	69,  // 102: waterwheel.admin.v1.JobService.MoveJob:input_type -> waterwheel.admin.v1.MoveJobRequest
+	71,  // 103: waterwheel.admin.v1.JobService.ExplainPlacement:input_type -> waterwheel.admin.v1.ExplainPlacementRequest
+	74,  // 104: waterwheel.admin.v1.JobService.GetJobFigures:input_type -> waterwheel.admin.v1.GetJobFiguresRequest
+	76,  // 105: waterwheel.admin.v1.JobService.ListSnapshots:input_type -> waterwheel.admin.v1.ListSnapshotsRequest
+	79,  // 106: waterwheel.admin.v1.JobService.CreateSnapshot:input_type -> waterwheel.admin.v1.CreateSnapshotRequest
+	81,  // 107: waterwheel.admin.v1.JobService.ExportSnapshot:input_type -> waterwheel.admin.v1.ExportSnapshotRequest
+	83,  // 108: waterwheel.admin.v1.JobService.DeleteSnapshots:input_type -> waterwheel.admin.v1.DeleteSnapshotsRequest
+	85,  // 109: waterwheel.admin.v1.JobService.PruneSnapshots:input_type -> waterwheel.admin.v1.PruneSnapshotsRequest
+	1,   // 110: waterwheel.admin.v1.TenantService.CreateTenant:output_type -> waterwheel.admin.v1.CreateTenantResponse
+	3,   // 111: waterwheel.admin.v1.TenantService.ListTenants:output_type -> waterwheel.admin.v1.ListTenantsResponse
+	6,   // 112: waterwheel.admin.v1.TenantService.SetTenantRules:output_type -> waterwheel.admin.v1.SetTenantRulesResponse
+	8,   // 113: waterwheel.admin.v1.AdminService.IssueAdmin:output_type -> waterwheel.admin.v1.IssueAdminResponse
+	10,  // 114: waterwheel.admin.v1.RecoveryService.CreateBackup:output_type -> waterwheel.admin.v1.CreateBackupResponse
+	13,  // 115: waterwheel.admin.v1.RecoveryService.GetRecovery:output_type -> waterwheel.admin.v1.GetRecoveryResponse
+	19,  // 116: waterwheel.admin.v1.RecoveryService.SettleJob:output_type -> waterwheel.admin.v1.SettleJobResponse
+	21,  // 117: waterwheel.admin.v1.RecoveryService.SkipCluster:output_type -> waterwheel.admin.v1.SkipClusterResponse
+	35,  // 118: waterwheel.admin.v1.ClusterService.InviteCluster:output_type -> waterwheel.admin.v1.InviteClusterResponse
+	37,  // 119: waterwheel.admin.v1.ClusterService.ListClusters:output_type -> waterwheel.admin.v1.ListClustersResponse
+	39,  // 120: waterwheel.admin.v1.ClusterService.GetCluster:output_type -> waterwheel.admin.v1.GetClusterResponse
+	42,  // 121: waterwheel.admin.v1.ClusterService.RemoveCluster:output_type -> waterwheel.admin.v1.RemoveClusterResponse
+	27,  // 122: waterwheel.admin.v1.ClusterService.UpdateCluster:output_type -> waterwheel.admin.v1.UpdateClusterResponse
+	29,  // 123: waterwheel.admin.v1.ClusterService.DrainCluster:output_type -> waterwheel.admin.v1.DrainClusterResponse
+	31,  // 124: waterwheel.admin.v1.ClusterService.FailOverCluster:output_type -> waterwheel.admin.v1.FailOverClusterResponse
+	33,  // 125: waterwheel.admin.v1.ClusterService.RebalanceClusters:output_type -> waterwheel.admin.v1.RebalanceClustersResponse
+	44,  // 126: waterwheel.admin.v1.JobService.ApplyJob:output_type -> waterwheel.admin.v1.ApplyJobResponse
+	46,  // 127: waterwheel.admin.v1.JobService.ApplyJobs:output_type -> waterwheel.admin.v1.ApplyJobsResponse
+	50,  // 128: waterwheel.admin.v1.JobService.PreviewJob:output_type -> waterwheel.admin.v1.PreviewJobResponse
+	52,  // 129: waterwheel.admin.v1.JobService.CheckJob:output_type -> waterwheel.admin.v1.CheckJobResponse
+	55,  // 130: waterwheel.admin.v1.JobService.GetJob:output_type -> waterwheel.admin.v1.GetJobResponse
+	58,  // 131: waterwheel.admin.v1.JobService.ListJobs:output_type -> waterwheel.admin.v1.ListJobsResponse
+	61,  // 132: waterwheel.admin.v1.JobService.ListJobVersions:output_type -> waterwheel.admin.v1.ListJobVersionsResponse
+	64,  // 133: waterwheel.admin.v1.JobService.DeleteJob:output_type -> waterwheel.admin.v1.DeleteJobResponse
+	66,  // 134: waterwheel.admin.v1.JobService.RestartJob:output_type -> waterwheel.admin.v1.RestartJobResponse
+	68,  // 135: waterwheel.admin.v1.JobService.AnswerDecision:output_type -> waterwheel.admin.v1.AnswerDecisionResponse
+	70,  // 136: waterwheel.admin.v1.JobService.MoveJob:output_type -> waterwheel.admin.v1.MoveJobResponse
+	72,  // 137: waterwheel.admin.v1.JobService.ExplainPlacement:output_type -> waterwheel.admin.v1.ExplainPlacementResponse
+	75,  // 138: waterwheel.admin.v1.JobService.GetJobFigures:output_type -> waterwheel.admin.v1.GetJobFiguresResponse
+	77,  // 139: waterwheel.admin.v1.JobService.ListSnapshots:output_type -> waterwheel.admin.v1.ListSnapshotsResponse
+	80,  // 140: waterwheel.admin.v1.JobService.CreateSnapshot:output_type -> waterwheel.admin.v1.CreateSnapshotResponse
+	82,  // 141: waterwheel.admin.v1.JobService.ExportSnapshot:output_type -> waterwheel.admin.v1.ExportSnapshotResponse
+	84,  // 142: waterwheel.admin.v1.JobService.DeleteSnapshots:output_type -> waterwheel.admin.v1.DeleteSnapshotsResponse
+	86,  // 143: waterwheel.admin.v1.JobService.PruneSnapshots:output_type -> waterwheel.admin.v1.PruneSnapshotsResponse
+	110, // [110:144] is the sub-list for method output_type
+	76,  // [76:110] is the sub-list for method input_type
+	76,  // [76:76] is the sub-list for extension type_name
+	76,  // [76:76] is the sub-list for extension extendee
+	0,   // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_admin_v1_admin_proto_init() }

@@ -338,6 +338,15 @@ func (x *SyncRequest) GetOutage() *Outage {
 	return nil
 }
 
+func (x *SyncRequest) GetFailedStart() *v1.AgentHealth {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Frame.(*syncRequest_FailedStart); ok {
+			return x.FailedStart
+		}
+	}
+	return nil
+}
+
 func (x *SyncRequest) SetHello(v *Hello) {
 	if v == nil {
 		x.xxx_hidden_Frame = nil
@@ -400,6 +409,14 @@ func (x *SyncRequest) SetOutage(v *Outage) {
 		return
 	}
 	x.xxx_hidden_Frame = &syncRequest_Outage{v}
+}
+
+func (x *SyncRequest) SetFailedStart(v *v1.AgentHealth) {
+	if v == nil {
+		x.xxx_hidden_Frame = nil
+		return
+	}
+	x.xxx_hidden_Frame = &syncRequest_FailedStart{v}
 }
 
 func (x *SyncRequest) HasFrame() bool {
@@ -473,6 +490,14 @@ func (x *SyncRequest) HasOutage() bool {
 	return ok
 }
 
+func (x *SyncRequest) HasFailedStart() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Frame.(*syncRequest_FailedStart)
+	return ok
+}
+
 func (x *SyncRequest) ClearFrame() {
 	x.xxx_hidden_Frame = nil
 }
@@ -525,6 +550,12 @@ func (x *SyncRequest) ClearOutage() {
 	}
 }
 
+func (x *SyncRequest) ClearFailedStart() {
+	if _, ok := x.xxx_hidden_Frame.(*syncRequest_FailedStart); ok {
+		x.xxx_hidden_Frame = nil
+	}
+}
+
 const SyncRequest_Frame_not_set_case case_SyncRequest_Frame = 0
 const SyncRequest_Hello_case case_SyncRequest_Frame = 1
 const SyncRequest_Ack_case case_SyncRequest_Frame = 2
@@ -534,6 +565,7 @@ const SyncRequest_Buckets_case case_SyncRequest_Frame = 5
 const SyncRequest_List_case case_SyncRequest_Frame = 6
 const SyncRequest_Offer_case case_SyncRequest_Frame = 7
 const SyncRequest_Outage_case case_SyncRequest_Frame = 8
+const SyncRequest_FailedStart_case case_SyncRequest_Frame = 9
 
 func (x *SyncRequest) WhichFrame() case_SyncRequest_Frame {
 	if x == nil {
@@ -556,6 +588,8 @@ func (x *SyncRequest) WhichFrame() case_SyncRequest_Frame {
 		return SyncRequest_Offer_case
 	case *syncRequest_Outage:
 		return SyncRequest_Outage_case
+	case *syncRequest_FailedStart:
+		return SyncRequest_FailedStart_case
 	default:
 		return SyncRequest_Frame_not_set_case
 	}
@@ -574,6 +608,8 @@ type SyncRequest_builder struct {
 	Offer   *Offer
 	// In place of a Hello. Such a stream has no other frames.
 	Outage *Outage
+	// In place of a Hello, and the only frame of its stream. It is no field of Outage: an older hub would blame the API server.
+	FailedStart *v1.AgentHealth
 	// -- end of xxx_hidden_Frame
 }
 
@@ -604,6 +640,9 @@ func (b0 SyncRequest_builder) Build() *SyncRequest {
 	}
 	if b.Outage != nil {
 		x.xxx_hidden_Frame = &syncRequest_Outage{b.Outage}
+	}
+	if b.FailedStart != nil {
+		x.xxx_hidden_Frame = &syncRequest_FailedStart{b.FailedStart}
 	}
 	return m0
 }
@@ -655,6 +694,11 @@ type syncRequest_Outage struct {
 	Outage *Outage `protobuf:"bytes,8,opt,name=outage,oneof"`
 }
 
+type syncRequest_FailedStart struct {
+	// In place of a Hello, and the only frame of its stream. It is no field of Outage: an older hub would blame the API server.
+	FailedStart *v1.AgentHealth `protobuf:"bytes,9,opt,name=failed_start,json=failedStart,oneof"`
+}
+
 func (*syncRequest_Hello) isSyncRequest_Frame() {}
 
 func (*syncRequest_Ack) isSyncRequest_Frame() {}
@@ -670,6 +714,8 @@ func (*syncRequest_List) isSyncRequest_Frame() {}
 func (*syncRequest_Offer) isSyncRequest_Frame() {}
 
 func (*syncRequest_Outage) isSyncRequest_Frame() {}
+
+func (*syncRequest_FailedStart) isSyncRequest_Frame() {}
 
 type SyncResponse struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
@@ -2364,6 +2410,7 @@ type Hello struct {
 	xxx_hidden_Count          int32                  `protobuf:"varint,10,opt,name=count"`
 	xxx_hidden_ReportSeq      int64                  `protobuf:"varint,11,opt,name=report_seq,json=reportSeq"`
 	xxx_hidden_Receipt        []byte                 `protobuf:"bytes,12,opt,name=receipt"`
+	xxx_hidden_Health         *v1.AgentHealth        `protobuf:"bytes,13,opt,name=health"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -2477,6 +2524,13 @@ func (x *Hello) GetReceipt() []byte {
 	return nil
 }
 
+func (x *Hello) GetHealth() *v1.AgentHealth {
+	if x != nil {
+		return x.xxx_hidden_Health
+	}
+	return nil
+}
+
 func (x *Hello) SetVersion(v int32) {
 	x.xxx_hidden_Version = v
 }
@@ -2531,6 +2585,10 @@ func (x *Hello) SetReceipt(v []byte) {
 	x.xxx_hidden_Receipt = v
 }
 
+func (x *Hello) SetHealth(v *v1.AgentHealth) {
+	x.xxx_hidden_Health = v
+}
+
 func (x *Hello) HasCursor() bool {
 	if x == nil {
 		return false
@@ -2538,8 +2596,19 @@ func (x *Hello) HasCursor() bool {
 	return x.xxx_hidden_Cursor != nil
 }
 
+func (x *Hello) HasHealth() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Health != nil
+}
+
 func (x *Hello) ClearCursor() {
 	x.xxx_hidden_Cursor = nil
+}
+
+func (x *Hello) ClearHealth() {
+	x.xxx_hidden_Health = nil
 }
 
 type Hello_builder struct {
@@ -2563,6 +2632,8 @@ type Hello_builder struct {
 	ReportSeq int64
 	// As in EnrolResponse.
 	Receipt []byte
+	// Absent: the agent is older.
+	Health *v1.AgentHealth
 }
 
 func (b0 Hello_builder) Build() *Hello {
@@ -2581,6 +2652,7 @@ func (b0 Hello_builder) Build() *Hello {
 	x.xxx_hidden_Count = b.Count
 	x.xxx_hidden_ReportSeq = b.ReportSeq
 	x.xxx_hidden_Receipt = b.Receipt
+	x.xxx_hidden_Health = b.Health
 	return m0
 }
 
@@ -3842,6 +3914,7 @@ type Tick struct {
 	xxx_hidden_Cursor    *Cursor                `protobuf:"bytes,2,opt,name=cursor"`
 	xxx_hidden_Root      []byte                 `protobuf:"bytes,3,opt,name=root"`
 	xxx_hidden_LeaseAsks *[]*LeaseAsk           `protobuf:"bytes,4,rep,name=lease_asks,json=leaseAsks"`
+	xxx_hidden_Health    *v1.AgentHealth        `protobuf:"bytes,5,opt,name=health"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3901,6 +3974,13 @@ func (x *Tick) GetLeaseAsks() []*LeaseAsk {
 	return nil
 }
 
+func (x *Tick) GetHealth() *v1.AgentHealth {
+	if x != nil {
+		return x.xxx_hidden_Health
+	}
+	return nil
+}
+
 func (x *Tick) SetN(v int64) {
 	x.xxx_hidden_N = v
 }
@@ -3920,6 +4000,10 @@ func (x *Tick) SetLeaseAsks(v []*LeaseAsk) {
 	x.xxx_hidden_LeaseAsks = &v
 }
 
+func (x *Tick) SetHealth(v *v1.AgentHealth) {
+	x.xxx_hidden_Health = v
+}
+
 func (x *Tick) HasCursor() bool {
 	if x == nil {
 		return false
@@ -3927,8 +4011,19 @@ func (x *Tick) HasCursor() bool {
 	return x.xxx_hidden_Cursor != nil
 }
 
+func (x *Tick) HasHealth() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Health != nil
+}
+
 func (x *Tick) ClearCursor() {
 	x.xxx_hidden_Cursor = nil
+}
+
+func (x *Tick) ClearHealth() {
+	x.xxx_hidden_Health = nil
 }
 
 type Tick_builder struct {
@@ -3939,6 +4034,8 @@ type Tick_builder struct {
 	Root   []byte
 	// Not used yet.
 	LeaseAsks []*LeaseAsk
+	// As in Hello.
+	Health *v1.AgentHealth
 }
 
 func (b0 Tick_builder) Build() *Tick {
@@ -3949,6 +4046,7 @@ func (b0 Tick_builder) Build() *Tick {
 	x.xxx_hidden_Cursor = b.Cursor
 	x.xxx_hidden_Root = b.Root
 	x.xxx_hidden_LeaseAsks = &b.LeaseAsks
+	x.xxx_hidden_Health = b.Health
 	return m0
 }
 
@@ -5073,7 +5171,7 @@ var File_waterwheel_agent_v1_sync_proto protoreflect.FileDescriptor
 
 const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a!waterwheel/flink/v1/failure.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xb6\x03\n" +
+	"\x1ewaterwheel/agent/v1/sync.proto\x12\x13waterwheel.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a waterwheel/agent/v1/tunnel.proto\x1a!waterwheel/flink/v1/failure.proto\x1a\x1fwaterwheel/flink/v1/graph.proto\x1a waterwheel/flink/v1/health.proto\x1a\x1dwaterwheel/flink/v1/job.proto\x1a waterwheel/flink/v1/policy.proto\"\xfd\x03\n" +
 	"\vSyncRequest\x122\n" +
 	"\x05hello\x18\x01 \x01(\v2\x1a.waterwheel.agent.v1.HelloH\x00R\x05hello\x12,\n" +
 	"\x03ack\x18\x02 \x01(\v2\x18.waterwheel.agent.v1.AckH\x00R\x03ack\x125\n" +
@@ -5082,7 +5180,8 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\abuckets\x18\x05 \x01(\v2\x1c.waterwheel.agent.v1.BucketsH\x00R\abuckets\x12/\n" +
 	"\x04list\x18\x06 \x01(\v2\x19.waterwheel.agent.v1.ListH\x00R\x04list\x122\n" +
 	"\x05offer\x18\a \x01(\v2\x1a.waterwheel.agent.v1.OfferH\x00R\x05offer\x125\n" +
-	"\x06outage\x18\b \x01(\v2\x1b.waterwheel.agent.v1.OutageH\x00R\x06outageB\a\n" +
+	"\x06outage\x18\b \x01(\v2\x1b.waterwheel.agent.v1.OutageH\x00R\x06outage\x12E\n" +
+	"\ffailed_start\x18\t \x01(\v2 .waterwheel.flink.v1.AgentHealthH\x00R\vfailedStartB\a\n" +
 	"\x05frame\"\xde\x02\n" +
 	"\fSyncResponse\x128\n" +
 	"\awelcome\x18\x01 \x01(\v2\x1c.waterwheel.agent.v1.WelcomeH\x00R\awelcome\x122\n" +
@@ -5173,7 +5272,7 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x02to\x18\x06 \x01(\tR\x02to\x12\x14\n" +
 	"\x05below\x18\a \x01(\tR\x05below\x12\x14\n" +
 	"\x05watch\x18\b \x01(\x05R\x05watch\x12\x14\n" +
-	"\x05fence\x18\t \x01(\bR\x05fence\"\x85\x03\n" +
+	"\x05fence\x18\t \x01(\bR\x05fence\"\xbf\x03\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x05R\aversion\x12\x1a\n" +
 	"\bfeatures\x18\x02 \x01(\x04R\bfeatures\x12#\n" +
@@ -5189,7 +5288,8 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	" \x01(\x05R\x05count\x12\x1d\n" +
 	"\n" +
 	"report_seq\x18\v \x01(\x03R\treportSeq\x12\x18\n" +
-	"\areceipt\x18\f \x01(\fR\areceipt\"I\n" +
+	"\areceipt\x18\f \x01(\fR\areceipt\x128\n" +
+	"\x06health\x18\r \x01(\v2 .waterwheel.flink.v1.AgentHealthR\x06health\"I\n" +
 	"\x05Offer\x12,\n" +
 	"\x04rows\x18\x01 \x03(\v2\x18.waterwheel.agent.v1.RowR\x04rows\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\bR\x04last\"u\n" +
@@ -5256,13 +5356,14 @@ const file_waterwheel_agent_v1_sync_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"0\n" +
 	"\bLeaseAsk\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\tR\x03uid\x12\x12\n" +
-	"\x04term\x18\x02 \x01(\x05R\x04term\"\x9b\x01\n" +
+	"\x04term\x18\x02 \x01(\x05R\x04term\"\xd5\x01\n" +
 	"\x04Tick\x12\f\n" +
 	"\x01n\x18\x01 \x01(\x03R\x01n\x123\n" +
 	"\x06cursor\x18\x02 \x01(\v2\x1b.waterwheel.agent.v1.CursorR\x06cursor\x12\x12\n" +
 	"\x04root\x18\x03 \x01(\fR\x04root\x12<\n" +
 	"\n" +
-	"lease_asks\x18\x04 \x03(\v2\x1d.waterwheel.agent.v1.LeaseAskR\tleaseAsks\"\x1d\n" +
+	"lease_asks\x18\x04 \x03(\v2\x1d.waterwheel.agent.v1.LeaseAskR\tleaseAsks\x128\n" +
+	"\x06health\x18\x05 \x01(\v2 .waterwheel.flink.v1.AgentHealthR\x06health\"\x1d\n" +
 	"\aBuckets\x12\x12\n" +
 	"\x04sums\x18\x01 \x03(\fR\x04sums\"i\n" +
 	"\tListEntry\x12\x10\n" +
@@ -5392,16 +5493,17 @@ var file_waterwheel_agent_v1_sync_proto_goTypes = []any{
 	nil,                           // 40: waterwheel.agent.v1.Order.LabelsEntry
 	nil,                           // 41: waterwheel.agent.v1.Order.AnnotationsEntry
 	nil,                           // 42: waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
-	(*Call)(nil),                  // 43: waterwheel.agent.v1.Call
-	(*v1.JobSpec)(nil),            // 44: waterwheel.flink.v1.JobSpec
-	(*v1.Override)(nil),           // 45: waterwheel.flink.v1.Override
-	(*v1.HealingRule)(nil),        // 46: waterwheel.flink.v1.HealingRule
-	(*timestamppb.Timestamp)(nil), // 47: google.protobuf.Timestamp
-	(*v1.Figures)(nil),            // 48: waterwheel.flink.v1.Figures
-	(*v1.EventTimeFigures)(nil),   // 49: waterwheel.flink.v1.EventTimeFigures
-	(*v1.JobStatus)(nil),          // 50: waterwheel.flink.v1.JobStatus
-	(*v1.FailureGroup)(nil),       // 51: waterwheel.flink.v1.FailureGroup
-	(*v1.OwnerPolicy)(nil),        // 52: waterwheel.flink.v1.OwnerPolicy
+	(*v1.AgentHealth)(nil),        // 43: waterwheel.flink.v1.AgentHealth
+	(*Call)(nil),                  // 44: waterwheel.agent.v1.Call
+	(*v1.JobSpec)(nil),            // 45: waterwheel.flink.v1.JobSpec
+	(*v1.Override)(nil),           // 46: waterwheel.flink.v1.Override
+	(*v1.HealingRule)(nil),        // 47: waterwheel.flink.v1.HealingRule
+	(*timestamppb.Timestamp)(nil), // 48: google.protobuf.Timestamp
+	(*v1.Figures)(nil),            // 49: waterwheel.flink.v1.Figures
+	(*v1.EventTimeFigures)(nil),   // 50: waterwheel.flink.v1.EventTimeFigures
+	(*v1.JobStatus)(nil),          // 51: waterwheel.flink.v1.JobStatus
+	(*v1.FailureGroup)(nil),       // 52: waterwheel.flink.v1.FailureGroup
+	(*v1.OwnerPolicy)(nil),        // 53: waterwheel.flink.v1.OwnerPolicy
 }
 var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	15, // 0: waterwheel.agent.v1.SyncRequest.hello:type_name -> waterwheel.agent.v1.Hello
@@ -5412,67 +5514,70 @@ var file_waterwheel_agent_v1_sync_proto_depIdxs = []int32{
 	30, // 5: waterwheel.agent.v1.SyncRequest.list:type_name -> waterwheel.agent.v1.List
 	16, // 6: waterwheel.agent.v1.SyncRequest.offer:type_name -> waterwheel.agent.v1.Offer
 	17, // 7: waterwheel.agent.v1.SyncRequest.outage:type_name -> waterwheel.agent.v1.Outage
-	32, // 8: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
-	33, // 9: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
-	35, // 10: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
-	36, // 11: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
-	38, // 12: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
-	43, // 13: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
-	8,  // 14: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
-	0,  // 15: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
-	40, // 16: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
-	44, // 17: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
-	14, // 18: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
-	45, // 19: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
-	46, // 20: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
-	41, // 21: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
-	12, // 22: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
-	11, // 23: waterwheel.agent.v1.Order.sealed_values:type_name -> waterwheel.agent.v1.SealedValue
-	13, // 24: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
-	13, // 25: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
-	44, // 26: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
-	45, // 27: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
-	47, // 28: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
-	44, // 29: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
-	7,  // 30: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
-	9,  // 31: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
-	7,  // 32: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
-	19, // 33: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
-	8,  // 34: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
-	22, // 35: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
-	24, // 36: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
-	25, // 37: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
-	21, // 38: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
-	48, // 39: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
-	49, // 40: waterwheel.agent.v1.JobFigures.event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
-	50, // 41: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
-	23, // 42: waterwheel.agent.v1.JobReport.failures:type_name -> waterwheel.agent.v1.FailureLog
-	47, // 43: waterwheel.agent.v1.FailureLog.since:type_name -> google.protobuf.Timestamp
-	51, // 44: waterwheel.agent.v1.FailureLog.groups:type_name -> waterwheel.flink.v1.FailureGroup
-	47, // 45: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	52, // 46: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
-	42, // 47: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
-	7,  // 48: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
-	26, // 49: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
-	8,  // 50: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
-	29, // 51: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
-	6,  // 52: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
-	1,  // 53: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
-	31, // 54: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
-	6,  // 55: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
-	9,  // 56: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
-	34, // 57: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
-	6,  // 58: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
-	2,  // 59: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
-	37, // 60: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
-	3,  // 61: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
-	4,  // 62: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
-	5,  // 63: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
-	63, // [63:64] is the sub-list for method output_type
-	62, // [62:63] is the sub-list for method input_type
-	62, // [62:62] is the sub-list for extension type_name
-	62, // [62:62] is the sub-list for extension extendee
-	0,  // [0:62] is the sub-list for field type_name
+	43, // 8: waterwheel.agent.v1.SyncRequest.failed_start:type_name -> waterwheel.flink.v1.AgentHealth
+	32, // 9: waterwheel.agent.v1.SyncResponse.welcome:type_name -> waterwheel.agent.v1.Welcome
+	33, // 10: waterwheel.agent.v1.SyncResponse.delta:type_name -> waterwheel.agent.v1.Delta
+	35, // 11: waterwheel.agent.v1.SyncResponse.tock:type_name -> waterwheel.agent.v1.Tock
+	36, // 12: waterwheel.agent.v1.SyncResponse.compare:type_name -> waterwheel.agent.v1.Compare
+	38, // 13: waterwheel.agent.v1.SyncResponse.verdicts:type_name -> waterwheel.agent.v1.Verdicts
+	44, // 14: waterwheel.agent.v1.SyncResponse.call:type_name -> waterwheel.agent.v1.Call
+	8,  // 15: waterwheel.agent.v1.Row.version:type_name -> waterwheel.agent.v1.Version
+	0,  // 16: waterwheel.agent.v1.Row.kind:type_name -> waterwheel.agent.v1.RowKind
+	40, // 17: waterwheel.agent.v1.Order.labels:type_name -> waterwheel.agent.v1.Order.LabelsEntry
+	45, // 18: waterwheel.agent.v1.Order.spec:type_name -> waterwheel.flink.v1.JobSpec
+	14, // 19: waterwheel.agent.v1.Order.requests:type_name -> waterwheel.agent.v1.Request
+	46, // 20: waterwheel.agent.v1.Order.overrides:type_name -> waterwheel.flink.v1.Override
+	47, // 21: waterwheel.agent.v1.Order.tenant_rules:type_name -> waterwheel.flink.v1.HealingRule
+	41, // 22: waterwheel.agent.v1.Order.annotations:type_name -> waterwheel.agent.v1.Order.AnnotationsEntry
+	12, // 23: waterwheel.agent.v1.Order.fallback:type_name -> waterwheel.agent.v1.Fallback
+	11, // 24: waterwheel.agent.v1.Order.sealed_values:type_name -> waterwheel.agent.v1.SealedValue
+	13, // 25: waterwheel.agent.v1.Fallback.good:type_name -> waterwheel.agent.v1.EarlierVersion
+	13, // 26: waterwheel.agent.v1.Fallback.running:type_name -> waterwheel.agent.v1.EarlierVersion
+	45, // 27: waterwheel.agent.v1.EarlierVersion.spec:type_name -> waterwheel.flink.v1.JobSpec
+	46, // 28: waterwheel.agent.v1.EarlierVersion.overrides:type_name -> waterwheel.flink.v1.Override
+	48, // 29: waterwheel.agent.v1.Request.not_after:type_name -> google.protobuf.Timestamp
+	45, // 30: waterwheel.agent.v1.Request.spec:type_name -> waterwheel.flink.v1.JobSpec
+	7,  // 31: waterwheel.agent.v1.Hello.cursor:type_name -> waterwheel.agent.v1.Cursor
+	43, // 32: waterwheel.agent.v1.Hello.health:type_name -> waterwheel.flink.v1.AgentHealth
+	9,  // 33: waterwheel.agent.v1.Offer.rows:type_name -> waterwheel.agent.v1.Row
+	7,  // 34: waterwheel.agent.v1.Ack.cursor:type_name -> waterwheel.agent.v1.Cursor
+	19, // 35: waterwheel.agent.v1.Ack.nacks:type_name -> waterwheel.agent.v1.Nack
+	8,  // 36: waterwheel.agent.v1.Nack.version:type_name -> waterwheel.agent.v1.Version
+	22, // 37: waterwheel.agent.v1.Report.statuses:type_name -> waterwheel.agent.v1.JobReport
+	24, // 38: waterwheel.agent.v1.Report.decisions:type_name -> waterwheel.agent.v1.Decision
+	25, // 39: waterwheel.agent.v1.Report.cluster:type_name -> waterwheel.agent.v1.ClusterReport
+	21, // 40: waterwheel.agent.v1.Report.figures:type_name -> waterwheel.agent.v1.JobFigures
+	49, // 41: waterwheel.agent.v1.JobFigures.figures:type_name -> waterwheel.flink.v1.Figures
+	50, // 42: waterwheel.agent.v1.JobFigures.event_time:type_name -> waterwheel.flink.v1.EventTimeFigures
+	51, // 43: waterwheel.agent.v1.JobReport.status:type_name -> waterwheel.flink.v1.JobStatus
+	23, // 44: waterwheel.agent.v1.JobReport.failures:type_name -> waterwheel.agent.v1.FailureLog
+	48, // 45: waterwheel.agent.v1.FailureLog.since:type_name -> google.protobuf.Timestamp
+	52, // 46: waterwheel.agent.v1.FailureLog.groups:type_name -> waterwheel.flink.v1.FailureGroup
+	48, // 47: waterwheel.agent.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	53, // 48: waterwheel.agent.v1.ClusterReport.policy:type_name -> waterwheel.flink.v1.OwnerPolicy
+	42, // 49: waterwheel.agent.v1.ClusterReport.tenant_state_roots:type_name -> waterwheel.agent.v1.ClusterReport.TenantStateRootsEntry
+	7,  // 50: waterwheel.agent.v1.Tick.cursor:type_name -> waterwheel.agent.v1.Cursor
+	26, // 51: waterwheel.agent.v1.Tick.lease_asks:type_name -> waterwheel.agent.v1.LeaseAsk
+	43, // 52: waterwheel.agent.v1.Tick.health:type_name -> waterwheel.flink.v1.AgentHealth
+	8,  // 53: waterwheel.agent.v1.ListEntry.version:type_name -> waterwheel.agent.v1.Version
+	29, // 54: waterwheel.agent.v1.List.entries:type_name -> waterwheel.agent.v1.ListEntry
+	6,  // 55: waterwheel.agent.v1.Welcome.epoch:type_name -> waterwheel.agent.v1.Epoch
+	1,  // 56: waterwheel.agent.v1.Welcome.mode:type_name -> waterwheel.agent.v1.Mode
+	31, // 57: waterwheel.agent.v1.Welcome.limits:type_name -> waterwheel.agent.v1.Limits
+	6,  // 58: waterwheel.agent.v1.Delta.epoch:type_name -> waterwheel.agent.v1.Epoch
+	9,  // 59: waterwheel.agent.v1.Delta.rows:type_name -> waterwheel.agent.v1.Row
+	34, // 60: waterwheel.agent.v1.Tock.leases:type_name -> waterwheel.agent.v1.Lease
+	6,  // 61: waterwheel.agent.v1.Tock.epoch:type_name -> waterwheel.agent.v1.Epoch
+	2,  // 62: waterwheel.agent.v1.VerdictEntry.verdict:type_name -> waterwheel.agent.v1.Verdict
+	37, // 63: waterwheel.agent.v1.Verdicts.entries:type_name -> waterwheel.agent.v1.VerdictEntry
+	3,  // 64: waterwheel.agent.v1.Refusal.reason:type_name -> waterwheel.agent.v1.RefusalReason
+	4,  // 65: waterwheel.agent.v1.SyncService.Sync:input_type -> waterwheel.agent.v1.SyncRequest
+	5,  // 66: waterwheel.agent.v1.SyncService.Sync:output_type -> waterwheel.agent.v1.SyncResponse
+	66, // [66:67] is the sub-list for method output_type
+	65, // [65:66] is the sub-list for method input_type
+	65, // [65:65] is the sub-list for extension type_name
+	65, // [65:65] is the sub-list for extension extendee
+	0,  // [0:65] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_agent_v1_sync_proto_init() }
@@ -5490,6 +5595,7 @@ func file_waterwheel_agent_v1_sync_proto_init() {
 		(*syncRequest_List)(nil),
 		(*syncRequest_Offer)(nil),
 		(*syncRequest_Outage)(nil),
+		(*syncRequest_FailedStart)(nil),
 	}
 	file_waterwheel_agent_v1_sync_proto_msgTypes[1].OneofWrappers = []any{
 		(*syncResponse_Welcome)(nil),
