@@ -360,6 +360,10 @@ bench-rows: need-flink-maven-kafka ## rows for each second of processor time, be
 bench-hub: ## the hub beside etcd and NATS; FLAGS=-quick, FLAGS=-h lists more
 	go -C e2e/bench run . $(FLAGS)
 
+.PHONY: long-agent
+long-agent: ## the whole agent with 300 jobs: its chart's resources, a restart, leaks and slow writes; FLAGS='-jobs 20'
+	@go test -tags apiserver -v -timeout 30m -run '^$$' -bench 'Carry|SlowWrites' -benchtime 1x ./e2e/bench/agent $(FLAGS)
+
 .PHONY: bench-agent
 bench-agent: ## an agent's requests to its API server with 100 jobs, how fast it creates 1,000, and its memory at a start with 300
 	go test -tags apiserver -v -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent $(FLAGS)

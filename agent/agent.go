@@ -49,6 +49,8 @@ type Deps struct {
 	Version string
 	Logger  *slog.Logger
 	Dial    func(ctx context.Context, addr string) (net.Conn, error) // of the hub; nil: TCP
+	// DialFlink replaces the network between an agent in Kubernetes and the REST API of its runs; nil: TCP.
+	DialFlink func(ctx context.Context, network, addr string) (net.Conn, error)
 	// Jitter replaces the random numbers in [0, 1) that spread the retries of the session.
 	Jitter func() float64
 	// Host replaces the look at where the agent with this directory runs; nil: site.Look.

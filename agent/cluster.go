@@ -88,7 +88,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	if err != nil {
 		return place{}, fmt.Errorf("%w%s", err, closing(kept.Close()))
 	}
-	rest := flinkrest.New(flinkrest.Config{HTTP: rt.HTTPClient(nil), Logger: deps.Logger})
+	rest := flinkrest.New(flinkrest.Config{HTTP: rt.HTTPClient(deps.DialFlink), Logger: deps.Logger})
 	sharing, err := share.New(ctx, rt, rest, deps.Logger)
 	if err != nil {
 		return place{}, fmt.Errorf("%w%s", err, closing(kept.Close()))

@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	jobCount = flag.Uint("jobs", 0, "number of jobs; default: 100 for Idle, 1000 for Converge, 300 for Start")
+	jobCount = flag.Uint("jobs", 0, "number of jobs; default: 100 for Idle, 1000 for Converge, 300 for the others")
 	duration = flag.Duration("duration", 10*time.Minute, "how long Idle counts requests")
 )
 
@@ -21,7 +21,11 @@ func TestMain(m *testing.M) {
 	if file == "" {
 		os.Exit(Main(m))
 	}
-	if err := serveWhole(file); err != nil {
+	serve := serveWhole
+	if os.Getenv(childFlink) != "" {
+		serve = serveMeasured
+	}
+	if err := serve(file); err != nil {
 		log.Fatal(err)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -126,6 +127,10 @@ type child struct {
 func agentKubeconfig(tb testing.TB, c *Cluster) string {
 	api, err := c.Agent(tb.Context())
 	must(tb, err)
+	return writeKubeconfig(tb, api)
+}
+
+func writeKubeconfig(tb testing.TB, api *rest.Config) string {
 	file := filepath.Join(tb.TempDir(), "kubeconfig")
 	own := clientcmdapi.Config{
 		Clusters:  map[string]*clientcmdapi.Cluster{"c": {Server: api.Host, CertificateAuthority: api.CAFile, CertificateAuthorityData: api.CAData}},

@@ -36,6 +36,8 @@ const (
 // releasedJarBytes are those of an SQL run in the last release with each layout: eebb9ee4 and 3fdd00e9.
 var releasedJarBytes = map[jarLayout]int{jarsBesideAnchor: 785_822, jarsInAnchor: 221_827}
 
+var statements = strings.Repeat("INSERT INTO totals SELECT shop, SUM(cents) FROM orders GROUP BY shop;\n", 30)
+
 // sqlRuns is a cluster with a run of each of many SQL jobs: records, objects, pods and Flink's ConfigMaps.
 type sqlRuns struct {
 	b       *testing.B
@@ -48,7 +50,7 @@ func newSQLRuns(b *testing.B, n int) *sqlRuns {
 	r := &sqlRuns{b: b, cluster: NewCluster(b, false), orders: Orders(n, flink.UpgradeSavepoint)}
 	for i := range r.orders {
 		spec := &r.orders[i].Spec
-		spec.Jar, spec.SQL = flink.Jar{}, strings.Repeat("INSERT INTO totals SELECT shop, SUM(cents) FROM orders GROUP BY shop;\n", 30)
+		spec.Jar, spec.SQL = flink.Jar{}, statements
 		spec.Checkpointing.Interval = "1h" // so that nobody has to play checkpoints
 	}
 	r.flink = NewFlink(r.orders, root, func(ctx context.Context, run flink.Run, at time.Time) error {

@@ -63,7 +63,7 @@ func serveWhole(file string) error {
 // agentFile has a long lease, which a busy machine does not lose.
 const agentFile = `dir: %q
 listen: %q
-hub: {address: "hub.invalid:443", trustDomain: bench, caPin: "sha256:%s"}
+hub: {address: %q, trustDomain: %q, caPin: %q}
 stateStorage: {root: %q}
 runtime:
   kind: kubernetes
@@ -81,7 +81,7 @@ func peakOfStart(b *testing.B, c *Cluster, jobs int) int64 {
 	listen, err := process.FreePorts(ctx, 1)
 	must(b, err)
 	file := filepath.Join(dir, "agent.yaml")
-	must(b, os.WriteFile(file, fmt.Appendf(nil, agentFile, dir, listen[0], strings.Repeat("0", 64), root, Own, agentKubeconfig(b, c), Tenant), 0o600))
+	must(b, os.WriteFile(file, fmt.Appendf(nil, agentFile, dir, listen[0], "hub.invalid:443", "bench", "sha256:"+strings.Repeat("0", 64), root, Own, agentKubeconfig(b, c), Tenant), 0o600))
 	b.Setenv(childConfig, file)
 	b.Setenv("KUBE_FEATURE_WatchListClient", "false") // as with an API server that streams no lists
 	self, err := os.Executable()
