@@ -90,6 +90,7 @@ type Agent struct {
 type place struct {
 	deps       Deps
 	records    *records.Store
+	recordRows session.RowRecorder // nil: a frame is one transaction
 	close      func() error
 	site       *site.Guard  // nil: in a cluster, where records know their place
 	enrol      enrol.Config // where its identity and its token are
@@ -254,7 +255,8 @@ func (a *Agent) wire(p place) error {
 				p.site.Refused()
 			}
 		},
-		LiveRows: p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
+		RecordRows: p.recordRows,
+		LiveRows:   p.records.LiveRows, Receipt: a.enrol.Receipt, KeepReceipt: a.enrol.KeepReceipt,
 		Encode: wire.StatusToProto, Censor: a.censor, Withhold: a.withholding(),
 		Facts: a.facts, Figures: a.measured, FiguresReady: measured,
 		Health: func() *agenthealth.Report { return a.health(deps.process) },
@@ -291,7 +293,7 @@ func (a *Agent) wire(p place) error {
 		}
 	}
 	if f, ok := deps.Flink.(snapshots.Flink); ok {
-		k := snapshots.New(f, jobs{a.records}.orders, a.log)
+		k := snapshots.New(f, a.records.Orders, a.log)
 		k.CutOff = func() time.Time { return a.session.State().CutOff(time.Now()) }
 		others := left
 		keeper, left = k, func(uid string) {
@@ -393,25 +395,6 @@ func (a *Agent) Close() error { return a.close() }
 
 // jobs are the records as reconcile's port.
 type jobs struct{ *records.Store }
-
-// orders are those of all jobs on record.
-func (j jobs) orders(ctx context.Context) ([]flink.Order, error) {
-	uids, err := j.Jobs(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var all []flink.Order
-	for _, uid := range uids {
-		rec, ok, err := j.Load(ctx, uid)
-		if err != nil {
-			return nil, err
-		}
-		if ok {
-			all = append(all, rec.Order)
-		}
-	}
-	return all, nil
-}
 
 // Load implements reconcile.Store.
 func (j jobs) Load(ctx context.Context, uid string) (reconcile.Record, bool, error) {

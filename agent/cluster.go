@@ -95,7 +95,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	}
 	deps.Runtime, deps.Flink, deps.Snapshots = sharing, rest, rt.Snapshots()
 	return place{
-		deps: deps, records: kept.Store, close: kept.Close, sealingKey: rt.SealingKey,
+		deps: deps, records: kept.Store, recordRows: kept.RecordRows, close: kept.Close, sealingKey: rt.SealingKey,
 		enrol:     member,
 		stateRoot: func(tenant string) string { return tenants[tenant].StateRoot },
 		allows:    func(tenant string, s flink.Spec) error { return tenants[tenant].CheckJob(s) },

@@ -82,7 +82,9 @@ func (r *Runtime) collectJars(ctx context.Context, s *space) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
-	s.jarsMu.Lock()
+	if !s.jarsMu.TryLock() { // a write of jars can be slow, and each pass of each job comes here
+		return
+	}
 	defer s.jarsMu.Unlock()
 	if !s.showsUnusedJar() { // another job's pass came first
 		return

@@ -13,12 +13,14 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/failures"
+	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
 // Limits of the loop.
 const (
-	maxPasses  = 32               // at once; one that waits for an act holds its place, unless that ends a run
+	maxPasses  = 32               // at once, but for those that are slow or end a run
+	slowPass   = 5 * time.Second  // then a pass makes room for another
 	maxEnds    = 64               // runs that are ended at once: that is mostly waiting for processes to go
 	resync     = time.Minute      // a job is looked at at least this often, with no event at all
 	errorMin   = time.Second      // between looks while looking fails
@@ -79,10 +81,10 @@ type examiner interface {
 
 // Reconciler looks after every job on record, each in a goroutine of its own.
 type Reconciler struct {
-	cfg   Config
-	place chan struct{} // one element per pass under way
-	ends  chan struct{} // one element per run that is being ended
-	more  chan struct{} // fresh is not empty; size 1
+	cfg    Config
+	passes *run.Pool
+	ends   chan struct{} // one element per run that is being ended
+	more   chan struct{} // fresh is not empty; size 1
 
 	claims claims
 	turns  turns
@@ -95,7 +97,7 @@ type Reconciler struct {
 // New makes a Reconciler; Run starts it.
 func New(cfg Config) *Reconciler {
 	return &Reconciler{
-		cfg: cfg, place: make(chan struct{}, maxPasses), ends: make(chan struct{}, maxEnds),
+		cfg: cfg, passes: run.NewPool(maxPasses, slowPass), ends: make(chan struct{}, maxEnds),
 		more: make(chan struct{}, 1), jobs: map[string]chan struct{}{},
 	}
 }
@@ -170,11 +172,12 @@ func (r *Reconciler) look(ctx context.Context, uid string, wake chan struct{}) {
 		case <-wake:
 		case <-timer.C:
 		}
-		if !r.enter(ctx) {
+		var err error
+		if j.leavePool, err = r.passes.Enter(ctx); err != nil {
 			return
 		}
 		next, known, err := r.pass(ctx, j)
-		<-r.place
+		j.leavePool()
 		if err == nil && !known {
 			// Before the place is given up: after it, this could undo what the next loop of the same job does.
 			r.claims.set(uid, "", 0)
@@ -185,16 +188,6 @@ func (r *Reconciler) look(ctx context.Context, uid string, wake chan struct{}) {
 			}
 		}
 		timer.Reset(r.pause(j, next, err))
-	}
-}
-
-// enter takes a place among the passes under way; false when ctx ended.
-func (r *Reconciler) enter(ctx context.Context) bool {
-	select {
-	case r.place <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -232,6 +225,7 @@ func (r *Reconciler) pause(j *job, next time.Time, err error) time.Duration {
 type job struct {
 	uid       string
 	log       *slog.Logger
+	leavePool func()    // gives up the place of the pass under way
 	errors    int       // passes in a row that failed
 	blind     time.Time // since when it cannot be looked at; zero: it can
 	situation plan.Situation
@@ -444,7 +438,7 @@ func (r *Reconciler) save(ctx context.Context, uid string, old, m plan.Memory) e
 // act carries out the plan's action and puts its answer on record, also while stopping.
 func (r *Reconciler) act(ctx context.Context, j *job, order flink.Order, p plan.Plan, seen flink.Observed) error {
 	start := time.Now()
-	out, done := r.carryOut(ctx, j.uid, p.Action, seen)
+	out, done := r.carryOut(ctx, j, p.Action, seen)
 	if !done {
 		return nil
 	}
@@ -479,10 +473,9 @@ func (r *Reconciler) act(ctx context.Context, j *job, order flink.Order, p plan.
 
 // carryOut does what a plan says; done is false when it did not begin to. While a run is ended another pass may have this
 // one's place: processes on a dead node do not go, and jobs that wait for such must not keep others from being looked after.
-func (r *Reconciler) carryOut(ctx context.Context, uid string, a plan.Action, seen flink.Observed) (out plan.Outcome, done bool) {
+func (r *Reconciler) carryOut(ctx context.Context, j *job, a plan.Action, seen flink.Observed) (out plan.Outcome, done bool) {
 	if _, ends := a.(plan.EndRun); ends {
-		<-r.place
-		defer func() { r.place <- struct{}{} }()
+		j.leavePool()
 		select {
 		case r.ends <- struct{}{}:
 		case <-ctx.Done():
@@ -490,7 +483,7 @@ func (r *Reconciler) carryOut(ctx context.Context, uid string, a plan.Action, se
 		}
 		defer func() { <-r.ends }()
 	}
-	if r.cfg.Held != nil && r.cfg.Held(uid) { // since it was looked at
+	if r.cfg.Held != nil && r.cfg.Held(j.uid) { // since it was looked at
 		return plan.Outcome{}, false
 	}
 	return r.cfg.Act(ctx, a, seen), true

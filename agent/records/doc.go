@@ -9,7 +9,8 @@
 // forgotten only after the hub has on disk that its job is gone; what was
 // answered is on record, with one exception that is the backend's to choose:
 // memories that say only of newer checkpoints may follow later. After a commit
-// that failed, nothing is served before all was read again; where the place only
+// that failed, nothing that it may have written is served before it was read
+// again: in a cluster that is one job, on a host all of them. Where the place only
 // said no to some jobs, all of them go on as they were.
 //
 // It implements the Store port of agent/reconcile and the Store of

@@ -43,6 +43,9 @@ func (s *Store) Anew(ctx context.Context) error {
 
 // LiveRows are the newest rows that are no tombstones, as they came, by uid. One that was rejected has no body.
 func (s *Store) LiveRows(ctx context.Context) ([]feed.Row, error) {
+	if err := s.resolveAll(ctx); err != nil {
+		return nil, err
+	}
 	if err := s.lockView(ctx); err != nil {
 		return nil, err
 	}
@@ -111,42 +114,82 @@ func (s *Store) rejection(uid string, j Job) *Rejection {
 func (s *Store) Record(ctx context.Context, f feed.Frame) (feed.Recorded, error) {
 	s.frames.Lock()
 	defer s.frames.Unlock()
+	if s.apart != nil {
+		return s.recordApart(ctx, f)
+	}
+
+	return s.recordTogether(ctx, f)
+}
+
+// recordTogether is Record by one commit. The caller holds frames.
+func (s *Store) recordTogether(ctx context.Context, f feed.Frame) (feed.Recorded, error) {
 	uids := make([]string, len(f.Rows))
 	for i, r := range f.Rows {
 		uids[i] = r.UID
 	}
-	s.askAgain(uids)
-	if err := s.lockView(ctx); err != nil {
+	done, err := s.lockJobs(ctx, uids)
+	if err != nil {
 		return feed.Recorded{}, err
 	}
-	defer s.lockJobs(uids)()
-	s.mu.Lock()
-	mark := s.mark
-	s.mu.Unlock()
-	if f.Epoch.Number < mark.MaxEpoch {
-		return feed.Recorded{}, fmt.Errorf("frame of epoch %d after one of epoch %d: %w", f.Epoch.Number, mark.MaxEpoch, feed.ErrFenced)
+	defer done()
+	next, err := s.markAfter(f)
+	if err != nil {
+		return feed.Recorded{}, err
 	}
-	sure, doubtful := s.splitDoubtful(f.Rows)
+	out, err := s.commitRows(ctx, f.Rows, &next)
+	if err == nil {
+		out.Cursor = next.Cursor
+	}
+
+	return out, err
+}
+
+// markAfter is the mark once a frame is recorded, unless its epoch is fenced.
+func (s *Store) markAfter(f feed.Frame) (Mark, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if f.Epoch.Number < s.mark.MaxEpoch {
+		return Mark{}, fmt.Errorf("frame of epoch %d after one of epoch %d: %w", f.Epoch.Number, s.mark.MaxEpoch, feed.ErrFenced)
+	}
+
+	return Mark{Cursor: advance(s.mark.Cursor, f.Cursor), MaxEpoch: f.Epoch.Number}, nil
+}
+
+// commitRows records rows, and then a mark unless that is nil. The caller is the writer of their jobs.
+func (s *Store) commitRows(ctx context.Context, rows []feed.Row, mark *Mark) (feed.Recorded, error) {
+	sure, doubtful := s.splitDoubtful(rows)
 	c, out := s.diffRows(sure)
 	waits, _ := s.diffRows(doubtful)
 	s.refuse(waits.Edits, s.unsureOf, &out)
-	next := Mark{Cursor: advance(mark.Cursor, f.Cursor), MaxEpoch: f.Epoch.Number}
-	if len(c.Edits) > 0 || next != mark {
-		c.Mark = &next
-		err := s.commit(ctx, c)
-		if no, ok := errors.AsType[*Refused](err); ok {
-			s.refuse(c.Edits, func(uid string) error { return no.Why[uid] }, &out)
-			if err = s.commit(ctx, Change{Mark: &next}); err != nil && s.o.Wake != nil {
-				s.o.Wake(out.Changed) // they are on record, and nothing new when they are sent again
-			}
+	s.mu.Lock()
+	keepsMark := mark == nil || *mark == s.mark
+	s.mu.Unlock()
+	if len(c.Edits) == 0 && keepsMark {
+		return out, nil
+	}
+	c.Mark = mark
+	err := s.commit(ctx, c)
+	if no, ok := errors.AsType[*Refused](err); ok {
+		s.refuse(c.Edits, func(uid string) error { return no.Why[uid] }, &out)
+		if keepsMark {
+			return out, nil
 		}
-		if err != nil {
-			return feed.Recorded{}, err
+		if err = s.commit(ctx, Change{Mark: mark}); err != nil {
+			s.wakeRecorded(out)
 		}
 	}
-	out.Cursor = next.Cursor
+	if err != nil {
+		return feed.Recorded{}, err
+	}
 
 	return out, nil
+}
+
+// wakeRecorded wakes the jobs of a frame that failed: their rows are on record, and nothing new when they are sent again.
+func (s *Store) wakeRecorded(got feed.Recorded) {
+	if s.o.Wake != nil {
+		s.o.Wake(got.Changed)
+	}
 }
 
 // splitDoubtful separates the rows of jobs whose records may be out of date.

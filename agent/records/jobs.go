@@ -41,23 +41,18 @@ func (s *Store) Jobs(ctx context.Context) ([]string, error) {
 // Load returns the record of a job; false when there is none, or the job is gone. A job whose record is in doubt is an error,
 // and so is an order that cannot be read, unless the job is deleted: what is known of it is enough to end it.
 func (s *Store) Load(ctx context.Context, uid string) (Record, bool, error) {
-	if err := s.lockView(ctx, uid); err != nil {
+	done, err := s.lockForRead(ctx, uid)
+	if err != nil {
 		return Record{}, false, err
 	}
-	defer s.gate.RUnlock()
+	defer done()
 	j := s.job(uid)
 	if !j.known() {
 		return Record{}, false, nil
 	}
-	rec := Record{Order: flink.Order{UID: uid}}
-	a := j.Row.Active
-	if a.HasBody {
-		var err error
-		rec.Order, err = s.order(uid, j.Body)
-		if err != nil && !a.Deleted {
-			return Record{}, false, fmt.Errorf("load job %s: decode order: %w", uid, err)
-		}
-		rec.Order.UID = uid
+	var rec Record
+	if rec.Order, err = s.inForce(uid, j); err != nil {
+		return Record{}, false, err
 	}
 	rec.Memory.Lost = j.Row.Lost && j.Memory == nil
 	if j.Memory != nil {
@@ -65,11 +60,45 @@ func (s *Store) Load(ctx context.Context, uid string) (Record, bool, error) {
 			return Record{}, false, fmt.Errorf("load job %s: decode memory: %w", uid, err)
 		}
 	}
-	// The row's own fields win: a tombstone carries no body, the body of the last order stands under it.
-	rec.Order.Generation, rec.Order.Term = a.Generation, a.Term
-	rec.Order.Deleted, rec.Order.Policy = a.Deleted, a.Policy
 
 	return rec, true, nil
+}
+
+// Orders are those of all Jobs. It fails as Load does for any of them, but does not wait for a record in doubt.
+func (s *Store) Orders(ctx context.Context) ([]flink.Order, error) {
+	uids, err := s.Jobs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var all []flink.Order
+	for _, uid := range uids {
+		if why := s.unsureOf(uid); why != nil {
+			return nil, outOfDate(uid, why)
+		}
+		if j := s.job(uid); j.known() {
+			o, err := s.inForce(uid, j)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, o)
+		}
+	}
+
+	return all, nil
+}
+
+// inForce is the order of a job that is known.
+func (s *Store) inForce(uid string, j Job) (o flink.Order, err error) {
+	a := j.Row.Active
+	if a.HasBody {
+		if o, err = s.order(uid, j.Body); err != nil && !a.Deleted {
+			return flink.Order{}, fmt.Errorf("load job %s: decode order: %w", uid, err)
+		}
+	}
+	// The row's own fields win: a tombstone carries no body, the body of the last order stands under it.
+	o.UID, o.Generation, o.Term, o.Deleted, o.Policy = uid, a.Generation, a.Term, a.Deleted, a.Policy
+
+	return o, nil
 }
 
 // decoded is an order and the very bytes that it was read from.
@@ -150,6 +179,15 @@ func (s *Store) Flush(ctx context.Context, uid string) error {
 		return err
 	}
 	defer done()
+
+	return s.flush(ctx, uid)
+}
+
+// flush is Flush for the writer of the job.
+func (s *Store) flush(ctx context.Context, uid string) error {
+	if why := s.unsureOf(uid); why != nil {
+		return outOfDate(uid, why)
+	}
 	j := s.job(uid)
 	if j.IsZero() {
 		return nil
@@ -234,6 +272,9 @@ func (s *Store) certain(reports []feed.Report) []feed.Report {
 // reported gone is forgotten with everything on record, unless a later order brought it back; those are returned. Reports
 // of a job in doubt stay, and are handed in once more.
 func (s *Store) Settle(ctx context.Context, reports []feed.Report) (forgotten []string, err error) {
+	if s.apart != nil {
+		return s.settleApart(ctx, reports)
+	}
 	reports = s.certain(reports)
 	uids := make([]string, len(reports))
 	for i, r := range reports {
@@ -244,7 +285,16 @@ func (s *Store) Settle(ctx context.Context, reports []feed.Report) (forgotten []
 		return nil, fmt.Errorf("settle reports: %w", err)
 	}
 	defer done()
-	var edits []Edit
+	edits, forgotten := s.settled(reports)
+	if err := s.saveJobs(ctx, edits...); err != nil {
+		return nil, fmt.Errorf("settle reports: %w", err)
+	}
+
+	return forgotten, nil
+}
+
+// settled is what Settle changes. The caller is the writer of the jobs.
+func (s *Store) settled(reports []feed.Report) (edits []Edit, forgotten []string) {
 	for _, r := range reports {
 		old := s.job(r.UID)
 		if old.Report == nil || old.Report.ID != r.ID {
@@ -258,9 +308,6 @@ func (s *Store) Settle(ctx context.Context, reports []feed.Report) (forgotten []
 		}
 		edits = append(edits, Edit{UID: r.UID, Old: old, New: j})
 	}
-	if err := s.saveJobs(ctx, edits...); err != nil {
-		return nil, fmt.Errorf("settle reports: %w", err)
-	}
 
-	return forgotten, nil
+	return edits, forgotten
 }

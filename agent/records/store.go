@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"maps"
 	"slices"
 	"sync"
@@ -17,10 +16,10 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/internal/digest"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
+	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
 const (
-	stripes    = 1024             // writers of so many jobs go on beside each other
 	loadAgain  = time.Second      // between tries to read everything again
 	oneAgain   = 5 * time.Second  // the same for the sake of single jobs
 	flushLimit = 10 * time.Second // for what is written at the end
@@ -42,18 +41,20 @@ type Options struct {
 	// Later is told of a job whose memory has only newer checkpoints in it than the one on record. Whoever is told calls
 	// Flush for the job when it suits. nil: every memory is on record when SaveMemory returns.
 	Later func(uid string)
-	// Wake is told of jobs whose record was found changed when all was read again. nil: nobody is.
+	// Wake is told of jobs whose record was found changed when it was read again. nil: nobody is.
 	Wake func(uids []string)
 }
 
 // Store is the view of everything on record. All methods may be called from any goroutine.
 type Store struct {
 	backend Backend
+	apart   jobsApart // the same backend; nil: it commits many jobs together
 	o       Options
+	pool    *run.Pool // of changeEach
 
 	gate    sync.RWMutex // held by every change; held alone while all is read again
-	writing [stripes]sync.Mutex
-	frames  sync.Mutex // one frame at a time
+	writers writers      // a change awaits its turn before it takes the gate
+	frames  sync.Mutex   // one frame at a time
 
 	mu         sync.Mutex // guards what follows
 	jobs       map[string]Job
@@ -73,7 +74,8 @@ type Store struct {
 
 // New reads everything that a backend has.
 func New(ctx context.Context, b Backend, o Options) (*Store, error) {
-	s := &Store{backend: b, o: o, memoryOnly: map[string]bool{}}
+	s := &Store{backend: b, o: o, memoryOnly: map[string]bool{}, pool: run.NewPool(abreast, slowAfter)}
+	s.apart, _ = b.(jobsApart)
 	c, err := b.Load(ctx)
 	if err != nil {
 		return nil, err
@@ -87,7 +89,8 @@ func New(ctx context.Context, b Backend, o Options) (*Store, error) {
 func (s *Store) take(c Contents) {
 	s.jobs, s.unsaved, s.tree, s.live = make(map[string]Job, len(c.Jobs)), map[string]bool{}, digest.Tree{}, 0
 	s.orders = map[string]decoded{}
-	s.mark, s.doubts = c.Mark, c.Doubts
+	s.mark, s.doubts = c.Mark, map[string]error{}
+	maps.Copy(s.doubts, c.Doubts)
 	refused := s.refused
 	s.refused = map[string]*Row{}
 	for uid, j := range c.Jobs {
@@ -151,12 +154,9 @@ func (s *Store) Close() error {
 	s.mu.Lock()
 	left := slices.Sorted(maps.Keys(s.unsaved))
 	s.mu.Unlock()
-	var errs []error
-	for _, uid := range left {
-		errs = append(errs, s.Flush(ctx, uid))
-	}
+	err := s.changeEach(ctx, left, func(uid string) error { return s.flush(ctx, uid) })()
 
-	return errors.Join(append(errs, s.backend.Close())...)
+	return errors.Join(err, s.backend.Close())
 }
 
 // Doubt has everything read again before anything more is served: somebody else may have written.
@@ -168,24 +168,20 @@ func (s *Store) Doubt(why error) {
 	}
 }
 
-// lockView locks the view for reading once it and the given jobs are up to date. Unlock it with s.gate.RUnlock.
-func (s *Store) lockView(ctx context.Context, uids ...string) error {
-	s.askAgain(uids)
+// lockView locks the view for reading once it is up to date, but for single jobs in doubt. Unlock it with s.gate.RUnlock.
+func (s *Store) lockView(ctx context.Context) error {
 	for {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		s.gate.RLock()
 		s.mu.Lock()
-		sure, one := s.doubt == nil, s.unsure(uids)
+		sure := s.doubt == nil
 		s.mu.Unlock()
-		if sure && one == nil {
+		if sure {
 			return nil
 		}
 		s.gate.RUnlock()
-		if sure {
-			return one
-		}
 		if err := s.reload(ctx); err != nil {
 			return err
 		}
@@ -196,18 +192,18 @@ func (s *Store) lockView(ctx context.Context, uids ...string) error {
 func (s *Store) unsure(uids []string) error {
 	for _, uid := range uids {
 		if why := s.doubts[uid]; why != nil {
-			return fmt.Errorf("record of job %s may be out of date: %w", uid, why)
+			return outOfDate(uid, why)
 		}
 	}
 
 	return nil
 }
 
-// askAgain has everything read again for the sake of jobs in doubt, now and then.
+// askAgain has everything read again for the sake of jobs in doubt, now and then, if the backend cannot read one alone.
 func (s *Store) askAgain(uids []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.unsure(uids); err != nil && s.doubt == nil && !time.Now().Before(s.againAt) {
+	if err := s.unsure(uids); err != nil && s.apart == nil && s.doubt == nil && !time.Now().Before(s.againAt) {
 		s.doubt, s.retryAt = err, time.Time{}
 	}
 }
@@ -301,37 +297,49 @@ func newer(older, m []byte) bool {
 	return b.OnlyNewerSnapshot(a)
 }
 
-// lockForWrite is lockView and lockJobs in one; call done to unlock both.
+// lockForWrite is lockJobs for jobs whose records have to be up to date.
 func (s *Store) lockForWrite(ctx context.Context, uids ...string) (done func(), err error) {
-	if err := s.lockView(ctx, uids...); err != nil {
+	if done, err = s.lockJobs(ctx, uids); err != nil {
+		return nil, err
+	}
+	for _, uid := range uids {
+		if err := s.resolve(ctx, uid); err != nil {
+			done()
+
+			return nil, err
+		}
+	}
+
+	return done, nil
+}
+
+// lockJobs locks jobs for writing, and the view; call done to unlock both.
+func (s *Store) lockJobs(ctx context.Context, uids []string) (done func(), err error) {
+	s.askAgain(uids)
+	turn := s.writers.queue(uids...)
+	if err := turn.await(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.lockView(ctx); err != nil {
+		turn.end()
+
 		return nil, err
 	}
 
-	return s.lockJobs(uids), nil
+	return func() { s.gate.RUnlock(); turn.end() }, nil
 }
 
-// lockJobs locks jobs for writing; call the result to unlock them and the view, which the caller must have locked.
-func (s *Store) lockJobs(uids []string) (unlock func()) {
-	var mine [stripes]bool
-	for _, uid := range uids {
-		h := fnv.New32a()
-		_, _ = h.Write([]byte(uid))
-		mine[h.Sum32()%stripes] = true
+// lockForRead waits for the writers of a job only if its record is in doubt.
+func (s *Store) lockForRead(ctx context.Context, uid string) (done func(), err error) {
+	if err := s.lockView(ctx); err != nil {
+		return nil, err
 	}
-	for i := range mine {
-		if mine[i] {
-			s.writing[i].Lock()
-		}
+	if s.unsureOf(uid) == nil {
+		return s.gate.RUnlock, nil
 	}
+	s.gate.RUnlock()
 
-	return func() {
-		for i := range mine {
-			if mine[i] {
-				s.writing[i].Unlock()
-			}
-		}
-		s.gate.RUnlock()
-	}
+	return s.lockForWrite(ctx, uid)
 }
 
 // job is the view of one job.
@@ -372,9 +380,7 @@ func (s *Store) commit(ctx context.Context, c Change) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil && !no {
-		if s.doubt == nil {
-			s.doubt, s.retryAt = err, time.Time{}
-		}
+		s.doubtChange(c, err)
 
 		return fmt.Errorf("write agent store: %w", err)
 	}

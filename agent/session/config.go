@@ -35,6 +35,10 @@ type Records interface {
 	Rejected() []feed.Nack
 }
 
+// RowRecorder starts to record the rows of a frame without its cursor, and does not block. It keeps the rows of each job in the
+// order of its calls, and wakes a job as soon as its order is durable.
+type RowRecorder func(ctx context.Context, f feed.Frame, wake func(uids []string)) (wait func() (feed.Recorded, error))
+
 // Outbox is what the hub must not miss.
 type Outbox interface {
 	// PutReport keeps a status durably until it is settled.
@@ -72,6 +76,9 @@ type Measured struct {
 // Config of a Client. Store, Address, Credentials, Wake and Encode are required.
 type Config struct {
 	Store Store
+	// RecordRows is for a store that writes each job by itself. With it the session receives on while the store writes, so one slow
+	// write delays no order of another job. nil: each frame waits for the one before.
+	RecordRows RowRecorder
 
 	// Address of the hub, host:port. HTTP CONNECT proxies are used as the environment says.
 	Address string
@@ -84,7 +91,7 @@ type Config struct {
 	// Jitter spreads the retries and ticks of many agents: a number in [0, 1). nil: a random one.
 	Jitter func() float64
 
-	// Wake is called with the uids whose order changed, from the session's goroutine. It must not block.
+	// Wake is called with the uids whose order changed, from any goroutine. It must not block.
 	Wake func(uids []string)
 	// Copied is called each time the hub refuses this agent as a copy of another one. nil: nobody has to know.
 	Copied func()

@@ -34,6 +34,8 @@ type stream struct {
 	done    chan struct{}
 	err     error // why it ended; set before done is closed
 
+	recordings chan recording // from the receiver to finishRecordings; nil: the receiver waits for the store
+
 	acks acks
 	out  outbox
 }
@@ -163,6 +165,10 @@ func (s *stream) start() {
 	s.out = newOutbox(s.c)
 	s.silence = time.AfterFunc(feed.DeadAfter*feed.TickEvery+feed.TickEvery/3, func() { s.cancel(errSilent) })
 	patience := s.c.takeover.patience
+	if s.c.cfg.RecordRows != nil {
+		s.recordings = make(chan recording, maxRecording)
+		s.wg.Go(s.finishRecordings)
+	}
 	s.wg.Go(func() { s.cancel(s.receive(patience)) })
 	s.wg.Go(func() { s.cancel(s.transmit()) })
 	go func() {
@@ -208,6 +214,9 @@ func (s *stream) next(patience time.Duration) (*agentv1.SyncResponse, error) {
 
 // receive is the receiver: it records, and never sends.
 func (s *stream) receive(patience time.Duration) error {
+	if s.recordings != nil {
+		defer close(s.recordings)
+	}
 	for {
 		m, err := s.next(patience)
 		if err != nil {
@@ -233,12 +242,27 @@ func (s *stream) receive(patience time.Duration) error {
 // record makes a Delta durable, then has it acked, then wakes the planner.
 func (s *stream) record(d *agentv1.Delta, size int) error {
 	f := frameFromProto(d)
+	if s.recordings != nil {
+		s.recordings <- recording{epoch: f.Epoch, cursor: f.Cursor, size: size, wait: s.c.cfg.RecordRows(s.ctx, f, s.c.cfg.Wake)}
+
+		return nil
+	}
 	got, err := s.c.cfg.Store.Record(s.ctx, f)
 	if err != nil {
 		return fmt.Errorf("record delta to revision %d: %w", d.GetToRevision(), err)
 	}
+	s.recorded(f.Cursor, got, size)
+	if len(got.Changed) > 0 {
+		s.c.cfg.Wake(got.Changed)
+	}
+
+	return nil
+}
+
+// recorded has a frame acked that is durable with its cursor.
+func (s *stream) recorded(cursor feed.Cursor, got feed.Recorded, size int) {
 	// The store's cursor may be ahead of this stream's, while a certificate is rotated: only what came here is acked here.
-	s.acks.add(f.Cursor, got, size, time.Now())
+	s.acks.add(cursor, got, size, time.Now())
 	s.c.look()
 	if len(got.Nacks) > 0 {
 		s.c.log.Info("rows refused", telemetry.KeyRows, len(got.Nacks), telemetry.KeyUID, got.Nacks[0].UID,
@@ -248,11 +272,6 @@ func (s *stream) record(d *agentv1.Delta, size int) error {
 	if s.c.cfg.Metrics != nil {
 		s.c.cfg.Metrics.RecordedRows.Set(float64(s.c.cfg.Store.Standing().Count))
 	}
-	if len(got.Changed) > 0 {
-		s.c.cfg.Wake(got.Changed)
-	}
-
-	return nil
 }
 
 // tock settles what the hub acked. What cannot be settled, as where the place does not let a record go, is handed in again by
@@ -268,18 +287,22 @@ func (s *stream) tock(t *agentv1.Tock) error {
 			signal(s.c.local) // the next stream brings it again
 		}
 	}
-	done := s.out.acked(t.GetReportAck())
-	if len(done) == 0 {
-		return nil
+	switch done := s.out.acked(t.GetReportAck()); {
+	case len(done) == 0:
+	case s.recordings != nil:
+		s.wg.Go(func() { s.settle(done) })
+	default:
+		s.settle(done)
 	}
+
+	return nil
+}
+
+func (s *stream) settle(done []feed.Report) {
 	forgotten, err := s.c.cfg.Store.Settle(s.ctx, done)
 	if err != nil {
 		s.c.log.Info("acknowledged reports cannot be removed yet", telemetry.Err(err))
 		signal(s.c.local)
-
-		return nil
 	}
 	s.c.forget(forgotten)
-
-	return nil
 }

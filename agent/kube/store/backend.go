@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -27,7 +26,7 @@ const (
 	callLimit  = 15 * time.Second // for one request
 	writeLimit = 35 * time.Second // for one that admission webhooks are asked about: each may take half a minute to answer
 	slow       = time.Second      // how long others wait for the object of one job
-	abreast    = 8                // objects of one commit that are written at the same time, but for those that take longer
+	abreast    = 8                // statuses that are written at the same time, but for those that take longer
 	tries      = 5                // of one write, when others write the same object
 )
 
@@ -55,6 +54,7 @@ type backend struct {
 	writer int64 // this life of the agent; set by the first Load
 	mark   sync.Mutex
 	config *corev1.ConfigMap // as last seen or written; nil: there is none. Guarded by mark
+	unsure bool              // the last write of config failed, and may have happened. Guarded by mark
 
 	mu     sync.Mutex // guards what follows
 	held   map[string]*held
@@ -79,6 +79,9 @@ type held struct {
 	from records.Job       // of this; its row is nil: nothing yet
 	back bool              // what somebody else changed of it is still to be put back
 
+	unanswered bool   // the outcome of its last write is not known
+	contested  string // the resource version that such a write would replace
+
 	// Guarded by the backend's mu.
 	leaving  bool
 	doubtful bool  // it could not be put back when all was read again
@@ -100,33 +103,12 @@ func (b *backend) Commit(ctx context.Context, c records.Change) error {
 	if err := b.fence(nil); err != nil {
 		return err
 	}
-	errs := make(chan error, len(c.Edits))
-	places := make(chan struct{}, abreast)
-	for _, e := range c.Edits {
-		places <- struct{}{}
-		go func() {
-			free := sync.OnceFunc(func() { <-places })
-			late := time.AfterFunc(b.slow, free)
-			defer func() { late.Stop(); free() }()
-			errs <- b.edit(ctx, e)
-		}()
-	}
-	var first error
-	no := &records.Refused{Why: map[string]error{}}
-	for range c.Edits {
-		err := <-errs
-		if one, ok := errors.AsType[*records.Refused](err); ok {
-			maps.Copy(no.Why, one.Why)
-		} else if err != nil && first == nil {
-			first = err
+	for _, e := range c.Edits { // at most one, since this backend has LoadJob
+		if err := b.edit(ctx, e); err != nil {
+			return err
 		}
 	}
-	switch {
-	case first != nil:
-		return first
-	case len(no.Why) > 0:
-		return no
-	case c.Mark == nil:
+	if c.Mark == nil {
 		return nil
 	}
 
@@ -138,7 +120,12 @@ func (b *backend) edit(ctx context.Context, e records.Edit) error {
 	h.io.Lock()
 	defer h.io.Unlock()
 	if e.New.IsZero() {
-		return b.remove(ctx, h)
+		err := b.remove(ctx, h)
+		if err != nil && !saysNo(err) {
+			h.noteUnanswered()
+		}
+
+		return err
 	}
 	was, there, whole := h.job, h.obj, !h.back
 	h.job = e.New
@@ -151,7 +138,10 @@ func (b *backend) edit(ctx context.Context, e records.Edit) error {
 
 		return &records.Refused{Why: map[string]error{e.UID: err}}
 	}
-	h.back = h.back || err != nil && ofOne(err) // tried again when all is read, which tells whether it is this job alone
+	if err != nil {
+		h.noteUnanswered()
+		h.back = h.back || ofOne(err) // tried again when it is read, which tells whether the cluster refuses this job
+	}
 
 	return err
 }
@@ -245,7 +235,7 @@ func (b *backend) putOnce(ctx context.Context, h *held) error {
 		return err
 	}
 	next.Agent.Object = string(h.obj.ObjectMeta.UID)
-	if next.same(was) || st == nil && next.empty() && was.empty() {
+	if isWritten := next.same(was) || st == nil && next.empty() && was.empty(); isWritten && !h.isContested() {
 		return nil
 	}
 	o := *h.obj
@@ -299,7 +289,9 @@ func (b *backend) face(ctx context.Context, h *held, seen *flinkJob) error {
 	case ahead:
 		return fmt.Errorf("FlinkJob %s: %w", h.name, errAhead)
 	case edited:
-		b.log.Warn("a FlinkJob was changed; restored it", telemetry.KeyUID, h.uid, "by", lastManager(seen))
+		if !h.unanswered { // else the change may be the agent's own
+			b.log.Warn("a FlinkJob was changed; restored it", telemetry.KeyUID, h.uid, "by", lastManager(seen))
+		}
 		h.back = true
 	case same:
 	}
@@ -387,7 +379,7 @@ func (b *backend) late(h *held) error {
 
 // wrote keeps what stands in the object now, for the pace of what follows. The caller holds h.io.
 func (b *backend) wrote(h *held) {
-	h.back = false
+	h.back, h.unanswered = false, false
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	h.last, h.wrote, h.trouble = h.obj.Status.planned(), time.Now(), nil

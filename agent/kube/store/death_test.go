@@ -151,11 +151,10 @@ func TestAJobWhoseRowWasRecordedByACommitThatFailedIsWoken(t *testing.T) {
 	if _, err := s.Record(t.Context(), recordstest.Frame(2, recordstest.Order("a", 1, 2, 1, 1))); !errors.Is(err, errDied) {
 		t.Fatalf("err = %v", err)
 	}
-	if st := s.Standing(); st.Cursor.Revision != 1 || st.Count != 1 {
-		t.Errorf("standing = %+v: what is in doubt is shown", st)
+	if st := s.Standing(); st.Cursor.Revision != 1 || st.Count != 2 {
+		t.Errorf("standing = %+v, want both rows and the old cursor", st)
 	}
 	p.calls.live()
-	await(t, "all is read again", func() bool { _, err := s.Jobs(t.Context()); return err == nil })
 	if uid := <-woken; uid != "a" {
 		t.Errorf("woken: %s", uid)
 	}

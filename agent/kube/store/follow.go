@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/waterwheel-io/waterwheel/internal/run"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 )
 
@@ -88,8 +89,12 @@ func (b *backend) listWatch() *cache.ListWatch {
 	}
 }
 
-// flushAll writes what is due, again and again until ctx ends.
+// flushAll writes what is due, each job by itself, again and again until ctx ends.
 func (s *Store) flushAll(ctx context.Context) {
+	var writes sync.WaitGroup
+	defer writes.Wait()
+	var writing sync.Map // of uids
+	pool := run.NewPool(abreast, slow)
 	tick := time.NewTicker(look)
 	defer tick.Stop()
 	for {
@@ -97,33 +102,48 @@ func (s *Store) flushAll(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			s.flush(ctx)
+		}
+		for _, uid := range s.b.dueNow() {
+			if _, is := writing.LoadOrStore(uid, true); is {
+				continue
+			}
+			leave, err := pool.Enter(ctx)
+			if err != nil {
+				return
+			}
+			writes.Go(func() {
+				defer writing.Delete(uid)
+				defer leave()
+				s.flush(ctx, uid)
+			})
 		}
 	}
 }
 
-// flush writes what is due.
-func (s *Store) flush(ctx context.Context) {
-	b := s.b
+func (b *backend) dueNow() (uids []string) {
 	now := time.Now()
 	b.mu.Lock()
-	var uids []string
+	defer b.mu.Unlock()
 	for uid, at := range b.due {
 		if !now.Before(at) {
 			uids = append(uids, uid)
 		}
 	}
-	b.mu.Unlock()
-	for _, uid := range uids {
-		if err := s.Flush(ctx, uid); err != nil {
-			b.log.Debug("status cannot be written yet", telemetry.KeyUID, uid, telemetry.Err(err))
-			b.mu.Lock()
-			b.due[uid] = now.Add(again)
-			b.mu.Unlock()
-			if ctx.Err() != nil {
-				return
-			}
-		}
+
+	return uids
+}
+
+func (s *Store) flush(ctx context.Context, uid string) {
+	err := s.Flush(ctx, uid)
+	if err == nil {
+		return
+	}
+	b := s.b
+	b.log.Debug("status cannot be written yet", telemetry.KeyUID, uid, telemetry.Err(err))
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.held[objectName(uid)] != nil {
+		b.due[uid] = time.Now().Add(again)
 	}
 }
 
@@ -172,6 +192,9 @@ func (b *backend) hear(ctx context.Context, name string, e event) (uid string, c
 	}
 	h.io.Lock()
 	defer h.io.Unlock()
+	if h.unanswered { // the job's next pass reads the object
+		return h.uid, true, nil
+	}
 	old := h.obj != nil && !later(e.at, h.obj.ResourceVersion)
 	if old && !h.back || h.job.IsZero() {
 		return "", false, nil
@@ -233,6 +256,9 @@ func (b *backend) stranger(ctx context.Context, o *flinkJob) error {
 		return nil
 	case err != nil:
 		return fmt.Errorf("read FlinkJob: %w", err)
+	}
+	if b.isLateCreation(o) {
+		return b.delete(ctx, o)
 	}
 	if o.Spec.whole() && o.Spec.Site == b.site && o.Status.Agent.whole() {
 		return fmt.Errorf("FlinkJob %s: %w", o.ObjectMeta.Name, errAhead)

@@ -257,6 +257,7 @@ func (b *backend) compare(ctx context.Context, h *held, o *flinkJob, at string) 
 			h.obj, h.job, h.seq = o, j, max(h.seq, o.Status.Agent.Sequence)
 			b.noteMeta(h)
 			b.wrote(h)
+			back = h.isContested()
 		default:
 			if err := b.face(ctx, h, o); err != nil {
 				return j, false, err

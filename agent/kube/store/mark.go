@@ -178,7 +178,7 @@ func (b *backend) writeMark(ctx context.Context, m records.Mark, writer int64) e
 		keyMaxEpoch: strconv.FormatInt(m.MaxEpoch, 10),
 		keyWriter:   strconv.FormatInt(writer, 10), keySite: b.site,
 	}
-	if b.config != nil && maps.Equal(next.Data, b.config.Data) {
+	if b.config != nil && !b.unsure && maps.Equal(next.Data, b.config.Data) {
 		return nil
 	}
 	var err error
@@ -187,7 +187,7 @@ func (b *backend) writeMark(ctx context.Context, m records.Mark, writer int64) e
 	} else {
 		next, err = b.maps.Update(ctx, next, metav1.UpdateOptions{FieldManager: manager})
 	}
-	if err != nil {
+	if b.unsure = err != nil; b.unsure {
 		return fmt.Errorf("write ConfigMap %s: %w", b.o.ConfigMap, err)
 	}
 	b.config = next

@@ -49,4 +49,6 @@ func TestAHoldIsSeenWhileAStatusIsWrittenSlowly(t *testing.T) {
 	defer close(answer)
 	p.patch("b", `{"metadata":{"annotations":{"`+HoldAnnotation+`":"audit"}}}`)
 	await(t, "the hold is seen", func() bool { return s.Holds("b") != nil })
+	s.PutStatus("b", flink.Status{State: flink.Running, Message: "runs too"})
+	await(t, "the other job's status is shown", func() bool { return p.object("b").Status.Message == "runs too" })
 }

@@ -384,7 +384,7 @@ func TestNewerCheckpointsAndAgesAreWrittenSeldom(t *testing.T) {
 	for i := range int64(50) {
 		save(t, s, "a", memory(1, 2+i))
 		status(2+i, fmt.Sprintf("Running for %dm%ds, from checkpoint %d", i, i, 2+i))
-		s.flush(t.Context())
+		flushDue(t, s)
 	}
 	if n := p.calls.all.Load() - before; n != 0 || p.object("a").ResourceVersion != rv {
 		t.Errorf("%d requests for nothing but newer checkpoints", n)
@@ -451,7 +451,7 @@ func TestLazyWritesComeInTheEnd(t *testing.T) {
 	})
 	before := p.calls.all.Load()
 	s.PutStatus("a", flink.Status{State: flink.Running, Snapshot: memory(1, 2).Snapshot})
-	s.flush(t.Context())
+	flushDue(t, s)
 	if n := p.calls.all.Load() - before; n != 0 {
 		t.Errorf("%d requests although nothing differs", n)
 	}
@@ -553,6 +553,7 @@ func TestAListThatFailsIsNotEmpty(t *testing.T) {
 	if err := s.SaveMemory(t.Context(), "a", memory(1, 1)); err == nil {
 		t.Fatal("a write that did not happen was no error")
 	}
+	s.Doubt(errDied)
 	if uids, err := s.Jobs(t.Context()); err == nil {
 		t.Errorf("jobs = %v while the API server does not answer", uids)
 	}

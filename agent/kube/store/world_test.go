@@ -281,3 +281,10 @@ func (c *calls) die(n int64, deaf bool) {
 }
 
 func (c *calls) live() { c.armed.Store(false) }
+
+func flushDue(t *testing.T, s *Store) {
+	t.Helper()
+	for _, uid := range s.b.dueNow() {
+		s.flush(t.Context(), uid)
+	}
+}
