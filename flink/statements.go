@@ -104,9 +104,9 @@ func (f *faults) idleAt(at sql.Position, remedy string) {
 // gap begins a variable of a shell or a template.
 var gap = regexp.MustCompile(`\$\{([\w.]{1,100})`)
 
-// Notes are sentences about the parts of a valid spec that have no effect, and about its plain passwords.
+// Notes are sentences about the parts of a valid spec that have no effect or burden Kafka, and about its plain passwords.
 func Notes(s Spec) []string {
-	notes := statementNotes(s)
+	notes := append(statementNotes(s), transactionalIDNotes(s)...)
 	for _, v := range s.PlainPasswords() {
 		notes = append(notes, plainPasswordWarning(v.Name)+".")
 	}

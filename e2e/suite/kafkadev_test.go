@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"path/filepath"
@@ -31,6 +32,9 @@ func TestKafkaOfTheDevEnvironment(t *testing.T) {
 	env.RunFails(t, "there are orders, revenue", "", dev("kafka read order")...)
 	example, err := os.ReadFile("../../docs/examples/kafka/revenue.yaml")
 	framework.Must(t, err)
+	if flinkVersion == "1.20" {
+		example = bytes.Replace(example, []byte("'sink.transaction-naming-strategy' = 'POOLING',"), nil, 1)
+	}
 	env.RunWith(t, strings.Replace(string(example), `"2.3"`, `"`+flinkVersion+`"`, 1), "apply", "-f", "-", "--wait", timeout)
 	orderPie(`{"product":"pie","sold":1,"cents":7}`)
 

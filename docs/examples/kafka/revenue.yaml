@@ -23,6 +23,7 @@ spec:
       'connector' = 'kafka', 'topic' = 'revenue', 'format' = 'json',
       'properties.bootstrap.servers' = '$(DEV_KAFKA)',
       'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = 'revenue-$(WATERWHEEL_TERM)-tx',
+      'sink.transaction-naming-strategy' = 'POOLING', -- Flink 1.20 does not have it
       'properties.transaction.timeout.ms' = '900000');
 
     INSERT INTO revenue
