@@ -41,7 +41,7 @@ func (f *fleet) clicksContinuesFrom(path string) {
 func TestADeletedJobComesBackWithItsState(t *testing.T) {
 	withClicks(t, func(f *fleet) {
 		savepoint := f.deleteClicks()
-		f.shows("audit clicks", "is gone (newest snapshot "+savepoint+")", "cluster/north")
+		f.shows("audit clicks", "is gone (newest snapshot "+savepoint+"); state directory default/", "cluster/north")
 		f.shows("get jobs --deleted", "clicks", "as it was", savepoint)
 		f.shows("get jobs --deleted --tenant acme", "No job of tenant acme")
 		f.shows("snapshot list clicks -o wide", "was deleted", savepoint)

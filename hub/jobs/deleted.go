@@ -14,7 +14,7 @@ import (
 )
 
 // dropDeleted drops a job that a person has deleted, and keeps what an undelete needs. hasEnded: its agent has said so, or it never
-// had one. It returns the words for the audit record that name the job's last snapshot.
+// had one. It returns the words for the audit record that name the job's last snapshot and its state directory.
 func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named string) {
 	j, holder := s.store.WithHistory(t, j), holderOf(t, j)
 	row, _ := s.store.Status(j.UID)
@@ -46,7 +46,16 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
-	return newestText(deleted.Snapshot)
+	return newestText(deleted.Snapshot) + directoryText(deleted)
+}
+
+// directoryText names where a job's state stays after the hub has forgotten it, below each state root that the job has had.
+func directoryText(d store.DeletedJob) string {
+	text := "; state directory " + d.Tenant + "/" + d.UID
+	if d.Doubt == store.DoubtMayRun {
+		text += " (the job may still run)"
+	}
+	return text
 }
 
 // specThatRan is the spec of the version that has a job's state.

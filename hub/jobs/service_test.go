@@ -337,7 +337,7 @@ func TestADeletedJobDoesNotWaitForTheAgentOfARemovedCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tail, err := w.store.AuditTail(1); err != nil || !strings.Contains(tail[0].Detail, "default/clicks (newest snapshot s3://b/chk-7)") {
+	if tail, err := w.store.AuditTail(1); err != nil || !strings.Contains(tail[0].Detail, "default/clicks (newest snapshot s3://b/chk-7); state directory default/") {
 		t.Errorf("its newest snapshot is not on record: %+v, %v", tail, err)
 	}
 	if again := w.apply(t, wanted("clicks"), jobs.Created); again.UID == gone.UID {
