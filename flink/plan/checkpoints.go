@@ -21,6 +21,12 @@ type Progress struct {
 	Completed int64
 }
 
+// onlyCompletedMore reports whether a job has completed further checkpoints in the same life, and all its tasks still run.
+func (g Progress) onlyCompletedMore(old Progress) bool {
+	isSameLife := g.Life.Equal(old.Life) && g.Began.Equal(old.Began) && g.Every == old.Every && g.Timeout == old.Timeout
+	return isSameLife && g.Completed > old.Completed && g.Ran == 0 && !g.RunsSince.IsZero() && !old.RunsSince.IsZero()
+}
+
 // missed is how many checkpoints in a row may be missing, besides the time that one may take.
 const missed = 3
 

@@ -20,6 +20,9 @@ func (m Memory) OnlyNewerSnapshot(old Memory) bool {
 	m = m.clone()
 	if newerCheckpoint(m.Snapshot, old.Snapshot) {
 		m.Snapshot = old.Snapshot
+		if old.Earlier.IsZero() || newerCheckpoint(old.Snapshot, old.Earlier) { // any other one is kept for as long as it is named here
+			m.Earlier = old.Earlier
+		}
 	}
 	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && newerCheckpoint(c.Checkpoint, o.Checkpoint) {
 		c.Checkpoint = o.Checkpoint
@@ -30,6 +33,9 @@ func (m Memory) OnlyNewerSnapshot(old Memory) bool {
 	}
 	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && !o.LookedAt.IsZero() {
 		c.LookedAt = o.LookedAt // an older one errs to the safe side
+	}
+	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && c.Progress.onlyCompletedMore(o.Progress) {
+		c.Progress = o.Progress // the next look finds another count, and takes the time anew
 	}
 	if len(m.Said.Conditions) == len(old.Said.Conditions) {
 		for i := range m.Said.Conditions {

@@ -71,6 +71,26 @@ func TestOnlyNewerCheckpointsOfTheSameRunMayBeRecordedLater(t *testing.T) {
 	}
 }
 
+func TestACompletedCheckpointCostsNoWrite(t *testing.T) {
+	start := time.Date(2026, 11, 1, 12, 0, 0, 0, time.UTC)
+	after := func(checkpoints int64) Memory {
+		at := start.Add(time.Duration(checkpoints) * time.Minute)
+		return Memory{
+			Snapshot: flink.Snapshot{Kind: flink.KindCheckpoint, ID: checkpoints},
+			Earlier:  flink.Snapshot{Kind: flink.KindCheckpoint, ID: checkpoints - 1, Path: "s3://b/earlier"},
+			Current:  &RunRecord{Job: Job{Progress: Progress{Life: start, Began: start, Since: at, RunsSince: at, Completed: checkpoints}}},
+		}
+	}
+	if !after(5).OnlyNewerSnapshot(after(4)) {
+		t.Error("each checkpoint is written")
+	}
+	interrupted := after(5)
+	interrupted.Current.Progress.RunsSince = time.Time{}
+	if interrupted.OnlyNewerSnapshot(after(4)) {
+		t.Error("that the tasks have stopped may wait")
+	}
+}
+
 // A crash after checkpoints that were not put on record: the newest is read again before the next run starts.
 func TestAnOlderRecordedCheckpointIsOnlyALowerBound(t *testing.T) {
 	at := time.Date(2026, 11, 1, 12, 0, 0, 0, time.UTC)
