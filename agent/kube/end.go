@@ -101,10 +101,20 @@ func (r *Runtime) deletePods(ctx context.Context, s *space, run flink.Run) error
 				rung = r.bell.heard()
 				waiting = s.shows(run)
 			case <-tick.C:
-				waiting = false
+				waiting = s.awaitsKubernetes(run)
 			}
 		}
 	}
+}
+
+// awaitsKubernetes reports whether the watches show a run that goes away by itself. Two lists a second for each such run would
+// slow the API server down while many runs end.
+func (s *space) awaitsKubernetes(run flink.Run) bool {
+	return s.health() == nil && slices.ContainsFunc(s.seen(run.UID), func(x *seen) bool {
+		needsDeletion := slices.ContainsFunc(x.deployments(), func(d *appsv1.Deployment) bool { return d.DeletionTimestamp == nil })
+		isStranded := len(x.stranded) > 0 || slices.ContainsFunc(x.pods, s.stranded.has)
+		return x.run == run && x.hasProcesses() && !needsDeletion && !isStranded
+	})
 }
 
 // shows reports whether the watches still show a Deployment or pod of a run.

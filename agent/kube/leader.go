@@ -124,6 +124,10 @@ func (r *Runtime) leaderAddress(host string) string {
 	if !isRun || s == nil {
 		return ""
 	}
+	jobManagers := slices.DeleteFunc(each[*corev1.Pod](s.pods, run.UID), func(p *corev1.Pod) bool { return !isJobManager(p) })
+	if len(jobManagers) < 2 { // the usual case, and each request to Flink comes here
+		return ""
+	}
 	for _, x := range s.seen(run.UID) {
 		others := slices.Concat(x.pods, x.stranded)
 		leader := x.leader()

@@ -45,6 +45,17 @@ func (b *bounded[K, V]) put(k K, v V) {
 	(*b)[k] = v
 }
 
+// forget drops what was learned from a ConfigMap that is deleted.
+func (m *memo) forget(cm *corev1.ConfigMap) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.readings, cm.Namespace+"/"+cm.Name)
+	delete(m.leases, cm.UID)
+	if run, ok := runOf(cm); ok && cm.Name == render.Name(run) {
+		delete(m.secrets, run)
+	}
+}
+
 func objectKey(namespace string, o render.Object) string { return namespace + "/" + title(o) }
 
 // setForeign remembers that somebody else has an object of that name, and reports whether that is new.

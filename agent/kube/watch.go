@@ -335,6 +335,10 @@ func (r *Runtime) changed(before, now metav1.Object) {
 	if cm, ok := now.(*corev1.ConfigMap); ok && cm.Labels[labelType] == haType {
 		r.memo.renewed(time.Now(), cm)
 	}
+	if cm, ok := before.(*corev1.ConfigMap); ok && now == nil {
+		r.memo.forget(cm)
+		r.ring.Forget(cm.Name) // an anchor has the name of its run
+	}
 	o := now
 	if o == nil {
 		o = before

@@ -59,6 +59,13 @@ func (g *Ring) Run(ctx context.Context, name string) (*Run, error) {
 	return r, nil
 }
 
+// Forget frees the memory of a run's keys. They can be derived again.
+func (g *Ring) Forget(name string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.kept, name)
+}
+
 // HTTPClient returns a client for https://<run>-rest.<…>:<port>. It shows each
 // run's server the client certificate of that run, and speaks to no server that
 // has no certificate of that run's authority in that very name.
