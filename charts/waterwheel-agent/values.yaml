@@ -179,6 +179,7 @@ metrics:
     labels: {}
 
 resources:
+  # For 10 jobs. Add 3m and 1Mi for each further job.
   requests: {cpu: 50m, memory: 128Mi}
   limits: {memory: 512Mi}
 

@@ -15,7 +15,12 @@ import (
 
 const (
 	adminUser = "waterwheel-test" // as whom the JobManagers are played
-	steadyFor = time.Minute       // each job has its pass, and the sample of its rows, in that time
+	steadyFor = time.Minute       // the rows of each job are sampled once in that time
+
+	// The chart's requests are for so many jobs. Its values.yaml says what to add for each further one.
+	jobsOfRequests   = 10
+	millicoresPerJob = 3
+	bytesPerJob      = 1 << 20
 
 	// heapAllowance is for what a process builds at its first job, such as the tables of codecs, and for maps, which do not shrink.
 	heapAllowance = 4 << 20
@@ -84,11 +89,13 @@ func (in *installation) checkSteady() {
 	must(b, err)
 	flinks, err := in.cluster.Audit(adminUser, from, to)
 	must(b, err)
-	millicores, request := int64(1000*(after.CPU-before.CPU)/to.Sub(from)), in.resources.Requests
+	millicores := int64(1000 * (after.CPU - before.CPU) / to.Sub(from))
 	b.Logf("steady millicores=%d %s fewest_samples=%d flink_writes_per_s=%.0f requests=%s",
 		millicores, after, fewest, float64(flinks.By["patch:configmaps"])/to.Sub(from).Seconds(), asked.Words())
-	if millicores > request.Cpu().MilliValue() || after.Resident > request.Memory().Value() {
-		b.Errorf("the agent uses %dm and %d MiB, and the chart requests %s and %s", millicores, after.Resident>>20, request.Cpu(), request.Memory())
+	further, request := int64(max(len(in.jobs)-jobsOfRequests, 0)), in.resources.Requests
+	cpu, memory := request.Cpu().MilliValue()+further*millicoresPerJob, request.Memory().Value()+further*bytesPerJob
+	if millicores > cpu || after.Resident > memory {
+		b.Errorf("the agent uses %dm and %d MiB, and the chart says to request %dm and %d MiB", millicores, after.Resident>>20, cpu, memory>>20)
 	}
 	if asked.By[statusWrite] > 2*len(in.jobs) { // a young job settles, and gets its first findings
 		b.Errorf("the agent wrote %d statuses of jobs that only complete checkpoints", asked.By[statusWrite])

@@ -29,6 +29,8 @@ taskmanager.bind-host: 127.0.0.1
 rest.address: 127.0.0.1
 rest.bind-address: 127.0.0.1
 rest.bind-port: 0
+pekko.startup-timeout: 5 min
+pekko.ask.timeout: 5 min
 taskmanager.cpu.cores: 1
 taskmanager.memory.task.heap.size: 128m
 taskmanager.memory.managed.size: 64m
