@@ -13,7 +13,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/suite/internal/blind"
 )
 
-var namedRounds = flag.String("play", "", "rounds of TestBlind in place of drawn ones, such as 'edit move+missing-small restart+KEY=VALUE'")
+var namedRounds = flag.String("play", "",
+	"in place of drawn ones: rounds of TestBlind, such as 'edit move+missing-small restart+KEY=VALUE', or events of TestSoak, such as 'sql:edit jar:move'")
 
 // No stop that Waterwheel chooses costs a row or a key, whichever file is damaged and whichever option of Flink changes.
 func TestBlind(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
@@ -39,6 +40,9 @@ func setup(t *testing.T) *framework.Env {
 	t.Parallel()
 	return host.New(t, bin, flinkVersion)
 }
+
+// devOf is the directory of hub and agents.
+func devOf(env *framework.Env) host.Dev { return host.Dev(filepath.Dir(env.Client.Config)) }
 
 // watchWorkloads has nothing to watch on a host, which has no API server.
 func watchWorkloads(*testing.T, *framework.Job) (checkUntouched func()) { return func() {} }

@@ -29,21 +29,28 @@ type takings struct {
 // newTakings returns such a job, which is not applied yet.
 func newTakings(t *testing.T, env *framework.Env, broker *kafka.Broker, args ...string) *takings {
 	t.Helper()
-	source, err := os.ReadFile("testdata/Takings.java")
+	path := jarWithKafka(t, "Takings")
+	job := jobWithKafka(t, env, "takings", "")
+	job.Spec.Jar, job.Spec.SHA256, job.Spec.Class, job.Spec.Args = "file://"+path, "", "Takings", args
+	job.Spec.Sizing = strings.Replace(job.Spec.Sizing, "env: [", fmt.Sprintf("env: [{name: BROKERS, value: %q}, ", broker.Plain), 1)
+	return &takings{Job: job, env: env, broker: broker}
+}
+
+// jarWithKafka compiles a class of testdata against the connector, and returns the path of its jar.
+func jarWithKafka(t *testing.T, class string) string {
+	t.Helper()
+	source, err := os.ReadFile("testdata/" + class + ".java")
 	framework.Must(t, err)
 	jars := connector.Jars([]string{"kafka"}, flinkVersion, false)
 	repository, err := flinkdist.Repository(t.Context(), jars)
 	framework.Must(t, err)
 	path, err := compile.Jar(t.Context(), compile.Program{
-		Name:      "takings",
-		Sources:   fstest.MapFS{"Takings.java": {Data: source}},
+		Name:      strings.ToLower(class),
+		Sources:   fstest.MapFS{class + ".java": {Data: source}},
 		Libraries: []string{filepath.Join(repository, jars[0].Path())},
 	}, compile.Options{FlinkLib: flinkLib})
 	framework.Must(t, err)
-	job := jobWithKafka(t, env, "takings", "")
-	job.Spec.Jar, job.Spec.SHA256, job.Spec.Class, job.Spec.Args = "file://"+path, "", "Takings", args
-	job.Spec.Sizing = strings.Replace(job.Spec.Sizing, "env: [", fmt.Sprintf("env: [{name: BROKERS, value: %q}, ", broker.Plain), 1)
-	return &takings{Job: job, env: env, broker: broker}
+	return path
 }
 
 // sell adds a cent, and waits for the total of all sales. The first one is then deleted: a job that has lost all state would
