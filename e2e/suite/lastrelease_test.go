@@ -56,23 +56,28 @@ func upgradeInTurn(t *testing.T, first, second func(*testing.T, *framework.Env))
 
 func upgradeHub(t *testing.T, env *framework.Env) {
 	t.Helper()
-	install(t, env, "waterwheel")
-	install(t, env, "waterwheel-hub")
+	install(t, env, bin, "waterwheel")
+	install(t, env, bin, "waterwheel-hub")
 	env.KillHub(t)
 }
 
 func upgradeAgents(t *testing.T, env *framework.Env) {
 	t.Helper()
-	install(t, env, "waterwheel-agent")
+	replaceAgents(t, env, bin)
+}
+
+func replaceAgents(t *testing.T, env *framework.Env, from string) {
+	t.Helper()
+	install(t, env, from, "waterwheel-agent")
 	for _, cluster := range env.Clusters {
 		env.KillAgent(t, cluster)
 	}
 }
 
-// install puts a program of this checkout in the place of a released one.
-func install(t *testing.T, env *framework.Env, program string) {
+// install puts a program from a directory in the place of the installed one.
+func install(t *testing.T, env *framework.Env, from, program string) {
 	t.Helper()
 	place := filepath.Join(env.Client.Bin, program)
 	framework.Must(t, os.Remove(place))
-	framework.Must(t, os.Link(filepath.Join(bin, program), place))
+	framework.Must(t, os.Link(filepath.Join(from, program), place))
 }
