@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
@@ -107,8 +106,13 @@ func (in *installation) checkSteady() {
 
 // takeSamples is how often each job was sampled since the last call.
 func (in *installation) takeSamples() (counts []int64) {
+	byJob := map[string]int64{}
+	for _, played := range in.jobManagers.byHost.Range {
+		m := played.(*jobManager)
+		byJob[m.run.UID] += m.samples.Swap(0)
+	}
 	for _, job := range in.jobs {
-		counts = append(counts, in.jobManagers.at(render.RESTHost(FirstRun(job), Namespace)).samples.Swap(0))
+		counts = append(counts, byJob[job.UID])
 	}
 	return counts
 }

@@ -29,13 +29,18 @@ taskmanager.bind-host: 127.0.0.1
 rest.address: 127.0.0.1
 rest.bind-address: 127.0.0.1
 rest.bind-port: 0
-pekko.startup-timeout: 5 min
 pekko.ask.timeout: 5 min
 taskmanager.cpu.cores: 1
 taskmanager.memory.task.heap.size: 128m
 taskmanager.memory.managed.size: 64m
 taskmanager.memory.network.min: 64m
 taskmanager.memory.network.max: 64m
+taskmanager.memory.framework.heap.size: 128m
+taskmanager.memory.framework.off-heap.size: 128m
+taskmanager.memory.task.off-heap.size: 0m
+taskmanager.memory.jvm-metaspace.size: 256m
+taskmanager.memory.jvm-overhead.min: 192m
+taskmanager.memory.jvm-overhead.max: 192m
 io.tmp.dirs: %[1]s
 high-availability.storageDir: file://%[1]s/ha
 execution.checkpointing.dir: file://%[1]s/checkpoints
@@ -94,7 +99,10 @@ func startRealFlink(b *testing.B, c *Cluster) flink.Run {
 		"container.entrypoint.StandaloneApplicationClusterEntryPoint": {"--job-classname", "Counter", "--job-id", FirstRun(order).JobID()},
 		"runtime.taskexecutor.TaskManagerRunner":                      nil,
 	} {
-		java := []string{"-XX:TieredStopAtLevel=1", "-cp", classes, "org.apache.flink." + main, "--configDir", dir}
+		java := []string{
+			"-Dpekko.remote.classic.startup-timeout=300s", "--add-opens=java.base/java.util=ALL-UNNAMED",
+			"-cp", classes, "org.apache.flink." + main, "--configDir", dir,
+		}
 		started, err := process.Start(ctx, filepath.Join(dir, main+".log"), "java", append(java, args...)...)
 		must(b, err)
 		b.Cleanup(started.Kill)
