@@ -36,6 +36,11 @@ func inKind(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	for _, c := range f.Customers { // two real cores have no room for a job of the default size
+		if err := c.MakeRoom(ctx); err != nil {
+			return err
+		}
+	}
 	if _, err := f.Client.Run(ctx, fmt.Sprintf(kindManifest, flinkVersion, example.MainClass, base.Root()+"/clicks"), "apply", "-f", "-"); err != nil {
 		return err
 	}
@@ -54,6 +59,7 @@ As the vendor:
   waterwheel get clusters            the customers' clusters
   waterwheel get jobs -w             all jobs; keep it open while you try the rest
   waterwheel describe job clicks     everything about one job, with Flink UI and logs
+  waterwheel cluster check c1        proves that a cluster can run jobs
 
 As the customer c1:
   export KUBECONFIG=%[3]s

@@ -12,6 +12,7 @@ const (
 	PodRefused        Cause = "PodRefused"
 	NoRoom            Cause = "NoRoom"
 	NoNode            Cause = "NoNode"
+	NodesFull         Cause = "NodesFull"
 	ImageUnusable     Cause = "ImageUnusable"
 	ImagePulling      Cause = "ImagePulling"
 	NoStorage         Cause = "NoStorage"
@@ -73,11 +74,14 @@ var meanings = map[Cause]meaning{
 		"add what the policy requires to podTemplate in the agent's chart, or exempt the tenant's namespace",
 	}},
 	NoRoom: {step: Quota, patience: 30 * time.Second, Advice: Advice{
-		"the quota has no room for a job of the default size", clusterOwner,
+		"the quota has no room for the check, which needs " + neededRoom(), clusterOwner,
 		"raise tenants[].quota in the agent's chart (on a host: capacity.memory), or suspend a job",
 	}},
 	NoNode: {step: Quota, patience: 150 * time.Second, Advice: Advice{ // an autoscaler may be adding one
 		"no node takes the job's pods", clusterOwner, "add a node, or correct nodeSelector and tolerations of podTemplate in the agent's chart",
+	}},
+	NodesFull: {step: Quota, patience: 150 * time.Second, Advice: Advice{
+		"the nodes have no room for the check, which needs " + neededRoom(), clusterOwner, "add a node, or suspend a job",
 	}},
 	ImageUnusable: {step: Image, patience: 30 * time.Second, Advice: Advice{
 		"the image of Flink cannot be used", clusterOwner, "correct flink.images in the agent's chart, or give the pods a pull secret",

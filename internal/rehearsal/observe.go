@@ -111,6 +111,8 @@ func (s Seen) podObstacle() sight {
 	for _, p := range s.processes() {
 		switch cause, isKnown := waitingCauses[p.WhyWaiting()]; {
 		case !p.Exists() || p.Waiting == "":
+		case cause == NoNode && p.WantsRoom:
+			return sight{NodesFull, p.Waiting}
 		case cause != "":
 			return sight{cause, p.Waiting}
 		case !isKnown && s.isAdmitted(p):

@@ -1,6 +1,10 @@
 package rehearsal
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
 
 // Annotation marks the order of a rehearsal, which belongs to no job. Users cannot set it: its prefix is reserved.
 const Annotation = "waterwheel.dev/rehearsal"
@@ -14,6 +18,13 @@ const statements = `CREATE TABLE digits (digit INT) WITH (
 CREATE TABLE counts (digit INT, total BIGINT) WITH ('connector' = 'blackhole');
 INSERT INTO counts SELECT digit, COUNT(*) FROM digits GROUP BY digit;
 `
+
+// neededRoom says what the job's processes request.
+func neededRoom() string {
+	spec := flink.Default(flink.Spec{SQL: statements})
+	return fmt.Sprintf("%s CPU and %s for a JobManager, and %s CPU and %s for a TaskManager",
+		spec.JobManager.CPU, spec.JobManager.Memory, spec.TaskManager.CPU, spec.TaskManager.Memory)
+}
 
 // Order is what the cluster is told in the present phase. From Cleaning on it is a tombstone.
 func (r Rehearsal) Order(cluster string) flink.Order {

@@ -138,6 +138,19 @@ func TestEachFaultFailsItsStepInTime(t *testing.T) {
 	}
 }
 
+func TestFullNodesAreToldWhatTheCheckNeeds(t *testing.T) {
+	for _, isFull := range []bool{true, false} {
+		s := healthy()
+		s.Status.State, s.Run.JobManager.Waiting, s.Run.JobManager.WantsRoom = flink.Starting, "Unschedulable: no node", isFull
+		failed, _ := Next(Next(begin(), factsOf(s, 0)), factsOf(s, 3*time.Minute)).FailedStep()
+		advice, ordered := failed.Advice(), s.Order.Spec.JobManager
+		namesSize := strings.Contains(advice.Message, ordered.CPU+" CPU and "+ordered.Memory+" for a JobManager")
+		if namesSize != isFull || strings.Contains(advice.Remedy, "tolerations") == isFull {
+			t.Errorf("nodes are full: %t; got %+v", isFull, advice)
+		}
+	}
+}
+
 func TestAnObstacleThatPassesFailsNothing(t *testing.T) {
 	s := healthy()
 	s.Status.State, s.Run.JobManager.Waiting = flink.Starting, "Unschedulable: no node yet"

@@ -103,7 +103,7 @@ spec:
   reinvocationPolicy: Never
   matchConstraints:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes/status]}]
-  matchConditions: [{name: worker, expression: "!object.metadata.name.endsWith('-control-plane')"}]
+  matchConditions: [{name: worker, expression: "object.metadata.name in ['%s']"}]
   mutations:
   - patchType: JSONPatch
     jsonPatch:
@@ -129,11 +129,17 @@ func (c *Cluster) prepareWorkers(ctx context.Context) error {
 	if _, err := c.Kubectl(ctx, "-n", "kube-system", "patch", "deployment", "coredns", "-p", dns); err != nil {
 		return err
 	}
-	if _, err := c.KubectlWith(ctx, strings.NewReader(roomyWorkers), "apply", "--server-side", "--validate=false", "-f", "-"); err != nil {
+	return c.MakeRoom(ctx)
+}
+
+// MakeRoom lets the nodes that take jobs report eight cores. Workers do that from the start.
+func (c *Cluster) MakeRoom(ctx context.Context) error {
+	policy := fmt.Sprintf(roomyWorkers, strings.Join(c.JobNodes(), "', '"))
+	if _, err := c.KubectlWith(ctx, strings.NewReader(policy), "apply", "--server-side", "--validate=false", "-f", "-"); err != nil {
 		return err
 	}
 	return until(ctx, time.Second, func() error {
-		for _, node := range c.Workers {
+		for _, node := range c.JobNodes() {
 			cores, err := c.Kubectl(ctx, "patch", "node", node, "--subresource=status", "-p", "{}", "-o", "jsonpath={.status.allocatable.cpu}")
 			if err != nil {
 				return err
