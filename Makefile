@@ -77,10 +77,11 @@ version: ## set the number of the release in programs, charts and manual; RELEAS
 	perl -pi -e 's/^(const Release = "|version: |appVersion: "|This manual describes release )\K[\w.-]*\w/$(RELEASE)/' internal/build/version.go charts/*/Chart.yaml docs/operations/versions.md
 
 .PHONY: generate
-generate: proto-plugins console ## Go code, OpenAPI and descriptions of fields from proto/, the launcher's jar, and the console's pages
+generate: proto-plugins console ## Go code, OpenAPI and descriptions of fields from proto/, the launcher's jar, the console's pages, and docs/reference
 	$(BUF) generate
 	go run ./internal/tools/generate launcher
 	go test ./internal/cli -run Comments -update
+	go test ./cmd/... -run Reference -update
 
 WEB := hub/console/web
 $(WEB)/node_modules/.package-lock.json: $(WEB)/package-lock.json | need-node

@@ -18,9 +18,10 @@ import (
 func command() *cobra.Command {
 	var file, mirror string
 	root := &cobra.Command{
-		Use: "waterwheel-agent", Short: "Runs the hub's Flink jobs in one cluster", Args: cobra.NoArgs,
+		Use: "waterwheel-agent", Short: "Run the hub's Flink jobs in one cluster; they keep running when the agent stops", Args: cobra.NoArgs,
 		SilenceUsage: true, SilenceErrors: true, CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		RunE: func(c *cobra.Command, _ []string) error { return run(c.Context(), file, mirror) },
+		Example: "  waterwheel-agent --config /etc/waterwheel/agent.yaml",
+		RunE:    func(c *cobra.Command, _ []string) error { return run(c.Context(), file, mirror) },
 	}
 	root.PersistentFlags().StringVar(&file, "config", "agent.yaml", "the agent's configuration file")
 	root.Flags().StringVar(&mirror, "maven-mirror", "", "`URL` of the Maven repository for connectors and jars (default: maven.mirror of the file, or Maven Central)")
@@ -28,12 +29,14 @@ func command() *cobra.Command {
 	root.AddCommand(
 		rbacCommand(&file), doctorCommand(&file), controllerCommand(),
 		&cobra.Command{
-			Use: "down", Short: "Stop all jobs of this agent, and in Kubernetes remove the agent; job state stays in its storage", Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return down(c.Context(), file, c.OutOrStdout()) },
+			Use: "down", Short: "Stop all jobs of this agent without savepoints, and in Kubernetes remove the agent; job state stays in its storage", Args: cobra.NoArgs,
+			Example: "  waterwheel-agent down --config /etc/waterwheel/agent.yaml",
+			RunE:    func(c *cobra.Command, _ []string) error { return down(c.Context(), file, c.OutOrStdout()) },
 		},
 		&cobra.Command{
 			Use: "takeover", Short: "Let the agent start its jobs after its directory was moved or copied here; the other agent must be gone", Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return takeOver(file, c.OutOrStdout()) },
+			Example: "  waterwheel-agent takeover --config /etc/waterwheel/agent.yaml",
+			RunE:    func(c *cobra.Command, _ []string) error { return takeOver(file, c.OutOrStdout()) },
 		},
 		build.Command("waterwheel-agent", build.Version(version)),
 	)

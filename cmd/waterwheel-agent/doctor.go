@@ -19,6 +19,7 @@ func doctorCommand(file *string) *cobra.Command {
 	var form, bundle string
 	c := &cobra.Command{
 		Use: "doctor", Short: "Check everything that the agent needs; prints one line per check, with what to do; exits 1 if one fails", Args: cobra.NoArgs,
+		Example: "  waterwheel-agent doctor --config /etc/waterwheel/agent.yaml\n  waterwheel-agent doctor --config /etc/waterwheel/agent.yaml --bundle bundle.tar.gz",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if bundle != "" {
 				return saveBundle(c, *file, bundle)
@@ -26,7 +27,7 @@ func doctorCommand(file *string) *cobra.Command {
 			return examine(c.Context(), c.OutOrStdout(), *file, form)
 		},
 	}
-	c.Flags().StringVarP(&form, "output", "o", "", "json")
+	c.Flags().StringVarP(&form, "output", "o", "", "json (default: text)")
 	c.Flags().StringVar(&bundle, "bundle", "", "write findings, configuration, status and metrics to this `FILE`, masked, as .tar.gz; - for standard output")
 	c.MarkFlagsMutuallyExclusive("output", "bundle")
 	return c

@@ -19,6 +19,7 @@ func rbacCommand(file *string) *cobra.Command {
 		Use: "rbac", Short: "Print the agent's Kubernetes permissions, each with its reason", Args: cobra.NoArgs,
 		Long: "Print the agent's Kubernetes permissions, each with its reason. With --config, for the namespaces in that file;\n" +
 			"otherwise for example namespaces. To see what a cluster really grants, run kubectl auth can-i --list --as=…",
+		Example: "  waterwheel-agent rbac\n  waterwheel-agent rbac --config /etc/waterwheel/agent.yaml -o yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
 			at := rbac.Example()
 			if c.Flags().Changed("config") {

@@ -14,8 +14,9 @@ import (
 func command() *cobra.Command {
 	var file, replicaHost string
 	root := &cobra.Command{
-		Use: "waterwheel-hub", Short: "Runs the hub", Args: cobra.NoArgs, SilenceUsage: true, SilenceErrors: true,
+		Use: "waterwheel-hub", Short: "Run the hub, which stores jobs and sends them to the agents", Args: cobra.NoArgs, SilenceUsage: true, SilenceErrors: true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+		Example:           "  waterwheel-hub --config /var/lib/waterwheel/hub.yaml",
 		RunE:              func(c *cobra.Command, _ []string) error { return serve(c.Context(), file, replicaHost) },
 	}
 	root.Flags().StringVar(&file, "config", "", "the hub's configuration file")
@@ -31,7 +32,8 @@ func adminCommand() *cobra.Command {
 	var dir string
 	var offline bool
 	c := &cobra.Command{
-		Use: "admin NAME", Short: "Create an admin while the hub is stopped (--offline)", Args: cobra.ExactArgs(1),
+		Use: "admin NAME", Short: "Create an admin without the API, if the hub is stopped or no admin is left (--offline)", Args: cobra.ExactArgs(1),
+		Example: "  waterwheel-hub admin ann --offline --dir /var/lib/waterwheel",
 		RunE: func(c *cobra.Command, args []string) error {
 			if !offline {
 				return errors.New("use `waterwheel admin create NAME`. If the hub is stopped or no admin is left, run this on the hub's machine with --offline")
@@ -60,6 +62,7 @@ func contextCommand() *cobra.Command {
 	var create bool
 	c := &cobra.Command{
 		Use: "context", Short: "Print an admin's context, with the private key, for: waterwheel config import -", Args: cobra.NoArgs,
+		Example: "  waterwheel-hub context --dir /var/lib/waterwheel | waterwheel config import - --use",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if file == "" {
 				file = filepath.Join(dir, hub.ConfigFile)

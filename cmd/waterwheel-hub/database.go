@@ -14,16 +14,28 @@ import (
 )
 
 func databaseCommand() *cobra.Command {
-	c := &cobra.Command{Use: "database", Short: "Prepare the PostgreSQL database that replicas of the hub share", Args: cobra.NoArgs}
+	c := &cobra.Command{
+		Use: "database", Short: "Prepare the PostgreSQL database that replicas of the hub share", Args: cobra.NoArgs,
+		Example: "  waterwheel-hub database init --config /var/lib/waterwheel/hub.yaml",
+	}
 	var wait time.Duration
-	move := withConfig(&cobra.Command{Use: "import", Short: "Move the store of a stopped hub into an empty database"},
+	move := withConfig(&cobra.Command{
+		Use: "import", Short: "Move the store of a stopped hub into an empty database",
+		Example: "  waterwheel-hub database import --config /var/lib/waterwheel/hub.yaml --wait 2m",
+	},
 		func(ctx context.Context, cfg hub.Config, out io.Writer) error {
 			return importStore(ctx, cfg, out, wait)
 		})
 	move.Flags().DurationVar(&wait, "wait", 0, "how long to wait for the hub to stop")
 	c.AddCommand(move,
-		withConfig(&cobra.Command{Use: "init", Short: "Create a new hub in an empty database (no change if it holds this hub)"}, initDatabase),
-		withConfig(&cobra.Command{Use: "restored", Short: "Say that the database was restored by its own means, so that the hub asks its agents"}, reportRestored))
+		withConfig(&cobra.Command{
+			Use: "init", Short: "Create a new hub in an empty database (no change if it holds this hub)",
+			Example: "  waterwheel-hub database init --config /var/lib/waterwheel/hub.yaml",
+		}, initDatabase),
+		withConfig(&cobra.Command{
+			Use: "restored", Short: "Say that the database was restored by its own means, so that the hub asks its agents",
+			Example: "  waterwheel-hub database restored --config /var/lib/waterwheel/hub.yaml",
+		}, reportRestored))
 
 	return c
 }
@@ -92,7 +104,10 @@ func reportRestored(ctx context.Context, cfg hub.Config, out io.Writer) error {
 }
 
 func createKeysCommand() *cobra.Command {
-	c := &cobra.Command{Use: "create", Short: "Print the private keys of a new hub on PostgreSQL. Whoever has them can act as the hub", Args: cobra.NoArgs}
+	c := &cobra.Command{
+		Use: "create", Short: "Print the private keys of a new hub on PostgreSQL. Whoever has them can act as the hub", Args: cobra.NoArgs,
+		Example: "  (umask 077; waterwheel-hub keys create --trust-domain example.org > hub.keys)",
+	}
 	domain := c.Flags().String("trust-domain", "waterwheel", "SPIFFE trust domain of the hub and its agents")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		text, err := hub.NewKeys(*domain)

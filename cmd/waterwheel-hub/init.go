@@ -18,6 +18,8 @@ func initCommand() *cobra.Command {
 	var ifEmpty bool
 	c := &cobra.Command{
 		Use: "init", Short: "Create a hub and its first admin", Args: cobra.NoArgs,
+		Example: `  waterwheel-hub init --dir /var/lib/waterwheel --trust-domain example.org --name hub.example.org \
+      --agents :7443 --agents-advertise hub.example.org:7443 --admin :7444 --admin-advertise hub.example.org:7444`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
 			if cfg.Dir, err = filepath.Abs(cfg.Dir); err != nil {

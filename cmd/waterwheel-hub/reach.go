@@ -22,6 +22,7 @@ func reachCommand() *cobra.Command {
 		Use: "reach HOST:PORT…", Short: "Check that the hub of a trust domain answers at these addresses", Args: cobra.MinimumNArgs(1),
 		Long: "Check that the hub of a trust domain answers at these addresses. Reads the server's name without verifying it:\n" +
 			"it finds a wrong address or a proxy that ends TLS; it is not a security check.",
+		Example: "  waterwheel-hub reach hub.example.org:7443 --trust-domain example.org",
 		RunE: func(c *cobra.Command, addrs []string) error {
 			want, err := identity.HubID(domain)
 			if err != nil {

@@ -51,6 +51,7 @@ func input(c *cobra.Command, name string) (io.ReadCloser, error) {
 func restoreCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "restore FILE|DIRECTORY|-", Short: "Replace a stopped hub's database by a backup, or by the newest one in a directory", Args: cobra.ExactArgs(1),
+		Example: "  waterwheel-hub restore hub.backup --dir /var/lib/waterwheel",
 	}
 	dir := c.Flags().String("dir", "", "directory of the hub")
 	file := c.Flags().String("config", "", "the hub's configuration file, in place of --dir; needed for a hub on PostgreSQL")
@@ -121,11 +122,16 @@ func restore(c *cobra.Command, cfg hub.Config, name string) error {
 }
 
 func keysCommand() *cobra.Command {
-	c := &cobra.Command{Use: "keys", Short: "Save the hub's keys, or put them back before a restore", Args: cobra.NoArgs}
+	c := &cobra.Command{
+		Use: "keys", Short: "Save the hub's keys, or put them back before a restore", Args: cobra.NoArgs,
+		Example: "  (umask 077; waterwheel-hub keys export --dir /var/lib/waterwheel > hub.keys)",
+	}
 	c.AddCommand(withDir(&cobra.Command{
 		Use: "export", Short: "Print the hub's private keys and its configuration. Whoever has them can act as the hub", Args: cobra.NoArgs,
+		Example: "  (umask 077; waterwheel-hub keys export --dir /var/lib/waterwheel > hub.keys)",
 	}, exportKeys), withDir(&cobra.Command{
 		Use: "import FILE|-", Short: "Put exported keys into an empty directory", Args: cobra.ExactArgs(1),
+		Example: "  waterwheel-hub keys import hub.keys --dir /var/lib/waterwheel",
 	}, importKeys), createKeysCommand())
 
 	return c
@@ -167,6 +173,7 @@ func importKeys(c *cobra.Command, dir string, args []string) error {
 func idleCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "idle", Short: "Do nothing until SIGTERM, so that `kubectl exec` can restore the hub in its pod", Args: cobra.NoArgs,
+		Example: "  waterwheel-hub idle    # the chart runs this with restoreMode=true",
 		Run: func(c *cobra.Command, _ []string) {
 			fmt.Fprintln(c.OutOrStdout(), "The hub is not running. Restore it with `kubectl exec`, then set restoreMode=false (docs/operations/backup.md).")
 			<-c.Context().Done()

@@ -7,6 +7,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/internal/build"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
@@ -18,7 +20,12 @@ var version string
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second one ends it at once, whatever it is doing
-	code := cli.Main(ctx, build.Version(version), os.Args[1:], devCommand(), cli.TestCommand(sql.Jar))
+	code := cli.Main(ctx, build.Version(version), os.Args[1:], extraCommands()...)
 	stop()
 	os.Exit(code)
+}
+
+// extraCommands need packages that package cli does not import.
+func extraCommands() []*cobra.Command {
+	return []*cobra.Command{devCommand(), cli.TestCommand(sql.Jar)}
 }

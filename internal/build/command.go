@@ -43,6 +43,7 @@ func Command(program, version string) *cobra.Command {
 	var form format
 	c := &cobra.Command{
 		Use: "version", Short: "Print the version of this command", Args: cobra.NoArgs,
+		Example: "  " + program + " version -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
 			text, err := form.print(program, infoOf(version))
 			if err == nil {

@@ -14,13 +14,16 @@ import (
 )
 
 func (a *app) adminCmd() *cobra.Command {
-	return group("admin", "Create, renew, list and revoke admins with certificates", a.adminCreateCmd(), a.adminRenewCmd(), a.adminListCmd(), a.adminRevokeCmd())
+	return group("admin", "Create, renew, list and revoke admins with certificates",
+		"  waterwheel admin create ann\n  waterwheel admin list",
+		a.adminCreateCmd(), a.adminRenewCmd(), a.adminListCmd(), a.adminRevokeCmd())
 }
 
 func (a *app) adminCreateCmd() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use: "create NAME", Short: "Create an admin, or renew an admin's certificate; the private key never leaves this machine", Args: args(1, 1),
+		Example: "  waterwheel admin create ann --out ./ann",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			if dir == "" {
 				dir = args[0]

@@ -55,7 +55,7 @@ The hub keeps its last 1,000,000 changes, and 100,000 earlier ones of each tenan
 	flags.StringVar(&f.until, "until", "", "only changes before a time, written as for --since")
 	flags.Int32Var(&f.limit, "limit", 50, "how many records to show; 0: all")
 	flags.StringVar(&f.page, "page", "", "continue where an earlier call ended; that call prints the value")
-	flags.StringVarP((*string)(&f.form), "output", "o", "", "json")
+	flags.StringVarP((*string)(&f.form), "output", "o", "", "json, with one record on each line")
 	return cmd
 }
 

@@ -25,6 +25,7 @@ func (a *app) backupCmd() *cobra.Command {
 	var overwrite bool
 	cmd := &cobra.Command{
 		Use: "backup FILE", Short: "Save a checked copy of the hub's database while the hub runs", Args: args(1, 1),
+		Example: "  waterwheel backup hub.backup --overwrite",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name := args[0]
 			switch info, err := os.Stat(name); {

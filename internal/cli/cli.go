@@ -70,7 +70,8 @@ func newRoot(a *app, extra ...*cobra.Command) *cobra.Command {
 
 // commands is the tree of commands without completions, which cobra keeps until the process ends.
 func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
-	root := group("waterwheel", "Run Apache Flink jobs in your customers' clusters")
+	root := group("waterwheel", "Run Apache Flink jobs in your customers' clusters",
+		"  waterwheel apply -f job.yaml --wait\n  waterwheel get jobs\n  waterwheel why clicks")
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
@@ -118,8 +119,8 @@ func adopt(c *cobra.Command) {
 }
 
 // group is a command that only holds others: alone it helps, a wrong word is named.
-func group(use, short string, sub ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: use, Short: short, Args: cobra.ArbitraryArgs, RunE: helpOrUnknown}
+func group(use, short, example string, sub ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: use, Short: short, Example: example, Args: cobra.ArbitraryArgs, RunE: helpOrUnknown}
 	c.AddCommand(sub...)
 	return c
 }

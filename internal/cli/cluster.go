@@ -14,18 +14,21 @@ import (
 )
 
 func (a *app) clusterCmd() *cobra.Command {
-	return group("cluster", "Invite, check, list, show and remove clusters", a.inviteCmd(), a.clusterCheckCmd(), a.clusterGetCmd("list"), a.clusterGetCmd("get"), a.labelCmd(), a.clusterTenantsCmd(), a.removeCmd())
+	return group("cluster", "Invite, check, list, show and remove clusters",
+		"  waterwheel cluster invite eu-1 --tenants acme\n  waterwheel cluster check eu-1 --tenant acme",
+		a.inviteCmd(), a.clusterCheckCmd(), a.clusterGetCmd("list"), a.clusterGetCmd("get"), a.labelCmd(), a.clusterTenantsCmd(), a.removeCmd())
 }
 
 // clusterGetCmd is get clusters under the name that lies near.
 func (a *app) clusterGetCmd(verb string) *cobra.Command {
-	use, short, most := "list", "List the clusters", 0
+	use, short, example, most := "list", "List the clusters", "  waterwheel cluster list -o wide", 0
 	if verb == "get" {
-		use, short, most = "get NAME", "Show one cluster", 1
+		use, short, example, most = "get NAME", "Show one cluster", "  waterwheel cluster get eu-1 -o yaml", 1
 	}
 	var form output
 	cmd := &cobra.Command{
 		Use: use, Short: short, Args: args(most, most),
+		Example: example,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := form.check(); err != nil {
 				return err
@@ -50,6 +53,7 @@ func (a *app) removeCmd() *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a cluster that has no jobs", Args: args(1, 1),
+		Example: "  waterwheel drain eu-1 --to eu-2 && waterwheel cluster remove eu-1",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("cluster", args[0])
 			if err != nil {

@@ -31,7 +31,8 @@ If it does not answer within a second, there are none.
 bash needs the package bash-completion, and zsh needs "autoload -U compinit; compinit" before this line.`,
 		Example: `  echo 'source <(waterwheel completion bash)' >> ~/.bashrc
   echo 'source <(waterwheel completion zsh)' >> ~/.zshrc
-  waterwheel completion fish > ~/.config/fish/completions/waterwheel.fish`,
+  waterwheel completion fish > ~/.config/fish/completions/waterwheel.fish
+  waterwheel completion powershell | Out-String | Invoke-Expression    # in $PROFILE`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root, out := cmd.Root(), cmd.OutOrStdout()
 			switch args[0] {

@@ -20,12 +20,14 @@ func loadConfig() (*Config, error) {
 
 func configCmd(a *app) *cobra.Command {
 	return group("config", "Manage contexts: which hub to call, and as whom",
+		"  waterwheel config import acme.yaml --use\n  waterwheel config get-contexts",
 		a.getContextsCmd(), useContextCmd(), currentContextCmd(), setContextCmd(), deleteContextCmd(), importCmd())
 }
 
 func (a *app) getContextsCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "get-contexts", Short: "List the contexts", Args: args(0, 0),
+		Example: "  waterwheel config get-contexts",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, err := loadConfig()
 			if err != nil {
@@ -47,6 +49,7 @@ func (a *app) getContextsCmd() *cobra.Command {
 func currentContextCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "current-context", Short: "Print the name of the current context", Args: args(0, 0),
+		Example: "  waterwheel config current-context",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, err := loadConfig()
 			if err != nil {
@@ -65,6 +68,7 @@ func currentContextCmd() *cobra.Command {
 func useContextCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "use-context NAME", Short: "Set the current context", Args: args(1, 1),
+		Example: "  waterwheel config use-context prod",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg, err := loadConfig()
 			if err != nil {
@@ -87,6 +91,7 @@ func useContextCmd() *cobra.Command {
 func deleteContextCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "delete-context NAME", Short: "Delete a context and end its login; its certificate files stay", Args: args(1, 1),
+		Example: "  waterwheel config delete-context staging",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg, err := loadConfig()
 			if err != nil {

@@ -58,11 +58,7 @@ func crdDescription(f manifest.Field) string {
 }
 
 func TestTheCRDHasTheCommentsOfTheProto(t *testing.T) {
-	text, err := os.ReadFile(protoFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	job := jobForm().Describe(guideWith(commentsIn(t, string(text)))) // the embedded comments are old during an update
+	job := jobForm().Describe(guideWith(protoComments(t)))
 	fields := crdFieldOf(job).Properties["spec"].Properties
 	if got := fields["env"].Items.Properties["secret"].Properties["key"].Description; got != "Key in the Secret or ConfigMap.\nType: string. Required." {
 		t.Errorf("spec.env.secret.key is described as %q", got)

@@ -317,7 +317,8 @@ restarted after failures as usual.`,
 
 func (a *app) resumeCmd() *cobra.Command {
 	return &cobra.Command{
-		Use: "resume JOB", Short: "End a pause", Args: args(1, 1),
+		Use: "resume JOB", Short: "Let the agent decide about a job again, after a pause", Args: args(1, 1),
+		Example: "  waterwheel decisions resume clicks",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
 			if err != nil {

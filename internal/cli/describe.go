@@ -22,6 +22,7 @@ import (
 func (a *app) describeCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "describe job|cluster|move NAME", Short: "Show everything about a job, a cluster, or the moves of a job", Args: args(1, 2),
+		Example: "  waterwheel describe job clicks\n  waterwheel describe cluster eu-1\n  waterwheel describe move clicks",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			kind, name, err := object(args, "moves")
 			if err != nil {

@@ -22,6 +22,7 @@ func (a *app) cordonCmd(on bool) *cobra.Command {
 	}
 	return &cobra.Command{
 		Use: use + " CLUSTER", Short: short, Args: args(1, 1),
+		Example: "  waterwheel " + use + " eu-1",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("cluster", args[0])
 			if err != nil {
@@ -87,6 +88,7 @@ func (a *app) rebalanceCmd() *cobra.Command {
 		Use: "rebalance --dry-run | --at-most N", Short: "Move jobs from full clusters to emptier ones", Args: args(0, 0),
 		Long: `Move jobs from full clusters to emptier ones, with their state. Only jobs with spec.placement move, and only where the memory in
 use of two clusters differs by more than 10 %.`,
+		Example: "  waterwheel rebalance --dry-run\n  waterwheel rebalance --at-most 5",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if !req.DryRun && !cmd.Flags().Changed("at-most") {
 				return usagef("use --dry-run to see the plan, or --at-most N to move up to N jobs")

@@ -11,7 +11,7 @@ import (
 var helpGroups = []struct{ title, commands string }{
 	{"Change jobs:", "try test apply diff edit secret suspend resume restart rollout rollback allow-change withdraw acknowledge delete undelete wait"},
 	{"Look at jobs:", "get describe why logs ui console top history decisions webhook"},
-	{"State and moves:", "snapshot move dr convert import"},
+	{"State and moves:", "snapshot seek move dr convert import"},
 	{"Clusters:", "cluster cordon uncordon drain rebalance failover"},
 	{"Access:", "login logout whoami config tenant token role admin audit"},
 	{"The hub:", "backup recover root"},

@@ -178,6 +178,7 @@ func (a *app) logoutCmd() *cobra.Command {
 	var user string
 	cmd := &cobra.Command{
 		Use: "logout", Short: "End the login of the current context", Args: args(0, 0),
+		Example: "  waterwheel logout\n  waterwheel logout --user ann@acme.example",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("user") {
 				return a.run(func(cmd *cobra.Command, h *hub, _ []string) error { return signOut(cmd, h, user) })(cmd, args)
@@ -224,6 +225,7 @@ func (a *app) whoamiCmd() *cobra.Command {
 	var form output
 	cmd := &cobra.Command{
 		Use: "whoami", Short: "Show your name and roles at the hub", Args: args(0, 0),
+		Example: "  waterwheel whoami --context prod",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := form.check(); err != nil {
 				return err

@@ -11,6 +11,7 @@ import (
 
 func (a *app) recoverCmd() *cobra.Command {
 	cmd := group("recover", "Show and settle what is unclear after the hub was restored or has lost changes",
+		"  waterwheel recover\n  waterwheel recover accept clicks",
 		a.settleCmd("accept", "Send unclear jobs to their clusters as the hub has them"),
 		a.settleCmd("discard", "Forget unclear jobs; their clusters delete what they have of them"),
 		a.skipCmd())
@@ -71,6 +72,7 @@ func (a *app) showRecovery(cmd *cobra.Command, h *hub, _ []string) error {
 func (a *app) settleCmd(answer, short string) *cobra.Command {
 	return &cobra.Command{
 		Use: answer + " JOB...", Short: short, Args: args(1, 1000),
+		Example: "  waterwheel recover " + answer + " clicks --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			for _, arg := range args {
 				name, err := jobName(arg)
@@ -91,6 +93,7 @@ func (a *app) settleCmd(answer, short string) *cobra.Command {
 func (a *app) skipCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "skip CLUSTER", Short: "Stop waiting for a cluster that is down, so that its jobs can be changed or failed over", Args: args(1, 1),
+		Example: "  waterwheel recover skip eu-1",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("cluster", args[0])
 			if err != nil {

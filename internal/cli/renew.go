@@ -12,6 +12,7 @@ import (
 func (a *app) adminRenewCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "renew", Short: "Replace your own key, certificate and roots in the context", Args: args(0, 0),
+		Example: "  waterwheel admin renew --context prod",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			cfg, err := loadConfig()
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 func (a *app) adminListCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the admins with certificates, except those from waterwheel-hub init or --offline", Args: args(0, 0),
+		Example: "  waterwheel admin list",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			got, err := h.access.ListAdmins(cmd.Context(), new(adminv1.ListAdminsRequest))
 			if err != nil {
@@ -34,6 +35,7 @@ func (a *app) adminRevokeCmd() *cobra.Command {
 	var unlisted bool
 	cmd := &cobra.Command{
 		Use: "revoke NAME", Short: "Revoke all certificates of an admin", Args: args(1, 1),
+		Example: "  waterwheel admin revoke ann",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("admin", args[0])
 			if err != nil {

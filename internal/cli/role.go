@@ -10,7 +10,9 @@ import (
 )
 
 func (a *app) roleCmd() *cobra.Command {
-	return group("role", "Give, list and revoke the roles of people who sign in", a.roleGrantCmd(), a.roleListCmd(), a.roleRevokeCmd())
+	return group("role", "Give, list and revoke the roles of people who sign in",
+		"  waterwheel role grant viewer --group acme-analysts --tenant acme\n  waterwheel role list --tenant acme",
+		a.roleGrantCmd(), a.roleListCmd(), a.roleRevokeCmd())
 }
 
 // holder is the flags that name a person or a group.
@@ -61,6 +63,7 @@ func (a *app) roleListCmd() *cobra.Command {
 	var form output
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the roles that were given in the tenant, without those in the hub's configuration", Args: args(0, 0),
+		Example: "  waterwheel role list --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := form.check(); err != nil {
 				return err
@@ -90,6 +93,7 @@ func (a *app) roleRevokeCmd() *cobra.Command {
 	var from holder
 	cmd := &cobra.Command{
 		Use: "revoke --user NAME | --group NAME", Short: "Take the role of a person or a group in the tenant away", Args: args(0, 0),
+		Example: "  waterwheel role revoke --user ann@acme.example --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := from.check(); err != nil {
 				return err

@@ -10,7 +10,9 @@ import (
 )
 
 func (a *app) rootCmd() *cobra.Command {
-	return group("root", "Replace the root certificate of the hub", a.rootStatusCmd(), a.rootRotateCmd(), a.rootRetireCmd())
+	return group("root", "Replace the root certificate of the hub",
+		"  waterwheel root rotate\n  waterwheel admin renew    # each admin, once\n  waterwheel root status\n  waterwheel root retire    # when nobody depends on the old root",
+		a.rootStatusCmd(), a.rootRotateCmd(), a.rootRetireCmd())
 }
 
 func (a *app) rootStatusCmd() *cobra.Command {
@@ -19,6 +21,7 @@ func (a *app) rootStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status", Short: "List the roots, and who still depends on an older one", Args: args(0, 0),
 		PreRunE: func(*cobra.Command, []string) error { return form.check() },
+		Example: "  waterwheel root status\n  waterwheel root status --bundle > ca.pem",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			got, err := h.roots.GetRoots(cmd.Context(), new(adminv1.GetRootsRequest))
 			switch {
@@ -41,6 +44,7 @@ func (a *app) rootStatusCmd() *cobra.Command {
 func (a *app) rootRotateCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "rotate", Short: "Create a new root; all certificates stay valid", Args: args(0, 0),
+		Example: "  waterwheel root rotate && waterwheel admin renew",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			got, err := h.roots.RotateRoot(cmd.Context(), new(adminv1.RotateRootRequest))
 			if err != nil {
@@ -56,6 +60,7 @@ func (a *app) rootRetireCmd() *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use: "retire", Short: "Stop trusting all roots but the newest", Args: args(0, 0),
+		Example: "  waterwheel root status\n  waterwheel root retire",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			got, err := h.roots.RetireRoots(cmd.Context(), adminv1.RetireRootsRequest_builder{Force: force}.Build())
 			if err != nil {

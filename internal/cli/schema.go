@@ -13,7 +13,7 @@ import (
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
-// comments are those of job.proto, one message or field a line. A test writes them.
+// comments are those of job.proto and history.proto, one message or field a line. A test writes them.
 //
 //go:embed schema_comments.txt
 var comments string

@@ -21,22 +21,30 @@ import (
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
-const protoFile = "../../proto/waterwheel/flink/v1/job.proto"
+// protoComments are read from the files, because the embedded comments are old during an update.
+func protoComments(t *testing.T) string {
+	t.Helper()
+	return commentsIn(t, flinkv1.File_waterwheel_flink_v1_job_proto) + commentsIn(t, flinkv1.File_waterwheel_flink_v1_history_proto)
+}
 
 // commentsIn are the comments of messages and fields, one a line. The file is as `buf format` writes it.
-func commentsIn(t *testing.T, text string) string {
+func commentsIn(t *testing.T, file protoreflect.FileDescriptor) string {
 	t.Helper()
+	text, err := os.ReadFile("../../proto/" + file.Path())
+	if err != nil {
+		t.Fatal(err)
+	}
 	start := regexp.MustCompile(`^message (\w+) \{`)
 	field := regexp.MustCompile(`^  [\w.]+(?:<\w+, \w+>)?(?: \w+)? (\w+) = \d+`)
 	var out, comment []string
 	var m protoreflect.MessageDescriptor
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(string(text)) {
 		name := ""
 		if text, is := strings.CutPrefix(strings.TrimSpace(line), "//"); is {
 			comment = append(comment, strings.TrimSpace(text))
 			continue
 		} else if found := start.FindStringSubmatch(line); found != nil {
-			m = flinkv1.File_waterwheel_flink_v1_job_proto.Messages().ByName(protoreflect.Name(found[1]))
+			m = file.Messages().ByName(protoreflect.Name(found[1]))
 			name = found[1]
 		} else if found := field.FindStringSubmatch(line); found != nil && m != nil {
 			fd := m.Fields().ByName(protoreflect.Name(found[1]))
@@ -54,11 +62,7 @@ func commentsIn(t *testing.T, text string) string {
 }
 
 func TestTheCommentsAreThoseOfTheProto(t *testing.T) {
-	text, err := os.ReadFile(protoFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := commentsIn(t, string(text))
+	want := protoComments(t)
 	if strings.Count(want, "\n") < 100 {
 		t.Fatalf("only these comments were found:\n%s", want)
 	}

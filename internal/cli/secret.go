@@ -15,7 +15,9 @@ import (
 )
 
 func (a *app) secretCmd() *cobra.Command {
-	return group("secret", "Set, list and delete secrets, of which the hub stores only ciphertext", a.secretSetCmd(), a.secretListCmd(), a.secretDeleteCmd(), a.secretKeysCmd())
+	return group("secret", "Set, list and delete secrets, of which the hub stores only ciphertext",
+		"  waterwheel secret set kafka-password\n  waterwheel secret list",
+		a.secretSetCmd(), a.secretListCmd(), a.secretDeleteCmd(), a.secretKeysCmd())
 }
 
 func (a *app) secretSetCmd() *cobra.Command {
@@ -157,6 +159,7 @@ func (a *app) secretListCmd() *cobra.Command {
 	var form output
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the tenant's secrets, the clusters that can open them, and the jobs that use them", Args: args(0, 0),
+		Example: "  waterwheel secret list --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := form.check(); err != nil {
 				return err
@@ -188,6 +191,7 @@ func (a *app) secretListCmd() *cobra.Command {
 func (a *app) secretDeleteCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "delete NAME", Short: "Delete all versions of a secret that no job uses", Args: args(1, 1),
+		Example: "  waterwheel secret delete kafka-password",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			if _, err := h.secrets.DeleteSecret(cmd.Context(), adminv1.DeleteSecretRequest_builder{Tenant: h.tenant, Name: args[0]}.Build()); err != nil {
 				return h.tooOld(err, "secrets")

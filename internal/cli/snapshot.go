@@ -22,6 +22,7 @@ func (a *app) snapshotCmd() *cobra.Command {
 
 The job's own Flink reads and changes the state storage, so the job must run. The list is also shown while its cluster is away.
 To take savepoints regularly and delete old snapshots, set spec.snapshots.`,
+		Example: "  waterwheel snapshot create clicks\n  waterwheel snapshot list clicks",
 	}
 	cmd.AddCommand(a.snapshotListCmd(), a.snapshotCreateCmd(), a.snapshotExportCmd(), a.snapshotDeleteCmd(), a.snapshotPruneCmd())
 	return cmd

@@ -17,7 +17,9 @@ import (
 )
 
 func (a *app) tenantCmd() *cobra.Command {
-	return group("tenant", "Create and delete tenants, and set their quotas and healing rules", a.tenantCreateCmd(), a.tenantDeleteCmd(),
+	return group("tenant", "Create and delete tenants, and set their quotas and healing rules",
+		"  waterwheel tenant create acme\n  waterwheel tenant quota acme --jobs 20",
+		a.tenantCreateCmd(), a.tenantDeleteCmd(),
 		a.tenantQuotaCmd(), a.tenantRulesCmd())
 }
 
@@ -103,6 +105,7 @@ func (a *app) tenantCreateCmd() *cobra.Command {
 		Long: `Create a tenant (no change if it exists). Jobs name their tenant in metadata.tenant or with --tenant.
 Give it clusters with "cluster invite --tenants" or "cluster tenants".
 In Kubernetes a tenant's jobs run only in clusters that list the tenant in tenants[] of the agent chart's values.`,
+		Example: "  waterwheel tenant create acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("tenant", args[0])
 			if err != nil {
@@ -128,6 +131,7 @@ func (a *app) tenantDeleteCmd() *cobra.Command {
 		Use: "delete NAME", Short: "Delete a tenant that has no jobs and no clusters", Args: args(1, 1),
 		Long: `Delete a tenant that has no jobs and no clusters. Its tokens, roles and webhooks end, and its deleted jobs cannot be brought back.
 Admins of the hub can still read its audit records, with --all-tenants.`,
+		Example: "  waterwheel tenant delete acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := named("tenant", args[0])
 			if err != nil {

@@ -20,7 +20,9 @@ import (
 )
 
 func (a *app) tokenCmd() *cobra.Command {
-	return group("token", "Create, list and revoke tokens for CI and for customers", a.tokenCreateCmd(), a.tokenListCmd(), a.tokenRevokeCmd())
+	return group("token", "Create, list and revoke tokens for CI and for customers",
+		"  waterwheel token create ci --tenant acme --role operator --out acme.yaml\n  waterwheel token list",
+		a.tokenCreateCmd(), a.tokenListCmd(), a.tokenRevokeCmd())
 }
 
 // tokenOptions are the flags of token create.
@@ -149,6 +151,7 @@ func (a *app) tokenListCmd() *cobra.Command {
 	var form output
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the tokens that you can revoke; --tenant selects one tenant", Args: args(0, 0),
+		Example: "  waterwheel token list --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := form.check(); err != nil {
 				return err

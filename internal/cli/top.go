@@ -23,13 +23,14 @@ func (a *app) topCmd() *cobra.Command {
 		Use: "jobs", Short: "Show what jobs do now, the busiest first", Args: args(0, 0),
 		Long: `Show what jobs do now, the busiest first.
 
-RECORDS/S  records that the sources read
-LAG        records that wait in front of the sources, if the source tells; ≥ marks a lower bound
-BEHIND     age of the oldest of them
-BUSY       of the busiest subtask
-BLOCKED    back pressure: of the subtask that waits longest for those after it
-HEAP, CPU  of the fullest and of the busiest TaskManager
-RESTARTS   since the JobManager has the job`,
+  RECORDS/S  records that the sources read
+  LAG        records that wait in front of the sources, if the source tells; ≥ marks a lower bound
+  BEHIND     age of the oldest of them
+  BUSY       of the busiest subtask
+  BLOCKED    back pressure: of the subtask that waits longest for those after it
+  HEAP, CPU  of the fullest and of the busiest TaskManager
+  RESTARTS   since the JobManager has the job`,
+		Example: "  waterwheel top jobs --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			all, err := h.allJobs(cmd.Context(), "")
 			if err != nil {
@@ -40,6 +41,7 @@ RESTARTS   since the JobManager has the job`,
 	}
 	clusters := &cobra.Command{
 		Use: "clusters", Short: "Show the load of the clusters by the jobs of the tenant", Args: args(0, 0),
+		Example: "  waterwheel top clusters --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			resp, err := h.clusters.ListClusters(cmd.Context(), new(adminv1.ListClustersRequest))
 			if err != nil {
@@ -52,7 +54,9 @@ RESTARTS   since the JobManager has the job`,
 			return a.topClusters(resp.GetItems(), all).write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
 		}),
 	}
-	return group("top", "Show rates, lag and load of jobs and clusters", jobs, clusters)
+	return group("top", "Show rates, lag and load of jobs and clusters",
+		"  waterwheel top jobs\n  waterwheel top clusters",
+		jobs, clusters)
 }
 
 func (a *app) topJobs(all []*flinkv1.Job) *table {

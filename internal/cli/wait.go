@@ -138,7 +138,7 @@ func (a *app) waitCmd() *cobra.Command {
 			})(cmd, args)
 		},
 	}
-	cmd.Flags().StringVar(&want, "for", "condition=Ready", "condition=Ready|Reconciling|Stalled|Held, state=STATE, settled, or deleted")
+	cmd.Flags().StringVar(&want, "for", "condition=Ready", "condition=Ready|Reconciling|Stalled|Held (also with =False), state=STATE, settled, or deleted")
 	cmd.Flags().DurationVar(&timeout, "timeout", time.Minute, "how long to wait")
 	return cmd
 }

@@ -27,10 +27,12 @@ type rolloutView struct {
 
 func (a *app) rolloutCmd() *cobra.Command {
 	v := &rolloutView{app: a}
-	return group("rollout", "Restart many jobs in waves, as after a new image", v.restartCmd(), v.statusCmd(),
-		v.steerCmd("pause", "Begin no further restarts"),
-		v.steerCmd("resume", "Go on after a pause or a failure; a failed job is tried again"),
-		v.steerCmd("abort", "End the rollout; jobs that restart already go on"))
+	return group("rollout", "Restart many jobs in waves, as after a new image",
+		"  waterwheel rollout restart --outdated --yes\n  waterwheel rollout status --wait",
+		v.restartCmd(), v.statusCmd(),
+		v.steerCmd("pause", "Pause a rollout: it begins no further restarts"),
+		v.steerCmd("resume", "Continue a rollout after a pause or a failure; a failed job is tried again"),
+		v.steerCmd("abort", "End the rollout; restarts that have begun continue"))
 }
 
 // command completes a command of rollout. call asks the hub for a rollout, which is then shown.
@@ -49,7 +51,7 @@ func (v *rolloutView) command(cmd *cobra.Command, call func(*hub, []string) (*ad
 	}
 	cmd.Flags().BoolVarP(&v.allTenants, "all-tenants", "A", false, "the hub's rollout, for jobs of all tenants")
 	cmd.Flags().StringVarP((*string)(&v.form), "output", "o", "", "wide, json or yaml")
-	cmd.Flags().BoolVarP(&v.wait, "wait", "w", false, "follow it to its end; exit with 1 if it halts or is aborted")
+	cmd.Flags().BoolVarP(&v.wait, "wait", "w", false, "follow the rollout to its end; exit with 1 if it halts or is aborted")
 	return cmd
 }
 
@@ -87,7 +89,10 @@ settled. The first job that fails is rolled back, and halts the rollout. The hub
 }
 
 func (v *rolloutView) statusCmd() *cobra.Command {
-	cmd := &cobra.Command{Use: "status [NUMBER]", Short: "Show the newest rollout, or an earlier one", Args: args(0, 1)}
+	cmd := &cobra.Command{
+		Use: "status [NUMBER]", Short: "Show the newest rollout, or an earlier one", Args: args(0, 1),
+		Example: "  waterwheel rollout status --wait\n  waterwheel rollout status 3 -o wide",
+	}
 	return v.command(cmd, func(h *hub, args []string) (*adminv1.Rollout, error) {
 		number, err := strconv.ParseInt(append(args, "0")[0], 10, 32)
 		if err != nil {
@@ -106,7 +111,10 @@ func (v *rolloutView) statusCmd() *cobra.Command {
 
 func (v *rolloutView) steerCmd(action, short string) *cobra.Command {
 	var skip bool
-	cmd := &cobra.Command{Use: action, Short: short, Args: args(0, 0)}
+	cmd := &cobra.Command{
+		Use: action, Short: short, Args: args(0, 0),
+		Example: "  waterwheel rollout " + action + " --tenant acme\n  waterwheel rollout " + action + " -A",
+	}
 	if action == "resume" {
 		cmd.Flags().BoolVar(&skip, "skip-failed", false, "do not try the failed jobs again")
 	}

@@ -18,6 +18,7 @@ const maxURLFile = 4 << 10
 
 func (a *app) webhookCmd() *cobra.Command {
 	return group("webhook", "Send failovers, stopped jobs and other events to a URL or to Slack",
+		"  waterwheel webhook create chat --format slack --url-file slack.url\n  waterwheel webhook test chat",
 		a.webhookCreateCmd(), a.webhookListCmd(), a.webhookTestCmd(), a.webhookDeleteCmd())
 }
 
@@ -95,6 +96,7 @@ func (a *app) webhookListCmd() *cobra.Command {
 	var form output
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the webhooks of a tenant, each with its last delivery", Args: args(0, 0),
+		Example: "  waterwheel webhook list --tenant acme",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 			if err := form.check(); err != nil {
 				return err
@@ -144,6 +146,7 @@ func deliveryText(d *adminv1.WebhookDelivery) string {
 func (a *app) webhookTestCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "test NAME", Short: "Send a test event to a webhook; exit code 1 if it is not delivered", Args: args(1, 1),
+		Example: "  waterwheel webhook test pager",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name := strings.TrimPrefix(args[0], "webhook/")
 			got, err := h.webhooks.TestWebhook(cmd.Context(), adminv1.TestWebhookRequest_builder{Tenant: h.tenant, Name: name}.Build())
@@ -162,6 +165,7 @@ func (a *app) webhookTestCmd() *cobra.Command {
 func (a *app) webhookDeleteCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "delete NAME", Short: "Delete a webhook, and the events that wait for it", Args: args(1, 1),
+		Example: "  waterwheel webhook delete pager",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name := strings.TrimPrefix(args[0], "webhook/")
 			if _, err := h.webhooks.DeleteWebhook(cmd.Context(), adminv1.DeleteWebhookRequest_builder{Tenant: h.tenant, Name: name}.Build()); err != nil {

@@ -14,6 +14,7 @@ import (
 func (a *app) whyCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: "why JOB", Short: "Say what a job does or waits for, why, and what to do", Args: args(1, 1),
+		Example: "  waterwheel why clicks",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
 			if err != nil {

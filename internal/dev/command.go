@@ -52,9 +52,10 @@ func Command(examples ...Example) *cobra.Command {
 		return d, err
 	}
 	root := &cobra.Command{
-		Use:   "dev",
-		Short: "Run a hub, agents and Flink on this machine",
-		Long:  "Runs a hub, agents and Flink as processes on this machine, for development and tests.",
+		Use:     "dev",
+		Short:   "Run a hub, agents and Flink on this machine",
+		Long:    "Runs a hub, agents and Flink as processes on this machine, for development and tests.",
+		Example: "  waterwheel dev up\n  waterwheel dev status\n  waterwheel dev down",
 	}
 	root.PersistentFlags().StringVar(&dir, "dir", "", "directory of this environment (default ~/.local/share/waterwheel/dev)")
 	root.AddCommand(upCommand(open), downCommand(open), statusCommand(open), cutCommand(open), healCommand(open), kafkaCommand(open), superviseCommand(open))
@@ -141,6 +142,7 @@ func downCommand(open opener) *cobra.Command {
 	var purge bool
 	c := &cobra.Command{
 		Use: "down", Short: "Stop everything; jobs continue with their state at the next up", Args: cobra.NoArgs,
+		Example: "  waterwheel dev down\n  waterwheel dev down --purge",
 		RunE: func(c *cobra.Command, _ []string) error {
 			d, err := open(c)
 			if err != nil {
@@ -157,6 +159,7 @@ func statusCommand(open opener) *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use: "status", Short: "Show processes, connections and each agent's jobs", Args: cobra.NoArgs,
+		Example: "  waterwheel dev status",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if format != "" && format != "json" {
 				return fmt.Errorf("-o %s: must be json", format)
@@ -185,6 +188,7 @@ func cutCommand(open opener) *cobra.Command {
 	var reset bool
 	c := &cobra.Command{
 		Use: "cut CLUSTER", Short: "Cut the connection between an agent and the hub", Args: cobra.ExactArgs(1),
+		Example: "  waterwheel dev cut c1\n  waterwheel dev heal c1",
 		RunE: func(c *cobra.Command, args []string) error {
 			state := relay.Cut
 			if reset {
@@ -200,7 +204,8 @@ func cutCommand(open opener) *cobra.Command {
 func healCommand(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use: "heal CLUSTER", Short: "Restore the connection between an agent and the hub", Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error { return setRelay(c, open, args[0], relay.Open) },
+		Example: "  waterwheel dev heal c1",
+		RunE:    func(c *cobra.Command, args []string) error { return setRelay(c, open, args[0], relay.Open) },
 	}
 }
 

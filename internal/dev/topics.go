@@ -37,12 +37,16 @@ func kafkaCommand(open opener) *cobra.Command {
 	var follow bool
 	read := &cobra.Command{
 		Use: "read TOPIC", Short: "Print the committed records of a topic", Args: cobra.ExactArgs(1),
+		Example: "  waterwheel dev kafka read orders -f",
 		RunE: connected(func(c *cobra.Command, client *kgo.Client, args []string) error {
 			return readTopic(c.Context(), client, args[0], follow, c.OutOrStdout())
 		}),
 	}
 	read.Flags().BoolVarP(&follow, "follow", "f", false, "wait for new records until interrupted")
-	root := &cobra.Command{Use: kafkaName, Short: "Use the broker of `dev up --kafka`"}
+	root := &cobra.Command{
+		Use: kafkaName, Short: "Use the broker of `dev up --kafka`",
+		Example: "  waterwheel dev up --kafka\n  waterwheel dev kafka topics",
+	}
 	root.AddCommand(addressCommand(open), read, &cobra.Command{
 		Use: "write TOPIC", Short: "Send each line of standard input to a topic, which is created if it is missing", Args: cobra.ExactArgs(1),
 		Example: `  echo '{"product": "tea", "cents": 250}' | waterwheel dev kafka write orders`,
@@ -51,6 +55,7 @@ func kafkaCommand(open opener) *cobra.Command {
 		}),
 	}, &cobra.Command{
 		Use: "topics", Short: "List the topics", Args: cobra.NoArgs,
+		Example: "  waterwheel dev kafka topics",
 		RunE: connected(func(c *cobra.Command, client *kgo.Client, _ []string) error {
 			return listTopics(c.Context(), client, c.OutOrStdout())
 		}),
@@ -62,6 +67,7 @@ func addressCommand(open opener) *cobra.Command {
 	var login bool
 	c := &cobra.Command{
 		Use: "address", Short: "Print the broker's address", Args: cobra.NoArgs,
+		Example: "  waterwheel dev kafka address",
 		RunE: func(c *cobra.Command, _ []string) error {
 			d, err := open(c)
 			if err != nil {

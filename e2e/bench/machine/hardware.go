@@ -1,7 +1,6 @@
 package machine
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"runtime"
@@ -15,9 +14,7 @@ func Hardware() string {
 	memory, _, _ := strings.Cut(valueOf("/proc/meminfo", "MemTotal"), " ")
 	var kb float64
 	fmt.Sscan(memory, &kb) //nolint:errcheck // 0 then
-	kernel, _ := os.ReadFile("/proc/sys/kernel/osrelease")
-	return fmt.Sprintf("%d × %s, %.0f GB, Linux %s, %s", runtime.NumCPU(), valueOf("/proc/cpuinfo", "model name"), kb/(1<<20),
-		bytes.TrimSpace(kernel), runtime.Version())
+	return fmt.Sprintf("%d × %s, %.0f GB, Linux, %s", runtime.NumCPU(), valueOf("/proc/cpuinfo", "model name"), kb/(1<<20), runtime.Version())
 }
 
 // valueOf is the first value of a name in a file of lines such as "name : value".

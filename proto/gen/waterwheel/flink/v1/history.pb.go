@@ -108,8 +108,9 @@ func (x *History) ClearHead() {
 type History_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The state that the job continues from, unless a request names another.
 	Head *Head
-	// The newest 12, oldest first.
+	// What came of the job's newest 12 versions, oldest first.
 	Versions []*VersionVerdict
 	// The newest 16 consents, then the newest 8 restarts and the last arrival.
 	Intents []*Intent
@@ -233,12 +234,15 @@ type Head_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// Known, MayBeOlder, Emptied or Finished. Empty: the job has saved nothing.
-	Kind     string
+	Kind string
+	// The path of the snapshot.
 	Snapshot string
-	// Of the version that ran with it last.
+	// The generation that ran with it last.
 	Generation int32
-	Term       int32
-	Run        int32
+	// The term in which this head was recorded.
+	Term int32
+	// The run for which it was recorded.
+	Run int32
 	// Orders the heads of one run.
 	Number int64
 }
@@ -363,14 +367,18 @@ func (x *VersionVerdict) SetRun(v int32) {
 type VersionVerdict_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The generation of the spec.
 	Generation int32
-	Restart    int32
+	// The value of metadata.restart.
+	Restart int32
 	// Counts the agent's overrides.
 	Tuned int32
 	// Ran, Settled or Refused.
 	Kind string
+	// The term in which the version got this verdict.
 	Term int32
-	Run  int32
+	// The run in which it did.
+	Run int32
 }
 
 func (b0 VersionVerdict_builder) Build() *VersionVerdict {
@@ -682,26 +690,32 @@ type Intent_builder struct {
 	Term int32
 	// The value of spec.stateChange that it stands for, or that asks for a
 	// refused restart again.
-	ChangeId          string
-	ChangeState       string
-	ChangeSince       string
+	ChangeId string
+	// As spec.stateChange.state.
+	ChangeState string
+	// As spec.stateChange.since.
+	ChangeSince string
+	// As spec.stateChange.loseHistory.
 	ChangeLoseHistory string
 	// The id that the comparison of program and state gives to that change.
 	ComparedId string
-	// Of the statements that keep a consent to a replay.
+	// The digest of the statements that keep a consent to a replay.
 	SqlDigest string
 	// Person, Move, Undelete or UndeleteInDoubt.
 	By string
 	// Who gave the command. Empty: not known.
 	Who string
-	At  *timestamppb.Timestamp
+	// When it was opened.
+	At *timestamppb.Timestamp
 	// The last run that was reported then.
 	AfterRun int32
 	// Done, TakenBack, Refused, LeftOpen, Withdrawn, NotKnown or Overtaken.
 	// Empty: it is open.
-	Outcome  string
+	Outcome string
+	// When it got its outcome.
 	ClosedAt *timestamppb.Timestamp
-	Seek     *Seek
+	// With Seek: where the source goes, or which records it skips.
+	Seek *Seek
 }
 
 func (b0 Intent_builder) Build() *Intent {
@@ -990,10 +1004,11 @@ type JobRequest_builder struct {
 	Id string
 	// Such as "restart without state".
 	Asks string
-	// Empty: not known.
+	// Who asked. Empty: not known.
 	By string
-	// Absent: not known.
-	At   *timestamppb.Timestamp
+	// When it was asked. Absent: not known.
+	At *timestamppb.Timestamp
+	// It has not been carried out, and has not ended.
 	Open bool
 	// In a word or two: Open, Done, Refused, Withdrawn, Replaced, Ended or Not known.
 	Outcome string

@@ -4217,25 +4217,36 @@ type JobStatus_builder struct {
 	ObservedGeneration int32
 	// Generation that the agent has recorded durably.
 	RecordedGeneration int32
-	// Pending Starting Running Suspending Suspended Upgrading Failing Failed Finished Deleting Unknown
-	State     string
-	Cluster   string
-	Term      int32
-	Run       int32
-	Flink     *FlinkStatus
-	Snapshot  *Snapshot
-	Restored  *Restored
+	// Pending, Starting, Running, Suspending, Suspended, Upgrading, Failing (the agent retries), Failed (it needs a person),
+	// Finished, Deleting or Unknown.
+	State string
+	// The cluster that has the job.
+	Cluster string
+	// Grows each time that the hub assigns the job to a cluster.
+	Term int32
+	// The number of the current run: t1/r4 is run 4 of term 1.
+	Run int32
+	// What Flink says of the current run.
+	Flink *FlinkStatus
+	// The newest snapshot that is known to be complete.
+	Snapshot *Snapshot
+	// Which snapshot the current run started from.
+	Restored *Restored
+	// What the job does or waits for, such as InSync: see docs/situations.md.
 	Situation string
-	Message   string
-	// When the agent looked.
+	// The situation in words. Its wording can change, so do not parse it.
+	Message string
+	// When the agent observed this status.
 	AsOf *timestamppb.Timestamp
-	// live, stale or frozen. Set by the hub.
-	Freshness  string
+	// live; stale: the cluster is not connected, and this is its last report; frozen: the cluster was removed. Set by the hub.
+	Freshness string
+	// Conditions as in Kubernetes.
 	Conditions []*Condition
 	// The last 20 changes of situation, oldest first.
 	Transitions []*Transition
-	Links       *Links
-	// Set while the agent's newest word on the job's row is a refusal.
+	// Where the current run has its UI, logs and snapshots.
+	Links *Links
+	// Set while the agent refuses the job's newest version from the hub.
 	Nack *Nack
 	// Only between agent and hub: the job is deleted and nothing of it is left there.
 	Gone bool
@@ -4243,11 +4254,11 @@ type JobStatus_builder struct {
 	RecordedRestart int32
 	// Only between agent and hub: what is in the job's state storage. Absent: as told before.
 	Inventory *Inventory
-	// What came of the spec that was checked last beside the run that works.
+	// The last check of a spec beside the running job, as by `waterwheel diff --check`.
 	Check *SpecCheck
 	// For how long the last change kept the job from working. Absent: not known.
 	LastOutage *durationpb.Duration
-	// Absent while the state is small.
+	// The files of a large state. Absent while the state is small.
 	StateFiles *StateFiles
 	// The move to another cluster that is under way, or the last one. Set by the hub.
 	Move *Move
@@ -4257,9 +4268,9 @@ type JobStatus_builder struct {
 	EarlierMoves []*Move
 	// Clusters that were checked for this job, and could take it over or not. Set by the hub.
 	Homes []*Home
-	// The check of a cluster that is under way. Set by the hub.
+	// The check that is under way of whether another cluster can take the job. Set by the hub.
 	Trial *Move
-	// What the job does now. Set by the hub; absent: not known.
+	// What the job does now; a negative figure is not known. Set by the hub; absent: not known.
 	Figures *Figures
 	// What the agent decided about the job by itself, at most the last 20, oldest first.
 	Decisions []*Decision
@@ -4424,9 +4435,12 @@ func (x *Source) SetSlot(v string) {
 type Source_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Topic            string
+	// The name of the Kafka topic.
+	Topic string
+	// How long the topic keeps a record.
 	RetentionSeconds float64
-	Slot             string
+	// The name of the replication slot.
+	Slot string
 }
 
 func (b0 Source_builder) Build() *Source {
@@ -4658,6 +4672,7 @@ type Finding_builder struct {
 	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Of RowsSkipped: Retention,
 	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead or BinlogPurged. Of NotWatched: what stands in the way. Empty: not known.
 	Cause string
+	// Since when this is so.
 	Since *timestamppb.Timestamp
 	// The id of its vertex in Flink.
 	Vertex string
@@ -4676,7 +4691,7 @@ type Finding_builder struct {
 	// RowsAreLate: all records in that time. SlowStep: the backlog. Skew: the percentage of the other tasks. StateGrows: all bytes.
 	// RowsSkipped: the records that Kafka has and the source has skipped too. RetentionNears: the retention in seconds.
 	Of float64
-	// Of EventTimeStands and RowsAreLate. Absent: there is none.
+	// With EventTimeStands and RowsAreLate: the watermark. Absent: there is none.
 	Watermark *timestamppb.Timestamp
 	// The annotation findings.waterwheel.dev/silence of the job lists its kind, so the summary leaves it out.
 	Silenced bool
@@ -4763,6 +4778,7 @@ func (x *TaskLimit) SetTable(v string) {
 type TaskLimit_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of partitions of the Kafka source. A task without a partition would send no watermark.
 	Tasks int32
 	// For SQL: the table of the source, which has no idle timeout.
 	Table string
@@ -4895,13 +4911,13 @@ func (x *ReplayStatus) ClearProgress() {
 type ReplayStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Absent: no replay is known.
+	// How far the last replay has read. Absent: no replay is known.
 	Progress *ReplayProgress
 	// The tables that are right only from the last edit of the SQL on, for people. Empty: there are none.
 	FromNowOn string
 	// With from_now_on: a replay on request can write them again.
 	Offered bool
-	// Why it cannot. Empty: it can, or the reason is not known.
+	// Why no replay is offered. Empty: one is, or the reason is not known.
 	Obstacle string
 	// The job returned to its state from before a replay that had begun, so its tables may have earlier values.
 	Abandoned bool
@@ -5088,7 +5104,8 @@ type ReplayProgress_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// As in spec.stateChange.
-	Id      string
+	Id string
+	// When the replay began.
 	BeganAt *timestamppb.Timestamp
 	// When it ended, also if records were skipped or late. Absent: the replay is under way.
 	CaughtUpAt *timestamppb.Timestamp
@@ -5844,6 +5861,7 @@ func (x *Fence) SetReprocessing(v string) {
 type Fence_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The run has a fence.
 	On bool
 	// Why it is off, and what it cannot prevent: OlderRun FlinkBuild SwitchedOff NoStorage NoCheckpoints CheckpointsElsewhere
 	// FileMerging Changelog AtLeastOnce KafkaPrefix OpenFile CommitsAtEnd UnknownSink.
@@ -5930,7 +5948,9 @@ func (x *SinkLimit) SetLimit(v string) {
 type SinkLimit_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Name  string
+	// The name of the sink.
+	Name string
+	// OpenFile, CommitsAtEnd or UnknownSink.
 	Limit string
 }
 
@@ -6294,7 +6314,8 @@ type Summary_builder struct {
 	// The spec asks for the job to be suspended.
 	Suspended bool
 	// Headline, advice and cause in one line, for clients that show one text. Commands stand between backticks.
-	Message     string
+	Message string
+	// A person has to act or decide.
 	NeedsPerson bool
 	// With needs_person. critical: the job should work and does not. warning: it works, or that is not known.
 	Severity string
@@ -6312,7 +6333,7 @@ type Summary_builder struct {
 	LagUnit string
 	// What the status means for the stream, then why. It has no command, and no text of the job.
 	Headline string
-	// Absent: nothing is quoted.
+	// What the program, Flink or Kubernetes said. Show it as text, apart from the headline. Absent: nothing is quoted.
 	Cause *Cause
 	// Who can do what the caller may not, such as "An operator of the hub can fail the cluster over". Empty: remedies has all.
 	Referral string
@@ -6577,20 +6598,25 @@ type Remedy_builder struct {
 	// acknowledge: AcknowledgeSkippedRows. set-secret: SetSecret of the secret that the command names.
 	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
 	// invite: InviteCluster for the job's cluster, with replace. allow-change: AllowStateChange with state_change.
-	// acknowledge: AcknowledgeSkippedRows.
 	// Empty: there is only the command.
 	Action string
 	// The field below that the person has to fill in first: from, cluster or generation. Empty: none.
 	Input string
 	// It can lose state or repeat output, so ask before.
-	Confirm     bool
-	From        string
-	Empty       bool
+	Confirm bool
+	// With restart: the snapshot to start from.
+	From string
+	// With restart: start without state.
+	Empty bool
+	// With restart: continue from the newest checkpoint.
 	NoSavepoint bool
-	// 0: the hub chooses.
-	Generation  int32
-	Cluster     string
-	Replace     bool
+	// With rollback: the generation to return to. 0: the hub chooses.
+	Generation int32
+	// With move and failover: the target.
+	Cluster string
+	// With invite: the new agent replaces the cluster's earlier one.
+	Replace bool
+	// With allow-change: the value for spec.stateChange.
 	StateChange *StateChange
 	// With confirm: what the person agrees to. Empty: the title says it.
 	Warning string
@@ -6850,6 +6876,7 @@ type Decision_builder struct {
 
 	// Counts the decisions about the job.
 	Id int32
+	// When the agent decided.
 	At *timestamppb.Timestamp
 	// healing or autoscale; move: the agent of the job's last cluster.
 	By string
@@ -6859,14 +6886,15 @@ type Decision_builder struct {
 	Symptom string
 	// What was measured or read.
 	Evidence string
-	Changes  []*FieldChange
+	// The values that it changes, or advises to change.
+	Changes []*FieldChange
 	// Advised Trying Proven Undone Accepted Replaced Stopped
 	Outcome string
 	// Why it came to that.
 	Why string
 	// It is undone unless it is proven by then.
 	ProvenBy *timestamppb.Timestamp
-	// Absent while it is Trying or Advised.
+	// When it got its outcome. Absent while it is Trying or Advised.
 	EndedAt *timestamppb.Timestamp
 	// The hub had no connection to the cluster then. Set by the hub, which forgets it when it restarts.
 	WhileHubAway bool
@@ -6966,9 +6994,10 @@ type FieldChange_builder struct {
 
 	// Such as spec.parallelism.
 	Field string
-	// Empty: not set.
+	// The old value. Empty: not set.
 	Before string
-	After  string
+	// The new value.
+	After string
 }
 
 func (b0 FieldChange_builder) Build() *FieldChange {
@@ -7064,8 +7093,11 @@ func (x *Override) SetDecision(v int32) {
 type Override_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Such as spec.parallelism.
 	Field string
-	Spec  string
+	// The value in the spec.
+	Spec string
+	// The value that the job runs with.
 	Value string
 	// The decision that set it.
 	Decision int32
@@ -7299,23 +7331,25 @@ func (x *Figures) ClearLagSeconds() {
 type Figures_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// When they were measured.
 	At *timestamppb.Timestamp
 	// Records that its sources read, per second.
 	Records float64
 	// Records that wait in front of its sources.
 	Lag float64
-	// Of the busiest subtask: 0 to 1.
+	// The share of its time that the busiest subtask works: 0 to 1.
 	Busy float64
-	// Of the subtask that waits longest for those after it: 0 to 1.
+	// The largest share of its time that a subtask waits for those after it: 0 to 1.
 	BackPressure float64
-	// Of the fullest TaskManager: 0 to 1.
+	// The heap in use on the fullest TaskManager: 0 to 1.
 	Heap float64
-	// Of the busiest TaskManager: 0 to 1.
+	// The processor load of the busiest TaskManager: 0 to 1.
 	Cpu float64
 	// Seconds that the last checkpoint took.
-	CheckpointTook  float64
+	CheckpointTook float64
+	// The size of the last checkpoint.
 	CheckpointBytes float64
-	// Since the JobManager has the job.
+	// Restarts since the JobManager has the job.
 	Restarts float64
 	// Age of the oldest record that waits. Older agents do not set it.
 	LagSeconds *float64
@@ -7477,9 +7511,12 @@ func (x *Home) ClearTook() {
 type Home_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Cluster   string
+	// The cluster that was checked.
+	Cluster string
+	// When it was checked.
 	CheckedAt *timestamppb.Timestamp
-	Ready     bool
+	// It could take the job over.
+	Ready bool
 	// Why it is not ready, or what to know of it.
 	Message string
 	// How long it took until the cluster was ready.
@@ -7725,10 +7762,13 @@ func (x *Move) ClearSnapshotAt() {
 type Move_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The cluster that the job leaves.
 	From string
-	To   string
+	// The cluster that the job goes to.
+	To string
 	// Preparing Releasing Starting Tidying Returning Undoing Moved Failed
-	Phase   string
+	Phase string
+	// When it began.
 	BeganAt *timestamppb.Timestamp
 	// When it came to this phase.
 	Since *timestamppb.Timestamp
@@ -7836,8 +7876,10 @@ func (x *MoveStep) ClearAt() {
 type MoveStep_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// A phase of the move.
 	Phase string
-	At    *timestamppb.Timestamp
+	// When that phase began.
+	At *timestamppb.Timestamp
 }
 
 func (b0 MoveStep_builder) Build() *MoveStep {
@@ -8015,9 +8057,12 @@ type SpecCheck_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// As CheckJob gave it.
-	Id      string
-	Done    bool
-	Passed  bool
+	Id string
+	// The check has ended.
+	Done bool
+	// The spec has passed it.
+	Passed bool
+	// The result in words.
 	Message string
 	// A line for each statement of SQL, or each operator of another program, with what becomes of its state.
 	Report string
@@ -8121,7 +8166,7 @@ func (x *StateFiles) SetFinal(v bool) {
 type StateFiles_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The size of the newest checkpoint, with two digits that count.
+	// The size of the newest checkpoint, to two significant digits.
 	Bytes int64
 	// Why no later run can borrow the files: SwitchedOff OtherBackend NotIncremental OtherStorage Unaligned FlinkBuild OlderRun.
 	Obstacle string
@@ -9694,18 +9739,25 @@ func (x *FlinkStatus) ClearStartTime() {
 type FlinkStatus_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	JobId        string
-	State        string
+	// The id of the job in Flink. Each run has another.
+	JobId string
+	// Flink's own state of the job, such as RUNNING or RESTARTING.
+	State string
+	// How many tasks run.
 	TasksRunning int32
-	TasksTotal   int32
-	Version      string
-	StartTime    *timestamppb.Timestamp
-	Parallelism  int32
-	// Completed in this JobManager's life.
+	// How many tasks the job has.
+	TasksTotal int32
+	// The version of Flink, such as 2.3.0.
+	Version string
+	// When Flink started the job.
+	StartTime *timestamppb.Timestamp
+	// The parallelism that the job runs with.
+	Parallelism int32
+	// How many checkpoints this JobManager has completed.
 	Checkpoints int32
-	// Of the current run. Empty: it is on a host, or its agent is older.
+	// The image of the current run. Empty: it is on a host, or its agent is older.
 	Image string
-	// As the JobManager's node reports it.
+	// The digest of that image, as the JobManager's node reports it.
 	ImageDigest string
 	// Features of the launcher for which this Flink, or a connector of the job, lacks a class or member. With start or sql
 	// among them, no check passes on this Flink.
@@ -9851,12 +9903,16 @@ func (x *Snapshot) ClearCompletedAt() {
 type Snapshot_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Where it is in the state storage.
 	Path string
 	// checkpoint or savepoint.
-	Kind        string
+	Kind string
+	// When it was completed.
 	CompletedAt *timestamppb.Timestamp
-	Term        int32
-	Run         int32
+	// The term of the run that took it.
+	Term int32
+	// The run that took it.
+	Run int32
 	// Checkpoint number within its Flink job.
 	Id string
 }
@@ -9944,9 +10000,12 @@ func (x *Restored) SetProven(v bool) {
 type Restored_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The snapshot that the agent gave to the run. Empty: none.
 	Intended string
-	Actual   string
-	Proven   bool
+	// The snapshot that Flink says it has restored.
+	Actual string
+	// Flink has confirmed that the run started as intended.
+	Proven bool
 }
 
 func (b0 Restored_builder) Build() *Restored {
@@ -10064,12 +10123,15 @@ func (x *Condition) ClearLastTransitionTime() {
 type Condition_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Ready, Reconciling, Stalled.
+	// Ready, Reconciling or Stalled. Others appear only while they apply, such as Held, PossibleLoss or MajorUpgrade.
 	Type string
 	// True, False, Unknown.
-	Status             string
-	Reason             string
-	Message            string
+	Status string
+	// Why, in one word.
+	Reason string
+	// Why, for people.
+	Message string
+	// When its status last changed.
 	LastTransitionTime *timestamppb.Timestamp
 }
 
@@ -10226,17 +10288,21 @@ func (x *Transition) ClearAt() {
 type Transition_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	At        *timestamppb.Timestamp
+	// When the change happened.
+	At *timestamppb.Timestamp
+	// The situation from then on.
 	Situation string
-	State     string
-	// With run names, and with what others said. It has no advice.
+	// The state from then on.
+	State string
+	// The change in words, with run names and quoted errors. It has no advice.
 	Message string
-	Run     int32
+	// The run at that time.
+	Run int32
 	// As Summary.headline at that time.
 	Headline string
-	// Of the job's spec at that time. 0: not known.
+	// The generation of the job's spec at that time. 0: not known.
 	Generation int32
-	// That the job is being moved off, in the situation Evicted.
+	// In the situation Evicted: the node that the job leaves.
 	Node string
 }
 
@@ -10337,10 +10403,14 @@ func (x *Links) SetSavepointsDir(v string) {
 type Links_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	FlinkUi        string
-	Logs           []string
+	// The address of Flink's UI inside the cluster. From outside, use `waterwheel ui`.
+	FlinkUi string
+	// Where the logs of the JobManager and the TaskManagers are in the cluster.
+	Logs []string
+	// The directory of the run's checkpoints.
 	CheckpointsDir string
-	SavepointsDir  string
+	// The directory of the job's savepoints.
+	SavepointsDir string
 }
 
 func (b0 Links_builder) Build() *Links {
@@ -10447,11 +10517,15 @@ func (x *Nack) ClearAt() {
 type Nack_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// UNSUPPORTED: this agent does not know a field or value. INVALID: the job does not validate. CORRUPT: hash, job, term or
+	// generation do not match. UNRECORDED: the cluster refuses the job's FlinkJob object.
 	Code string
 	// PERMANENT or UNTIL_LOCAL_CHANGE.
 	Class string
-	Text  string
-	At    *timestamppb.Timestamp
+	// The refusal in words.
+	Text string
+	// When the agent refused.
+	At *timestamppb.Timestamp
 }
 
 func (b0 Nack_builder) Build() *Nack {
