@@ -56,7 +56,7 @@ var harmlessFlags = map[string]string{
 	"failover":        "timeout wait witness",
 	"rollout restart": "all all-tenants at-once cluster dry-run image outdated output selector wait",
 	"secret set":      "accept-key from-file settled strict-keys timeout wait",
-	"cluster invite":  "chart hub-address namespace output spiffe-id tenants",
+	"cluster invite":  "chart flux hub-address namespace output public-key spiffe-id tenants",
 
 	// These commands keep the state of a job.
 	"acknowledge": "", "cordon": "", "uncordon": "", "secret delete": "", "cluster label": "",

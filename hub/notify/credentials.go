@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	tokenExpiring         = "token.expiring"
+	tokenExpiring         = "token.expiring"          //nolint:gosec // a type of event
 	hubCredentialExpiring = "hub.credential.expiring" //nolint:gosec // a type of event
 )
 

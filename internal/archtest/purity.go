@@ -27,11 +27,14 @@ var purePlaces = map[string][]string{
 	"agent/render":       {"k8s.io/api", "k8s.io/apimachinery", module + "/internal/policy", module + "/agent/launcher"}, // the last is a file, embedded
 }
 
+// stateful stand below a pure place only to be hidden from other modules.
+var stateful = []string{"hub/internal/expiry"}
+
 func purity(t *Tree) []string {
 	var out []string
 	for f := range t.eachGo {
 		for dir, more := range purePlaces {
-			if f.IsTest() || !under(f.Dir(), dir) {
+			if f.IsTest() || !under(f.Dir(), dir) || underAny(f.Dir(), stateful) {
 				continue
 			}
 			out = append(out, impureImports(f, more)...)

@@ -110,7 +110,7 @@ func (a *app) getCmd() *cobra.Command {
 			})(cmd, args)
 		},
 	}
-	cmd.Flags().StringVarP((*string)(&g.form), "output", "o", "", "wide, json, yaml, name, or kubernetes: jobs as objects for the controller")
+	cmd.Flags().StringVarP((*string)(&g.form), "output", "o", "", "wide, json, yaml, name or kubernetes")
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "keep running and print changes")
 	cmd.Flags().BoolVar(&deleted, "deleted", false, "jobs that were deleted within the last 30 days")
 	cmd.Flags().StringVar(&g.among.cluster, "cluster", "", "only jobs of this cluster")

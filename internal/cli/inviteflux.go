@@ -82,7 +82,7 @@ func (v invitation) printForFlux(cmd *cobra.Command, channel fluxChannel) error 
 // fluxObjects have no Namespace: if Flux pruned that, the agent's identity and records would go with it.
 func (v invitation) fluxObjects(channel fluxChannel) []map[string]any {
 	type fields = map[string]any
-	const name, keySecret = "waterwheel-agent", "waterwheel-release-key" //nolint:gosec // the name of a Secret
+	const name, keySecret = "waterwheel-agent", "waterwheel-release-key"
 	metadata := fields{"name": name, "namespace": v.namespace}
 	// The old replicas work on after a failed upgrade. A rollback would also take back the CRD, which is a template of the chart.
 	retry := fields{"strategy": fields{"name": "RetryOnFailure"}}

@@ -15,7 +15,7 @@ import (
 func TestAVersionFitsChartsImagesAndFiles(t *testing.T) {
 	for told, want := range map[string]string{
 		"0.2.0": "0.2.0", "v0.2.0-rc.1": "0.2.0-rc.1",
-		"0.2": "", "0.2.0+build": "", "latest": "", "0.2.0 ": "",
+		"0.2": "", "0.2.0+build": "", "latest": "", "0.2.0 ": "", //nolint:gocritic // the space is the mistake
 	} {
 		if got, err := parseVersion(told); got != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %q, %v", told, got, err)
