@@ -28,10 +28,12 @@ import org.apache.flink.shaded.zookeeper3.org.apache.zookeeper.server.ZooKeeperS
 import org.apache.flink.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A JobManager process with high availability. It keeps results in files as on Kubernetes; ZooKeeper elects its leader. */
+@Tag("slow")
 class JobManagerRestartTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String WARM_UP = "0000000000000000000000000000face";

@@ -31,10 +31,12 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent's calls to a real Flink with two TaskManagers. */
+@Tag("slow")
 class WarmUpTest {
     private static final String WARM_UP = "0000000000000000000000000000face";
     private static final String INITIALIZED = "waterwheel.test.initialized";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whenever the check keeps the state or offers a replay, the final tables must be those that docs/sql.md promises. */
+@Tag("slow")
 class OracleTest {
     private static Flink flink;
 

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Draws the past of sources. Without a broker these are files. docs/testing.md explains the system properties. */
+@Tag("slow")
 class ReplayOracleTest {
     private static final int CASES = Integer.getInteger("oracle.cases", 10);
     private static final long SEED = Long.getLong("oracle.seed", 1);

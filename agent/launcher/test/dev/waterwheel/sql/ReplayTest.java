@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
+@Tag("slow")
 class ReplayTest {
     private static final String CARTS =
             "CREATE TABLE carts (firm STRING, id BIGINT, cents BIGINT, p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(id, 0), WATERMARK FOR ts AS ts) "

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SpeedTest {
     private static final String TOTALS = "INSERT INTO printed SELECT firm, SUM(cents) FROM orders GROUP BY firm;";
     private static final String COPY = "INSERT INTO dropped SELECT firm, cents FROM orders;";

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class VerdictTest {
     private static final String OTHER = "; INSERT INTO dropped SELECT firm, MAX(cents) FROM orders GROUP BY firm";
     private static final Consent ALLOW_LOSS = new Consent("", "", true);
