@@ -10,7 +10,8 @@ MAKEFLAGS += --no-builtin-rules --no-print-directory
 export CGO_ENABLED := 0
 
 LONG_VERSIONS := $(or $(VERSION),1.20.5 2.3.0)
-ALL_VERSIONS := $(or $(VERSION),$(patsubst flink/option/flink-%.txt,%,$(wildcard flink/option/flink-*.txt)))
+FLINKS := $(sort $(patsubst flink/option/flink-%.txt,%,$(wildcard flink/option/flink-*.txt)))
+ALL_VERSIONS := $(or $(VERSION),$(FLINKS))
 VERSION ?= 2.3.0
 MODULES := . e2e/bench/peers e2e/offline/node
 BUF := go tool -modfile=.ci/tools/buf.mod buf
@@ -122,17 +123,18 @@ fmt-java: need-maven
 
 GOTESTSUM := go tool -modfile=.ci/tools/dev.mod gotestsum --format-hide-empty-pkg
 # Property tests do a few checks from a fixed seed; `make explore` does many from random ones. The linter has run vet.
-GOTEST := RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
+# Compiler and tests spend much of their time on garbage, unless they may use more memory.
+GOTEST := GOGC=400 RAPID_SEED=$(or $(RAPID_SEED),20261124) RAPID_CHECKS=$(or $(RAPID_CHECKS),50) $(GOTESTSUM) -- -vet=off -timeout 30m -p 4
 GOTEST_RACE = $(if $(shell command -v $${CC:-gcc}),CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GOTEST) -race,$(GOTEST))
 # RACED are the packages in which goroutines meet. `make e2e` has those of Kubernetes.
 RACED := /(hub(/.*)?|agent/(act|disk|enrol|figures|flinkrest|observe|process|reconcile|records|session|share|snapshots|tuner)|internal/(dev.*|feed|identity|telemetry|workload)|e2e/protocol)$$
-SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION)
+SUITE := $(GOTESTSUM) --format standard-verbose -- ./e2e/suite -vet=off -count=1 -timeout 1h -parallel 3 -flink $(VERSION) $(if $(SEED),-seed $(SEED)) $(if $(SHARD),-shard $(SHARD))
 # STEPS makes each of its arguments, also after one has failed, and ends with a table.
 STEPS := steps() { for s; do echo "==== make $$s"; t=$$SECONDS r=ok; $(MAKE) $$s || r=FAILED; rows+=($$r $$((SECONDS - t)) "$$s"); done; printf '%-6s %5d s  make %s\n' "$${rows[@]}"; [[ $${rows[*]} != *FAILED* ]]; }; steps
 
 .PHONY: test
-test: need-flink-tests-maven-kafka-node ## linters, all packages, short tests on real Flink; needs no root and no Docker
-	@$(STEPS) modules test-unit test-java-cached test-flink $(CHECKS)
+test: need-flink-tests-maven-kafka-node ## linters, all packages, a job on real Flink, the console; needs no root and no Docker
+	@$(STEPS) modules test-unit test-java-cached test-flink-quick test-console-quick $(CHECKS)
 
 .PHONY: e2e
 e2e: need-docker-flink-tests ## tests against a real API server, and Helm with real Flink on kind; needs Docker
@@ -152,7 +154,7 @@ FENCE := Fence
 NODES := Nodes
 FLEET := Fleet
 STRICT := Strict
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion|Tutorials|Blind|ReplayOracle)'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion|Tutorials|Blind|ReplayOracle|Soak|FromLastRelease)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
@@ -161,8 +163,9 @@ scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
 scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
 scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
 scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
-scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h -seed $(or $(SEED),1)
-scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=1000 -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
+scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),-rounds $(COUNT))
+scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
+scenarios.host-upgrade := -tags e2e -run '^TestFromLastRelease$$'
 scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQLCases|SQLCasesHaveAFixedClock)$$'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(Tutorial|Try)?$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
@@ -176,14 +179,23 @@ scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
 scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
-PARTS := packages console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict
+PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict
 PART ?= $(PARTS)
 
 .PHONY: test-long
-test-long: ## all scenarios on the oldest and the newest Flink; one part of at most 30 minutes: PART=host-faults VERSION=1.20
+test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
 	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
+
+.PHONY: soak
+soak: need-flink-tests-maven-kafka ## two hours of drawn events on two jobs with large state; SEED=7 FLAGS='-soak 20m'
+	@$(SUITE) -tags e2e -run '^TestSoak$$' -timeout 0 $(FLAGS)
+
+.PHONY: qualify
+qualify: ## the gate of a release: each part that has no result yet; FOR=3h; again: PART='host-*' MENDED='what was wrong'
+	@set -f; go build -o bin/qualify ./internal/tools/qualify
+	exec bin/qualify -long '$(PARTS)' -flinks '$(FLINKS)' -for '$(or $(FOR),0)' -mended "$${MENDED:-}" $(if $(filter file,$(origin PART)),,$(PART))
 
 # Each test takes the Flink in FLINK_HOME for the pinned one of its version.
 .PHONY: test-patches test-patch
@@ -197,6 +209,27 @@ long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
 .PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage long-keycloak long-ipv6
+.PHONY: long-demo long-demo-kind long-agent long-slow-writes long-race long-java long-simulation
+# Its environment is not the one that `make demo` may have left running.
+long-demo:
+	@export XDG_DATA_HOME=$$(mktemp -d); trap '$(MAKE) demo-down && rm -r "$$XDG_DATA_HOME"' EXIT
+	$(MAKE) demo
+# It takes the first of the steps that the demo prints.
+long-demo-kind:
+	@log=$$(mktemp); trap 'rm "$$log"; $(MAKE) demo-kind-down' EXIT
+	$(MAKE) demo-kind | tee "$$log"
+	first_step=$$(grep 'export WATERWHEEL_CONFIG=' "$$log")
+	(eval "$$first_step"; waterwheel cluster check c1)
+long-agent:
+	@$(MAKE) bench-agent BENCH=Carry
+long-slow-writes:
+	@$(MAKE) bench-agent BENCH=SlowWrites
+long-race: test-race
+long-java:
+	@$(STEPS) $(patsubst %,'test-java VERSION=%',$(LONG_VERSIONS))
+# The race detector would make its simulated hours take too long.
+long-simulation:
+	@$(GOTEST) ./e2e/sim
 long-console: test-console
 long-keycloak:
 	@go test -count=1 -tags keycloak -run Keycloak ./e2e/access
@@ -207,7 +240,7 @@ long-postgres:
 long-packages: test-unshortened
 long-explore: explore
 # The last run continues from the savepoints of the first.
-ORACLE := -Dtest=OracleTest -DexcludedGroups=server -Doracle.harmless -Doracle.triples=300 -Doracle.seed=$(or $(SEED),1)
+ORACLE := -Dtest=OracleTest -DexcludedGroups=server -Doracle.harmless -Doracle.triples=$(or $(COUNT),300) -Doracle.seed=$(or $(SEED),1)
 long-oracle:
 	@dir=$$(mktemp -d); trap 'rm -r "$$dir"' EXIT; first=$(firstword $(LONG_VERSIONS))
 	for v in $(LONG_VERSIONS); do $(MAKE) test-java VERSION=$$v FLAGS="$(ORACLE) -Doracle.dir=$$dir/$$v"; done
@@ -228,10 +261,18 @@ long-storage:
 ##@ Parts of the tests
 
 .PHONY: test-unit
-test-unit: ## the tests of all packages
-	@$(GOTEST) -short $$(go list ./... | grep -Ev '$(RACED)') || failed=1
-	$(GOTEST_RACE) -short $$(go list ./... | grep -E '$(RACED)')
+test-unit: ## the tests of all packages; of the simulation, only its mixes
+	@$(GOTEST) -short $$(go list ./... | grep -v /e2e/sim$$) || failed=1
+	$(GOTEST) -short ./e2e/sim -run '^Test(Mix|FencedMix|RestoreInAMix|Each.*)$$'
 	exit $${failed:-0}
+
+.PHONY: test-sim
+test-sim: ## all scenarios of the simulation, shortened
+	@$(GOTEST) -short ./e2e/sim
+
+.PHONY: test-race
+test-race: need-tests ## the packages in which goroutines meet, with the race detector
+	@$(GOTEST_RACE) -short $$(go list ./... | grep -E '$(RACED)')
 
 .PHONY: test-java
 test-java: need-flink-maven ## the tests of launcher and SQL runner; VERSION=1.20, FLAGS='-Dtest=OrderTest'
@@ -246,22 +287,30 @@ test-java-cached:
 	@flink=$$(go run ./e2e/fetch -maven $(VERSION))
 	sum=$$({ echo $$flink $(FLAGS); mvn -v; find $(JAVA_INPUTS) -name target -prune -o -type f -exec sha256sum {} + | sort; } | sha256sum)
 	if grep -qsxF "$$sum" $(JAVA_PASSED); then echo "ok (cached); to run them again: make test-java"; exit; fi
-	$(MVN) $$flink $(FLAGS) test
+	$(MVN) $$flink -DexcludedGroups=server,long,slow $(FLAGS) test
 	echo "$$sum" >$(JAVA_PASSED)
 
 .PHONY: test-unshortened
 test-unshortened:
 	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale|e2e/sim)')
-	$(GOTEST) ./e2e/sim # the race detector makes its simulated hours take too long
 
 .PHONY: test-flink
 test-flink: ## edit, rollback, partition, failover, SQL, and Kafka with a move on real Flink; VERSION=1.20
 	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|Rollback|Partition|Failover|SQL|SQLCases|Kafka)$$'
 
+.PHONY: test-flink-quick
+test-flink-quick:
+	@$(SUITE) -tags e2e -short -run '^Test(Upgrade|SQL)$$'
+
+.PHONY: test-console-quick
+test-console-quick:
+	@.ci/require chromium || { echo "NOT RUN: the console was not opened, because there is no browser."; exit; }
+	$(MAKE) test-console FLAGS="--test-name-pattern 'goes from the editor to its rows'"
+
 .PHONY: test-console
 test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the console in headless Chromium; SHOTS=DIR saves a picture of each screen
 	@go build -o bin/console-world ./e2e/console
-	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/console.test.mjs
+	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(FLAGS) $(WEB)/test/console.test.mjs
 
 .PHONY: console-picture
 console-picture: build need-chromium $(WEB)/node_modules/.package-lock.json ## take docs/console.png from jobs on real Flink
@@ -283,8 +332,8 @@ test-package: need-flink ## install from dist/ and run a job; publish, sign and 
 
 .PHONY: explore
 explore: ## property tests with random seeds, and 2,000 seeds of the simulation; SEEDS=1-500 chooses those
-	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000
-	first=$$((RANDOM * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + 1999)))
+	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000 $(if $(SEED),-rapid.seed=$(SEED))
+	first=$$(($(or $(SEED),RANDOM) * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + $(or $(COUNT),2000) - 1)))
 
 .PHONY: seeds
 seeds: ## 5,000 seeds of the simulation that follow from the commit's hash; COUNT=200 MIX=TestFencedMix CORES=1
@@ -361,17 +410,14 @@ bench-rows: need-flink-maven-kafka ## rows for each second of processor time, be
 bench-hub: ## the hub beside etcd and NATS; FLAGS=-quick, FLAGS=-h lists more
 	go -C e2e/bench run . $(FLAGS)
 
-.PHONY: long-agent
-long-agent: ## the whole agent with 300 jobs: its chart's resources, a restart, leaks and slow writes; FLAGS='-jobs 20'
-	@go test -tags apiserver -v -timeout 30m -run '^$$' -bench 'Carry|SlowWrites' -benchtime 1x ./e2e/bench/agent $(FLAGS)
-
 .PHONY: bench-agent
 bench-agent: ## an agent's requests to its API server with 100 jobs, how fast it creates 1,000, and its memory at a start with 300
 	go test -tags apiserver -v -timeout 1h -run '^$$' -bench '$(or $(BENCH),.)' -benchtime 1x ./e2e/bench/agent $(FLAGS)
 
 # Earlier names of targets.
 .PHONY: image world story ground ground-kind idle converge
-image: api-baseline
+image:
+	@echo "Use make images for the images of hub and agent, or make api-baseline to save the API at a release." >&2; exit 2
 world:
 	go test -count=1 -v ./e2e/sim
 story:

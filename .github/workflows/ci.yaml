@@ -36,6 +36,7 @@ jobs:
         with:
           node-version: "20"
       - run: .ci/run
+      - run: make test-sim test-race test-java test-flink
 
   vulnerabilities:
     runs-on: ubuntu-24.04

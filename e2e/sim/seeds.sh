@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs COUNT seeds of a mix on all cores. The first seed follows from the commit's hash, so nobody chooses them.
+# Runs COUNT seeds of a mix on all cores. Without SEED, the first one follows from the commit's hash, so nobody chooses them.
 set -euo pipefail
 count=${1:-5000} mix=${2:-TestMix} cores=${CORES:-$(getconf _NPROCESSORS_ONLN)} part=25
 
@@ -16,7 +16,9 @@ esac
 
 cd "$(dirname "$0")/../.."
 commit=$(git rev-parse HEAD | cut -c1-8)
-first=$((16#$commit)) last=$((16#$commit + count - 1)) logs=artifacts/seeds/$commit-$mix
+first=${SEED:-$((16#$commit))}
+[[ $first =~ ^[1-9][0-9]{0,17}$ ]] || fail "SEED=$first: must be the first seed, such as 7"
+last=$((first + count - 1)) logs=artifacts/seeds/$commit-$mix-$first
 [[ -z $(git status --porcelain) ]] || commit+=" with uncommitted changes"
 rm -rf "$logs" && mkdir -p "$logs"
 trap 'rm -f "$logs/sim.test"' EXIT

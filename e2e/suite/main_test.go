@@ -28,7 +28,15 @@ var (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	if testFlag("list") != "" { // that needs no Flink and no cluster
+		m.Run()
+		return
+	}
 	ctx := context.Background()
+	if err := chooseShard(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(2)
+	}
 	dist, err := flinkdist.Fetch(ctx, flinkdist.Options{Version: *flinkFlag, Progress: func(line string) { fmt.Println(line) }})
 	if err == nil {
 		flinkVersion, flinkLib = dist.Version[:strings.LastIndex(dist.Version, ".")], dist.Lib

@@ -39,6 +39,20 @@ func TestEachLinkOfTheManualLeadsSomewhere(t *testing.T) {
 	}
 }
 
+// Words are counted as by `wc -w`. Generated pages and ADRs do not count.
+func TestTheManualStaysShort(t *testing.T) {
+	const limit = 55_000
+	words := 0
+	for _, page := range filesLike(t, "docs/*.md", "docs/*/*.md") {
+		if !underAny(page, []string{"docs/adr", "docs/reference"}) {
+			words += len(strings.Fields(textOf(t, page)))
+		}
+	}
+	if words > limit {
+		t.Errorf("the manual has %d words, and may have %d: cut what is said twice, and how things work inside", words, limit)
+	}
+}
+
 func TestEachPageThatCodeOrChartsNameExists(t *testing.T) {
 	texts := map[string]string{}
 	for f := range loadRepository(t).eachGo {

@@ -12,7 +12,7 @@
 // where earlier agents put them. It fails above 384 MiB, or if the agent changes a run. That agent gets no streamed lists, no
 // memory limit for its garbage collector, and no answer from Flink.
 //
-// Carry and SlowWrites are `make long-agent`. They run the whole agent with a real hub; JobManagers, kubelet and controllers are
+// Carry and SlowWrites are parts of the gate. They run the whole agent with a real hub; JobManagers, kubelet and controllers are
 // played. Carry creates and deletes 300 jobs three times, and kills the agent once. It fails if the agent exceeds its chart's
 // resources, or keeps memory, goroutines or files. SlowWrites starts the jobs while one write in twenty takes 40 s. It fails if
 // the agent then reads all its records again.

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/bench/machine"
+	"github.com/waterwheel-io/waterwheel/internal/filecache"
+)
+
+// gate runs parts one after another in a checkout.
+type gate struct {
+	root        string
+	release     string
+	parts       []part
+	mend        string
+	startWithin time.Duration
+	out         io.Writer
+}
+
+var errNotPassed = errors.New("not all parts have passed")
+
+// run tries the parts that the patterns name, or without patterns all that are due.
+func (g gate) run(ctx context.Context, patterns []string) error {
+	if g.mend != "" && len(patterns) == 0 {
+		return fmt.Errorf("MENDED=%q: also name the parts that it mends, with PART", g.mend)
+	}
+	asked, err := named(g.parts, patterns)
+	if err != nil {
+		return err
+	}
+	unlock, err := g.lock(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	r, err := g.load()
+	if err != nil {
+		return err
+	}
+	todo := asked
+	if len(patterns) == 0 {
+		asked, todo = g.parts, r.due(g.parts)
+	}
+	if err := errors.Join(g.tryEach(ctx, r, todo), g.save(r)); err != nil {
+		return err
+	}
+	fmt.Fprintf(g.out, "%s See %s.\n", verdict(r, g.parts), pageFile)
+	if r.count(asked, passed) < len(asked) {
+		return errNotPassed
+	}
+	return nil
+}
+
+func (g gate) lock(ctx context.Context) (unlock func(), err error) {
+	if err := os.MkdirAll(filepath.Join(g.root, logDir), 0o755); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if unlock, err = filecache.Lock(ctx, filepath.Join(g.root, logDir, "lock")); err != nil {
+		return nil, fmt.Errorf("only one gate can run in a checkout: %w", err)
+	}
+	return unlock, nil
+}
+
+func (g gate) tryEach(ctx context.Context, r record, todo []part) error {
+	began := time.Now()
+	for i, p := range todo {
+		isOutOfTime := g.startWithin > 0 && time.Since(began) > g.startWithin
+		if isOutOfTime || ctx.Err() != nil {
+			return fmt.Errorf("stopped before %s, with %d parts to go", p.name, len(todo)-i)
+		}
+		fmt.Fprintf(g.out, "[%d/%d] %s\n", i+1, len(todo), p.name)
+		if err := g.try(ctx, r, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// try saves the attempt before it begins, so the page also shows one that is killed.
+func (g gate) try(ctx context.Context, r record, p part) error {
+	tested, err := g.revision(ctx)
+	if err != nil {
+		return err
+	}
+	earlier := r.Parts[p.name]
+	a := attempt{revision: tested, Began: time.Now().UTC().Truncate(time.Second), Hardware: hardware(), Result: interrupted}
+	if a.Seed, err = earlier.nextSeed(p, tested.Commit); err != nil {
+		return err
+	}
+	if _, hasFailed := earlier.openFailure(); hasFailed {
+		a.Mend = g.mend
+	}
+	r.Parts[p.name] = append(r.Parts[p.name], a)
+	if err := g.save(r); err != nil {
+		return err
+	}
+
+	log := filepath.Join(g.root, logDir, fmt.Sprintf("%s.%d.log", strings.ReplaceAll(p.name, "/", "_"), len(earlier)+1))
+	if a.Result, a.Faults, err = g.make(ctx, p.makeArgs(a.Seed), p.limit, log); err != nil {
+		return err
+	}
+	a.Seconds = int(time.Since(a.Began).Seconds())
+	after, err := g.revision(context.WithoutCancel(ctx))
+	if hasChanged := err != nil || after.Files != tested.Files; hasChanged && a.Result == passed {
+		a.Result, a.Faults = interrupted, []string{"files changed meanwhile"}
+	}
+	r.Parts[p.name][len(earlier)] = a
+	fmt.Fprintf(g.out, "  %s\n", a.outcome())
+	if r.Parts[p.name].result() == secondTry {
+		fmt.Fprintf(g.out, "  It failed before. Find the fault, commit its mend, and run: make qualify PART=%s MENDED='…'\n", p.name)
+	}
+	return g.save(r)
+}
+
+// hardware names processors and memory.
+func hardware() string {
+	text, _, _ := strings.Cut(machine.Hardware(), ", Linux")
+	return text
+}

@@ -1,0 +1,181 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// In this Makefile, a part fails while artifacts/broken exists. That is no change of the commit.
+const makefile = `
+steady:
+	@test -z "$(SHARD)"
+unsteady:
+	@if test -e artifacts/broken; then echo '--- FAIL: TestMove (1s)'; exit 1; fi
+endless:
+	@echo >artifacts/began; sleep 600
+edits:
+	@echo >>Makefile
+`
+
+type checkout struct {
+	gate
+
+	t *testing.T
+}
+
+func newCheckout(t *testing.T, targets ...string) *checkout {
+	c := &checkout{t: t, gate: gate{root: t.TempDir(), release: "1.0.0-rc.1", out: t.Output()}}
+	for _, target := range targets {
+		c.parts = append(c.parts, divide(target, target+" SEED="+seedMark, division{})...)
+	}
+	c.write("Makefile", makefile)
+	c.write(".gitignore", "artifacts/")
+	c.write(pageFile, "")
+	c.mustGit("init", "-q")
+	c.commit()
+	return c
+}
+
+func (c *checkout) write(file, text string) {
+	path := filepath.Join(c.root, file)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *checkout) mustGit(args ...string) {
+	if _, err := c.git(c.t.Context(), args...); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *checkout) commit() {
+	c.mustGit("add", ".")
+	c.mustGit("-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false", "commit", "-qm", "change")
+}
+
+func (c *checkout) qualify(patterns ...string) error { return c.run(c.t.Context(), patterns) }
+
+func (c *checkout) wantOnPage(texts ...string) {
+	c.t.Helper()
+	page, _ := os.ReadFile(filepath.Join(c.root, pageFile))
+	for _, text := range texts {
+		if !strings.Contains(string(page), text) {
+			c.t.Fatalf("the page lacks %q:\n%s", text, page)
+		}
+	}
+}
+
+func (c *checkout) attemptsOf(name string) attempts {
+	r, err := c.load()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return r.Parts[name]
+}
+
+func TestTheGateGoesOnWhereItStopped(t *testing.T) {
+	t.Setenv("SHARD", "1/9") // it must not reach a part
+	c := newCheckout(t, "steady", "unsteady")
+	if err := c.qualify("steady"); err != nil {
+		t.Fatal(err)
+	}
+	c.wantOnPage("has not passed", "`steady` | passed |", "`unsteady` | not run |")
+	c.release = "1.0.0"
+	if err := c.qualify(); err != nil || len(c.attemptsOf("steady")) != 1 {
+		t.Fatalf("got %v and %+v, want no second attempt", err, c.attemptsOf("steady"))
+	}
+	c.wantOnPage("All 2 parts have passed")
+
+	c.release = "1.1.0-rc.1"
+	c.qualify("unsteady")
+	c.wantOnPage("release 1.1.0", "`steady` | not run |")
+}
+
+func TestOnlyANamedMendEndsAFailure(t *testing.T) {
+	c := newCheckout(t, "unsteady", "steady")
+	c.write("artifacts/broken", "")
+	c.qualify()
+	os.Remove(filepath.Join(c.root, "artifacts/broken"))
+	if err := c.qualify(); !errors.Is(err, errNotPassed) {
+		t.Fatalf("got %v, want that the gate does not retry by itself", err)
+	}
+	c.wantOnPage("`unsteady` | failed |", "(TestMove)", "`steady` | passed |")
+
+	c.commit() // only the page
+	c.mend = "nothing"
+	c.qualify("unsteady")
+	c.wantOnPage("`unsteady` | passed only at a second try |")
+
+	c.write("move.go", "")
+	c.commit()
+	c.mend = ""
+	c.qualify("unsteady")
+	c.wantOnPage("`unsteady` | passed only at a second try |")
+
+	c.mend = "a move | waits\nfor <it>"
+	c.qualify("unsteady")
+	c.wantOnPage("All 2 parts have passed", "(TestMove)", `a move \| waits for \<it\>`)
+	c.qualify("unsteady")
+	if all := c.attemptsOf("unsteady"); all[3].Seed != all[0].Seed || all[4].Seed == all[0].Seed {
+		t.Errorf("want the failure's seed until its mend, and then the commit's: %+v", all)
+	}
+}
+
+func TestAnInterruptedPartIsNotRunAndALateOneFails(t *testing.T) {
+	c := newCheckout(t, "endless")
+	ctx, interrupt := context.WithCancel(t.Context())
+	go func() {
+		defer interrupt()
+		for range time.Tick(10 * time.Millisecond) {
+			if _, err := os.Stat(filepath.Join(c.root, "artifacts/began")); err == nil || ctx.Err() != nil {
+				return
+			}
+		}
+	}()
+	c.run(ctx, nil)
+	c.wantOnPage("`endless` | not run |", "interrupted")
+
+	c.parts[0].limit = 50 * time.Millisecond
+	c.qualify()
+	c.wantOnPage("`endless` | failed |", "interrupted<br>", "not done within 50ms")
+}
+
+func TestOnlyACommitCanPass(t *testing.T) {
+	c := newCheckout(t, "edits", "steady")
+	if err := c.qualify(); err == nil || !strings.Contains(err.Error(), "M Makefile") {
+		t.Errorf("got %v, want the changed file", err)
+	}
+	c.wantOnPage("`edits` | not run |", "files changed meanwhile", "`steady` | not run |")
+}
+
+func TestPatternsNamePartsAndTheirShards(t *testing.T) {
+	parts := allParts([]string{"ipv6", "versions", "host-faults"}, []string{"1.20", "2.0", "2.3"})
+	for pattern, want := range map[string][]string{
+		"ipv6":    {"test-long PART=ipv6 SEED=16"},
+		"*/2.0":   {"test-long PART=versions SEED=16 VERSION=2.0"},
+		"seeds/3": {"seeds SEED=2016 COUNT=500"},
+		"host-*/1.20": {
+			"test-long PART=host-faults SEED=16 VERSION=1.20 SHARD=1/2", "test-long PART=host-faults SEED=1016 VERSION=1.20 SHARD=2/2",
+		},
+	} {
+		chosen, err := named(parts, []string{pattern})
+		var got []string
+		for _, p := range chosen {
+			seed, _ := attempts{}.nextSeed(p, "00000010")
+			got = append(got, strings.Join(p.makeArgs(seed), " "))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q and %v, want %q", pattern, got, err, want)
+		}
+	}
+	if _, err := named(parts, []string{"ipv6", "host"}); err == nil || !strings.Contains(err.Error(), "PART=host") {
+		t.Errorf("got %v, want a refusal of the unknown part", err)
+	}
+}

@@ -1,0 +1,38 @@
+// Command qualify runs the gate of a release, and writes its page. `make qualify` starts it; see docs/testing.md.
+//
+// Without arguments it runs each part that has no result. Arguments are patterns of parts to run again. It exits with 1 if
+// one of the parts that it was asked for has not passed.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"github.com/waterwheel-io/waterwheel/internal/build"
+)
+
+func main() {
+	g := gate{root: ".", release: build.Release, out: os.Stdout}
+	flag.StringVar(&g.mend, "mended", "", "what was mended since the named parts failed")
+	flag.DurationVar(&g.startWithin, "for", 0, "start no further part after this time; 0: no limit")
+	long := flag.String("long", "", "the parts of `make test-long`")
+	flinks := flag.String("flinks", "", "the supported versions of Flink, the oldest first")
+	flag.Parse()
+	if *long == "" || *flinks == "" {
+		fmt.Fprintln(os.Stderr, "qualify: -long and -flinks are required; run `make qualify`")
+		os.Exit(2)
+	}
+	g.parts = allParts(strings.Fields(*long), strings.Fields(*flinks))
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	if err := g.run(ctx, flag.Args()); err != nil {
+		fmt.Fprintln(os.Stderr, "qualify:", err)
+		os.Exit(1)
+	}
+}

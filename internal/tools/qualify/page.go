@@ -1,0 +1,81 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// page shows each part of the gate, with each attempt.
+func page(r record, parts []part) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "# The gate of release %s\n\n", r.Release)
+	b.WriteString("`make qualify` writes this page. [Testing](../testing.md#the-gate) says what each part proves.\n\n")
+	fmt.Fprintf(&b, "**%s**\n\n", verdict(r, parts))
+	if hardware := hardwareOf(r, parts); len(hardware) > 0 {
+		fmt.Fprintf(&b, "The parts ran on: %s.\n\n", plain(strings.Join(hardware, "; ")))
+	}
+	b.WriteString("| part | result | attempts |\n|---|---|---|\n")
+	for _, p := range parts {
+		var lines []string
+		for _, a := range r.Parts[p.name] {
+			lines = append(lines, a.describe())
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", p.name, r.Parts[p.name].result(), strings.Join(lines, "<br>"))
+	}
+	return b.String()
+}
+
+func verdict(r record, parts []part) string {
+	if r.count(parts, passed) == len(parts) {
+		return fmt.Sprintf("All %d parts have passed.", len(parts))
+	}
+	var counts []string
+	for _, each := range []result{passed, failed, secondTry, notRun} {
+		if n := r.count(parts, each); n > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, each))
+		}
+	}
+	return fmt.Sprintf("The release has not passed the gate. Of %d parts: %s.", len(parts), strings.Join(counts, ", "))
+}
+
+func hardwareOf(r record, parts []part) (all []string) {
+	for _, p := range parts {
+		for _, a := range r.Parts[p.name] {
+			all = append(all, a.Hardware)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func (a attempt) describe() string {
+	text := fmt.Sprintf("%s at `%s`", a.Began.Format(time.DateOnly), a.Commit)
+	if a.Seed != 0 {
+		text += fmt.Sprintf(", seed %d", a.Seed)
+	}
+	if a.Mend != "" {
+		text += ", mended (" + plain(a.Mend) + ")"
+	}
+	return text + ": " + plain(a.outcome())
+}
+
+func (a attempt) outcome() string {
+	text := string(a.Result)
+	if a.Result != interrupted {
+		text += " after " + (time.Duration(a.Seconds) * time.Second).String()
+	}
+	if len(a.Faults) > 0 {
+		text += " (" + strings.Join(a.Faults, ", ") + ")"
+	}
+	return text
+}
+
+var markup = regexp.MustCompile("[\\\\`*_|<>&~\\[\\]]")
+
+// plain keeps a text from being read as Markdown, and within its cell.
+func plain(text string) string {
+	return markup.ReplaceAllString(strings.Join(strings.Fields(text), " "), `\$0`)
+}

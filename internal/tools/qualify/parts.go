@@ -1,0 +1,141 @@
+package main
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	partLimit = 30 * time.Minute
+	soakLimit = 2*time.Hour + partLimit
+
+	// seedMark stands for the seed in the arguments of a part.
+	seedMark = "{seed}"
+	// seedsOfAShard is the distance between the seeds of two shards. No shard runs more.
+	seedsOfAShard = 1000
+)
+
+// part is one call of make.
+type part struct {
+	name  string
+	args  string // of make, separated by spaces
+	shard int    // counts from 0
+	limit time.Duration
+}
+
+// division says how a long part is cut, so that each shard ends within its limit on two cores.
+type division struct {
+	shards int
+	// each is the share of a shard that draws its cases. Without it, the shards divide the part's scenarios.
+	each string
+}
+
+var divisions = map[string]division{
+	"explore":      {4, "COUNT=500"},
+	"oracle":       {3, "COUNT=100"},
+	"host-blind":   {4, "COUNT=15"},
+	"host-replays": {4, "COUNT=250"},
+	"host-jobs":    {shards: 3},
+	"host-state":   {shards: 4},
+	"host-faults":  {shards: 2},
+	"host-tuning":  {shards: 2},
+	"host-kafka":   {shards: 4},
+	"host-status":  {shards: 2},
+	"host-fence":   {shards: 3},
+	"kind-jobs":    {shards: 3},
+	"kind-state":   {shards: 2},
+	"kind-moves":   {shards: 2},
+	"kind-cluster": {shards: 3},
+	"kind-nodes":   {shards: 3},
+}
+
+// allParts is the whole gate. It takes the long parts from the Makefile, so that none can be forgotten.
+func allParts(long, flinks []string) []part {
+	parts := slices.Concat(
+		divide("test", "test", division{}),
+		divide("e2e/apiserver", "need-tests test-apiserver", division{}),
+		divide("e2e/kind", "need-docker-flink-tests test-kind", division{}),
+		// Each platform compiles all libraries again, so the package grows in steps.
+		divide("package/amd64", "package test-package SYSTEMS=linux ARCH=amd64", division{}),
+		divide("package/linux", "package SYSTEMS=linux", division{}),
+		divide("package/all", "package test-package", division{}),
+		divide("seeds", "seeds SEED="+seedMark, division{10, "COUNT=500"}),
+	)
+	for _, name := range long {
+		parts = append(parts, longParts(name, flinks)...)
+	}
+	return append(parts, part{name: "soak", args: "soak SEED=" + seedMark, limit: soakLimit})
+}
+
+func longParts(name string, flinks []string) (parts []part) {
+	args := "test-long PART=" + name + " SEED=" + seedMark
+	versions := flinksOf(name, flinks)
+	if versions == nil {
+		return divide(name, args, divisions[name])
+	}
+	for _, version := range versions {
+		parts = append(parts, divide(name+"/"+version, args+" VERSION="+version, divisions[name])...)
+	}
+	return parts
+}
+
+// flinksOf is nil for a long part that needs no Flink, or chooses its own.
+func flinksOf(name string, flinks []string) []string {
+	switch first, _, _ := strings.Cut(name, "-"); first {
+	case "versions":
+		return flinks
+	case "host", "kind", "java", "storage":
+		return []string{flinks[0], flinks[len(flinks)-1]}
+	default:
+		return nil
+	}
+}
+
+func divide(name, args string, d division) (parts []part) {
+	if d.shards == 0 {
+		return []part{{name: name, args: args, limit: partLimit}}
+	}
+	for i := range d.shards {
+		share := d.each
+		if share == "" {
+			share = fmt.Sprintf("SHARD=%d/%d", i+1, d.shards)
+		}
+		parts = append(parts, part{name: fmt.Sprintf("%s/%d", name, i+1), args: args + " " + share, shard: i, limit: partLimit})
+	}
+	return parts
+}
+
+func (p part) isSeeded() bool { return strings.Contains(p.args, seedMark) }
+
+func (p part) makeArgs(seed uint64) []string {
+	return strings.Fields(strings.ReplaceAll(p.args, seedMark, strconv.FormatUint(seed, 10)))
+}
+
+// matches also accepts the first segments of the name: host-kafka matches host-kafka/2.3/1.
+func (p part) matches(pattern string) bool {
+	for name := p.name; name != "."; name = path.Dir(name) {
+		if ok, err := path.Match(pattern, name); ok && err == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// named are the parts that the patterns match, in the order of the patterns.
+func named(parts []part, patterns []string) (chosen []part, err error) {
+	for _, pattern := range patterns {
+		if !slices.ContainsFunc(parts, func(p part) bool { return p.matches(pattern) }) {
+			return nil, fmt.Errorf("PART=%s: no part has this name; use one of %s, or a pattern such as 'host-*'", pattern, pageFile)
+		}
+		for _, p := range parts {
+			if p.matches(pattern) && !slices.Contains(chosen, p) {
+				chosen = append(chosen, p)
+			}
+		}
+	}
+	return chosen, nil
+}
