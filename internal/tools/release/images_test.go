@@ -128,14 +128,15 @@ func TestWrongInputFailsBeforeCompiling(t *testing.T) {
 	host, stop := serveRegistry(t, false)
 	stop()
 	for args, want := range map[string]string{
-		"":                                 "usage",
-		"images -registry=":                "REGISTRY is required",
-		"images " + host:                   "takes only flags",
-		"images -version latest":           `RELEASE "latest"`,
-		"package -systems darwin":          `SYSTEMS "darwin"`,
-		"publish -key k":                   "REGISTRY is required",
-		"publish -registry " + host:        "KEY is required",
-		"publish -key k -registry " + host: "run make package first",
+		"": "usage",
+
+		"images -registry=":                        "REGISTRY is required",
+		"images " + host:                           "takes only flags",
+		"images -version latest":                   `RELEASE "latest"`,
+		"package -systems darwin":                  `SYSTEMS "darwin"`,
+		"publish -key k":                           "REGISTRY is required",
+		"publish -registry " + host:                "KEY is required",
+		"publish -key k -registry " + host:         "run make package first",
 		"channel -channel beta -registry " + host:  `CHANNEL "beta": must be early or stable`,
 		"channel -channel early -registry " + host: "PUBLIC_KEY is required",
 		"package -arch x86_64":                     `ARCH "x86_64"`,
