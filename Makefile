@@ -305,12 +305,12 @@ test-flink-quick:
 .PHONY: test-console-quick
 test-console-quick:
 	@.ci/require chromium || { echo "NOT RUN: the console was not opened, because there is no browser."; exit; }
-	$(MAKE) test-console FLAGS="--test-name-pattern 'goes from the editor to its rows'"
+	$(MAKE) test-console ONLY='goes from the editor to its rows'
 
 .PHONY: test-console
 test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the console in headless Chromium; SHOTS=DIR saves a picture of each screen
 	@go build -o bin/console-world ./e2e/console
-	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(FLAGS) $(WEB)/test/console.test.mjs
+	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/console.test.mjs
 
 .PHONY: console-picture
 console-picture: build need-chromium $(WEB)/node_modules/.package-lock.json ## take docs/console.png from jobs on real Flink

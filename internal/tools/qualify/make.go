@@ -15,8 +15,8 @@ import (
 )
 
 // narrowing are the variables with which a part would test less, or something else.
-var narrowing = strings.Fields(`MAKEFLAGS MFLAGS MAKEOVERRIDES PART VERSION FLAGS SEED SEEDS SHARD COUNT MIX ARCH SYSTEMS RELEASE BENCH
-	RAPID_CHECKS RAPID_SEED FLINK_HOME`)
+var narrowing = strings.Fields(`MAKEFLAGS MFLAGS MAKEOVERRIDES MAKELEVEL PART VERSION FLAGS SEED SEEDS SHARD COUNT MIX ARCH SYSTEMS RELEASE BENCH
+	ONLY RAPID_CHECKS RAPID_SEED FLINK_HOME`)
 
 // make runs one part, with its output in the file log.
 func (g gate) make(ctx context.Context, args []string, limit time.Duration, log string) (r result, faults []string, err error) {

@@ -1,4 +1,4 @@
-// With SHOTS=DIR, each screen that axe checks is also saved as a picture.
+// With SHOTS=DIR, each screen that axe checks is also saved as a picture. ONLY=TEXT runs the scenarios with that text in their names.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -10,6 +10,7 @@ const html = '<img src=x onerror="alert(1)">';
 const desktop = { width: 1360, height: 860 };
 let world;
 let browser;
+let chosen = 0;
 
 before(async () => {
   [world, browser] = await Promise.all([startWorld(), launch()]);
@@ -22,6 +23,8 @@ after(() => Promise.all([browser?.close(), world?.close()]));
 
 /** A test with a page that is signed in. It fails if the page throws, breaks its policy, or calls anybody else. */
 function scenario(name, run, config = async () => undefined) {
+  if (!name.includes(process.env.ONLY ?? "")) return;
+  chosen++;
   test(name, async () => {
     const link = await world.link(await config());
     const { origin } = new URL(link);
@@ -677,3 +680,5 @@ scenario(
   },
   token("shift", "operator"),
 );
+
+assert.ok(chosen > 0, `ONLY=${process.env.ONLY}: no scenario has that text in its name`);
