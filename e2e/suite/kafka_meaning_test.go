@@ -88,7 +88,7 @@ INSERT INTO export SELECT '{eu|emea}' AS shop, id FROM sales WHERE shop <> 'us';
 		"INTO minutes: cannot keep its state: the watermark", "INTO windows: keeps its state; from now on: the watermark",
 		`INTO routes: cannot keep its state: the result "shop, kind, COUNT(*)" becomes "kind, shop, COUNT(*)"`,
 		"INTO customers: cannot keep its state: the PRIMARY KEY of table customers", "INTO mirror: keeps its state; from now on",
-		`INTO export: cannot keep its state: the result "`, "give sink export a new table")
+		`INTO export: cannot keep its state: the result "`, "a replay is not possible: it would write rows twice. Give it a new table")
 	if job.Refresh(t); job.Status.Snapshot.Path != "" {
 		t.Errorf("the job has the snapshot %s, so the check did not need its plan", job.Status.Snapshot.Path)
 	}
@@ -128,10 +128,10 @@ INSERT INTO sums SELECT 'all', SUM(cents {|* 2}) FROM carts;`,
 	waitForTotal("sums", "4")
 
 	job.Spec.SQL = after
-	refusedChange(t, env, job, "source orders reads its whole table again", "source carts reaches back to", "reads about 3 records")
+	refusedChange(t, env, job, "deletions in source orders that the job has not read yet", "source carts reaches back to", "has about 3 records to read")
 	job.Apply(t)
-	waitRefused(t, job, "--state replay")
-	env.Run(t, "allow-change", job.Name, "--id", job.Status.RefusedChange.ID, "--state", "replay", "--since", "24h", "--wait", timeout)
+	waitRefused(t, job, "--state replay --lose-history totals")
+	env.Run(t, "allow-change", job.Name, "--id", job.Status.RefusedChange.ID, "--state", "replay", "--since", "24h", "--lose-history", "totals", "--wait", timeout)
 
 	waitForTotal("totals", "120")
 	waitForTotal("sums", "68")
