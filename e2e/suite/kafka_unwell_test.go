@@ -58,7 +58,7 @@ func TestKafkaStatusNamesSlowStepsAndSinksWithoutRows(t *testing.T) {
 			"JOIN slow FOR SYSTEM_TIME AS OF c.q s ON s.id = c.k;"
 	}
 	job := jobWithKafka(t, env, "slow", statements("id >= 0", false))
-	job.Spec.Extra, job.Spec.Parallelism = "  connectors: [kafka, jdbc]\n", 2
+	job.Spec.Extra, job.Spec.Parallelism = "  connectors: [kafka, jdbc]\n"+withLargeBuffers, 2
 	job.Start(t)
 	waitFindings(t, env, job, 90*time.Second)
 

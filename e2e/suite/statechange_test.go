@@ -97,6 +97,9 @@ INSERT INTO backlog SELECT COUNT(*), SUM(cents) FROM orders WHERE status IN (` +
 	waitForRow(t, env, job, `{"orders":4,"cents":5123}`)
 }
 
+// withLargeBuffers lets minutes of rows wait before a slow step. By default a snapshot waits behind only a few.
+const withLargeBuffers = "  flinkConfiguration: {taskmanager.network.memory.buffer-debloat.enabled: 'false'}\n"
+
 func TestSQLChangeWaitsForRowsInFlight(t *testing.T) {
 	env := setup(t)
 	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Compiler, nil)
@@ -106,7 +109,7 @@ func TestSQLChangeWaitsForRowsInFlight(t *testing.T) {
 
 	job := sqlJob(env, "in-flight", "")
 	slow := env.Path(t, job.Output+"/slow")
-	job.Spec.Extra = fmt.Sprintf("  jar: {libraries: [{uri: %q}]}", "file://"+jar)
+	job.Spec.Extra = withLargeBuffers + fmt.Sprintf("  jar: {libraries: [{uri: %q}]}", "file://"+jar)
 	job.Spec.SQL = `SET 'execution.checkpointing.unaligned.enabled' = 'true';
 SET 'execution.checkpointing.timeout' = '20s';
 CREATE TEMPORARY FUNCTION slow AS 'Slow';
