@@ -288,6 +288,7 @@ func (a *Agent) wire(p place) error {
 		a.guard.Forget(uid)
 		a.filter.Forget(uid)
 		courier.Forget(uid)
+		actor.Forget(uid)
 		if a.figures != nil {
 			a.figures.Forget(uid)
 		}

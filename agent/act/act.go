@@ -66,6 +66,16 @@ type Actor struct {
 // New makes an Actor over its two ports.
 func New(r Runtime, f Flink) *Actor { return &Actor{runtime: r, flink: f, asked: map[string]*asking{}} }
 
+// Forget ends what was asked for a job that has left. Nobody takes the answer of a slow main() whose job was seen running.
+func (d *Actor) Forget(uid string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if q := d.asked[uid]; q != nil {
+		q.stop()
+		delete(d.asked, uid)
+	}
+}
+
 // Do carries out a. seen is the observation that a was decided on; it tells where REST is. What waits for main() may go on
 // after Do has returned, until ctx ends: done again, it is the same act, and its answer comes then.
 func (d *Actor) Do(ctx context.Context, a plan.Action, seen flink.Observed) plan.Outcome {

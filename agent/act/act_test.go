@@ -140,6 +140,21 @@ func TestASlowMainIsWaitedForInSeveralPassesAndRunsOnce(t *testing.T) {
 	})
 }
 
+func TestNothingIsKeptOfASlowMainWhoseJobHasLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := slow{&ports{}, 90 * time.Second}
+		d := act.New(p, p)
+		d.Do(t.Context(), plan.Preflight{Run: run1}, seen())
+		d.Forget(run1.UID)
+		if synctest.Wait(); len(p.calls) != 1 || p.calls[0] != "gave up" {
+			t.Errorf("called %q", p.calls)
+		}
+		if out := d.Do(t.Context(), plan.Preflight{Run: run1}, seen()); !out.AtWork {
+			t.Errorf("the earlier answer was kept: %+v", out)
+		}
+	})
+}
+
 func TestAJarThatIsFetchedIsNamedWhileItIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := slow{&ports{fetching: "fetching https://repo.example.org/a.jar: 3 of 80 MiB"}, 8 * time.Second}
