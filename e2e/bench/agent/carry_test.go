@@ -23,6 +23,9 @@ const (
 
 	// heapAllowance is for what a process builds at its first job, such as the tables of codecs, and for maps, which do not shrink.
 	heapAllowance = 4 << 20
+	// watchLife is longer than any watch lasts. Until its end, a watch keeps a buffer for the largest object that it has
+	// seen: 1.3 MiB after a ConfigMap with a jar.
+	watchLife = 11 * time.Minute
 )
 
 func BenchmarkCarry(b *testing.B) {
@@ -117,9 +120,9 @@ func (in *installation) takeSamples() (counts []int64) {
 	return counts
 }
 
-// awaitUsageOf leaves idle connections the time to close.
+// awaitUsageOf leaves idle connections the time to close, and watches the time to be renewed.
 func (in *installation) awaitUsageOf(start usage) {
-	in.await(shownLimit, func() error {
+	in.await(watchLife, func() error {
 		now := in.usage()
 		if now.Heap > start.Heap+heapAllowance || now.Goroutines > start.Goroutines || now.Files > start.Files {
 			return fmt.Errorf("without jobs the agent has %s, and it started with %s", now, start)
