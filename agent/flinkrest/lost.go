@@ -50,7 +50,7 @@ func (c *Client) compared(ctx context.Context, text string) flink.Graph {
 }
 
 // report reads what a check says of each statement or operator. An older launcher says nothing. unproven counts the lines
-// that say "not known", or "not checked" as older runners do.
+// with the verdict "not known:", or "not checked" as older runners say.
 func report(text string) (all string, unproven int) {
 	var a struct {
 		Statements []string `json:"statements"`
@@ -59,7 +59,7 @@ func report(text string) (all string, unproven int) {
 		return "", 0
 	}
 	for _, line := range a.Statements {
-		if strings.Contains(line, "not known") || strings.HasPrefix(line, "not checked") {
+		if strings.Contains(line, "not known:") || strings.HasPrefix(line, "not checked") {
 			unproven++
 		}
 	}

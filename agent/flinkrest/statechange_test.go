@@ -14,13 +14,13 @@ const changeID = "3f9a1c2b7d10"
 
 func TestPlanPassesTheConsentAndReadsTheChange(t *testing.T) {
 	w := newWorld(t, "2.3.0").says(run, 200, `{}`).tool(`{"lost": [{"name": "count, which differs"}],
-		"statements": ["count: would be lost", "sum: not known"],
+		"statements": ["count: would be lost", "sum: not known: its class"],
 		"change": {"id": "` + changeID + `", "empty": ["source", "count"], "keep": true, "accepted": "keep"}}`)
 	p := flink.Program{EntryClass: "M", StateChange: flink.StateChange{ID: changeID, State: flink.StateKeep}, AllowLoss: true}
 	got, err := client().Plan(t.Context(), w.URL, p, "s3://b/chk-7")
 	got.Vertices = nil
 	want := flink.Graph{
-		Lost: []flink.LostState{{Name: "count, which differs"}}, Report: "count: would be lost\nsum: not known\n", Unproven: 1,
+		Lost: []flink.LostState{{Name: "count, which differs"}}, Report: "count: would be lost\nsum: not known: its class\n", Unproven: 1,
 		Change: flink.RefusedChange{ID: changeID, Empty: true, Keep: true, Operators: "source; count"}, Accepted: flink.StateKeep,
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
@@ -31,6 +31,16 @@ func TestPlanPassesTheConsentAndReadsTheChange(t *testing.T) {
 	}
 	if diff := cmp.Diff(settings, w.body(plan)["flinkConfiguration"]); diff != "" {
 		t.Errorf("asked (-want +got)\n%s", diff)
+	}
+}
+
+func TestStateIsProvenAlthoughAReplayIsNot(t *testing.T) {
+	const line = "line 3, INSERT INTO sums: keeps its state; from now on: the filter; " +
+		"a replay is not possible: source numbers is not known to read its rows again"
+	w := newWorld(t, "2.3.0").says(run, 200, `{}`).tool(`{"statements": ["` + line + `"]}`)
+	got, err := client().Plan(t.Context(), w.URL, flink.Program{EntryClass: "M"}, "s3://b/chk-7")
+	if err != nil || got.Report != line+"\n" || got.Unproven != 0 {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }
 
