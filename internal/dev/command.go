@@ -188,7 +188,7 @@ func cutCommand(open opener) *cobra.Command {
 	var reset bool
 	c := &cobra.Command{
 		Use: "cut CLUSTER", Short: "Cut the connection between an agent and the hub", Args: cobra.ExactArgs(1),
-		Example: "  waterwheel dev cut c1\n  waterwheel dev heal c1",
+		Example: "  waterwheel dev cut dev-1\n  waterwheel dev heal dev-1",
 		RunE: func(c *cobra.Command, args []string) error {
 			state := relay.Cut
 			if reset {
@@ -204,7 +204,7 @@ func cutCommand(open opener) *cobra.Command {
 func healCommand(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use: "heal CLUSTER", Short: "Restore the connection between an agent and the hub", Args: cobra.ExactArgs(1),
-		Example: "  waterwheel dev heal c1",
+		Example: "  waterwheel dev heal dev-1",
 		RunE:    func(c *cobra.Command, args []string) error { return setRelay(c, open, args[0], relay.Open) },
 	}
 }
