@@ -83,6 +83,20 @@ var meetings = map[string]func(*scenario){
 		s.deploy(sim.Works)
 		s.runsClass(sim.Works)
 	},
+	"a seek and an export follow a failover, for which the secret of a refused spec was set again": func(s *scenario) {
+		s.replace("west")
+		s.deploy(sim.DropsState)
+		s.wait(settle)
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		s.setPassword()
+		s.failOver("west")
+		s.arrivesIn("west")
+		s.wait(2 * settle)
+		s.exitsWith(0, "seek clicks --to newest --dry-run", "would move its Kafka source")
+		s.succeeds("suspend clicks --wait")
+		s.succeeds(exportPlain)
+	},
 	"only the last good version has the secret": func(s *scenario) {
 		s.edit(func(spec *flink.Spec) { spec.Env = nil; s.setProgram(spec, sim.CrashesLate) })
 		s.wait(4 * time.Second)

@@ -83,7 +83,7 @@ func (s *Service) orderPlainExport(t *store.Txn, j store.Job, r checkRecord, ove
 	if has, _ := s.offers(holder.UID, j.UID, feed.PlainExports); !has {
 		return CannotCheck(fmt.Sprintf("the agent of %s cannot export for plain Flink: upgrade it", holder.Name))
 	}
-	spec := s.specThatRan(j, holder.UID).Tuned(overrides).WithoutConsent()
+	spec := s.specThatReadsState(t, j, holder, overrides)
 	spec.Cluster, spec.State, spec.StartFrom = holder.Name, flink.StateRunning, flink.StartFrom{Snapshot: r.export.from}
 	spec.Check, spec.ShareWith = flink.CheckNever, "" // no main() runs, and a shared Flink can have an older launcher
 	if why := s.forbidden(t, holder.UID, j.Tenant, spec, namedPath{field: "--to", path: r.export.to}); why != "" {

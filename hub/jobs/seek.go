@@ -62,7 +62,7 @@ func (s *Service) ShowSeek(ctx context.Context, who, tenant, name string, seek f
 		}
 		holder := holderOf(t, j)
 		row, _ := s.store.Status(j.UID)
-		spec := s.specThatRan(j, holder.UID).Tuned(row.Status.Overrides).WithoutConsent()
+		spec := s.specThatReadsState(t, j, holder, row.Status.Overrides)
 		spec.Cluster, spec.State, spec.ShareWith = holder.Name, flink.StateRunning, "" // a shared Flink can have an older launcher
 		spec.StartFrom.Snapshot = cmp.Or(row.LastWords().Snapshot.Path, history.NextOf(j.Job).From)
 		r := checkRecord{id: uid[:12], orderUID: uid, notAfter: t.Now().Add(soon), quotaMemory: spec.MemoryBytes(), seek: string(asked), proves: spec.StartFrom.Snapshot}

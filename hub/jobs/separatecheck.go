@@ -103,6 +103,11 @@ func (s *Service) orderSeparateCheck(t *store.Txn, key checkKey, e preview.Edit,
 	return r.id, s.orderStandBy(t, key, r, spec)
 }
 
+// specThatReadsState is for a separate Flink beside the job: the version that has its state, with secrets that its cluster can open.
+func (s *Service) specThatReadsState(t *store.Txn, j store.Job, holder store.Cluster, overrides []flink.Override) flink.Spec {
+	return t.VersionIn(holder, t.JobIn(holder, j), s.specThatRan(j, holder.UID)).Tuned(overrides).WithoutConsent()
+}
+
 // orderStandBy writes the order of a separate check.
 func (s *Service) orderStandBy(t *store.Txn, key checkKey, r checkRecord, spec flink.Spec) error {
 	spec.State = flink.StateSuspended

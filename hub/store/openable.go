@@ -18,11 +18,14 @@ func (r reads) JobIn(c Cluster, j Job) flink.Job {
 		return s.Newest().Number
 	})
 	if isKnownToFail := j.RefusesOnlyValues() && maps.Equal(job.Spec.SecretVersions, j.Spec.SecretVersions); !isKnownToFail {
-		job.Fallback = j.Fallback.WithSpecs(func(earlier flink.Spec) flink.Spec {
-			return r.withOpenValues(c, j.Tenant, earlier, func(s Secret) int32 { return cmp.Or(job.Spec.SecretVersions[s.Name], s.Newest().Number) })
-		})
+		job.Fallback = j.Fallback.WithSpecs(func(earlier flink.Spec) flink.Spec { return r.VersionIn(c, job, earlier) })
 	}
 	return job
+}
+
+// VersionIn is the spec of any version of a job as a cluster gets it. job is a result of JobIn.
+func (r reads) VersionIn(c Cluster, job flink.Job, version flink.Spec) flink.Spec {
+	return r.withOpenValues(c, job.Tenant, version, func(s Secret) int32 { return cmp.Or(job.Spec.SecretVersions[s.Name], s.Newest().Number) })
 }
 
 func (r reads) withOpenValues(c Cluster, tenant string, spec flink.Spec, instead func(Secret) int32) flink.Spec {
