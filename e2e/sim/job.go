@@ -31,6 +31,7 @@ type job struct {
 	restored  File
 	skipped   bool // its source no longer had the position of the snapshot that it started from
 	tasks     tasks
+	calm      time.Duration // the longest time without a failure, up to its last one
 	fence
 
 	asked int32 // parallelism that it gets at its next checkpoint; 0: no other one
@@ -64,7 +65,15 @@ type savepoint struct {
 func (j *job) working() bool { return j != nil && j.state == "" }
 
 func (j *job) emit(kind EventKind, at time.Time, f File) {
-	j.place.Storage.watch(Event{Kind: kind, At: at, Place: j.place, Launch: j.launch, File: f})
+	j.place.Storage.watch(Event{Kind: kind, At: at, Place: j.place, Launch: j.launch, File: f, Calm: j.longestCalm(at)})
+}
+
+func (j *job) longestCalm(until time.Time) time.Duration {
+	since := j.submitted
+	if cause := j.tasks.cause; cause != nil {
+		since = cause.At
+	}
+	return max(j.calm, until.Sub(since))
 }
 
 func (j *job) deploy(at time.Time) {
@@ -190,6 +199,7 @@ func (j *job) abortSavepoints() {
 
 // fail has Flink restart the tasks from their last checkpoint.
 func (j *job) fail(at time.Time) {
+	j.calm = j.longestCalm(at)
 	j.tasks.cause = new(j.tasks.failsWith)
 	j.tasks.cause.At = at
 	if j.place.fault.GivesUp {

@@ -22,13 +22,20 @@ func requestMix(seed uint64) mix {
 	return m
 }
 
+// seekMix also has the seeks, which are frozen too.
+func seekMix(seed uint64) mix {
+	m := newMix(seed)
+	m.steps = drawSteps(seed, slices.Concat(seekVerbs, restartVerbs, manifestVerbs, slices.Concat(frozenVerbs...)))
+	return m
+}
+
 func TestKnownSeeds(t *testing.T) {
 	t.Parallel()
 	weights := ""
-	for _, v := range slices.Concat(restartVerbs, manifestVerbs, slices.Concat(frozenVerbs...)) {
+	for _, v := range slices.Concat(seekVerbs, restartVerbs, manifestVerbs, slices.Concat(frozenVerbs...)) {
 		weights += fmt.Sprint(v.weight)
 	}
-	if weights != "442111213221224611213142131221211114121232443211231262111312112113131321311231111" {
+	if weights != "221442111213221224611213142131221211114121232443211231262111312112113131321311231111" {
 		t.Fatalf("frozenVerbs has changed, so these seeds would draw other steps: its weights are %s", weights)
 	}
 	for _, m := range []mix{
@@ -49,6 +56,8 @@ func TestKnownSeeds(t *testing.T) {
 		requestMix(144337228),
 		// A job is deleted again before it has run.
 		requestMix(144334127),
+		// A run that lacks memory lasts for the time to settle.
+		seekMix(1650431913),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

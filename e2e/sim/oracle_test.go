@@ -145,7 +145,7 @@ func (o *oracle) see(e sim.Event) {
 		}
 	case sim.Ended:
 		_, isLost := o.lostAt[run.Term]
-		if start, ok := o.working[run]; ok && !isLost && canSettle(e.Launch.Spec) && e.At.Sub(start.At) >= settle {
+		if _, ok := o.working[run]; ok && !isLost && canSettle(e.Launch.Spec) && e.Calm >= settle {
 			o.lasted = e
 		}
 		delete(o.working, run)

@@ -43,6 +43,8 @@ type Event struct {
 	File   File
 
 	Replays bool // with Started: operators start empty, and their sources read again
+
+	Calm time.Duration // with Ended: the longest time for which the run had no failure
 }
 
 // Storage is a state storage. Its lock also guards the places that use it.
