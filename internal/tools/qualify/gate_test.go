@@ -179,3 +179,13 @@ func TestPatternsNamePartsAndTheirShards(t *testing.T) {
 		t.Errorf("got %v, want a refusal of the unknown part", err)
 	}
 }
+
+func TestDividingAPartHidesNoAttempt(t *testing.T) {
+	r := record{Parts: map[string]attempts{"slow": {{Result: failed, Faults: []string{"TestMove"}}}}}
+	got := page(r, divide("slow", "slow", division{shards: 2}))
+	for _, want := range []string{"Of 2 parts: 2 not run.", "| `slow` | failed |", "(TestMove)"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the page lacks %q:\n%s", want, got)
+		}
+	}
+}

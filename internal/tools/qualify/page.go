@@ -2,11 +2,14 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 )
+
+const tableHead = "| part | result | attempts |\n|---|---|---|\n"
 
 // page shows each part of the gate, with each attempt.
 func page(r record, parts []part) string {
@@ -17,15 +20,27 @@ func page(r record, parts []part) string {
 	if hardware := hardwareOf(r, parts); len(hardware) > 0 {
 		fmt.Fprintf(&b, "The parts ran on: %s.\n\n", plain(strings.Join(hardware, "; ")))
 	}
-	b.WriteString("| part | result | attempts |\n|---|---|---|\n")
+	b.WriteString(tableHead)
+	former := maps.Clone(r.Parts)
 	for _, p := range parts {
-		var lines []string
-		for _, a := range r.Parts[p.name] {
-			lines = append(lines, a.describe())
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", p.name, r.Parts[p.name].result(), strings.Join(lines, "<br>"))
+		b.WriteString(r.Parts[p.name].row(p.name))
+		delete(former, p.name)
+	}
+	if len(former) > 0 {
+		b.WriteString("\nThese parts were divided or removed after an attempt:\n\n" + tableHead)
+	}
+	for _, name := range slices.Sorted(maps.Keys(former)) {
+		b.WriteString(former[name].row(name))
 	}
 	return b.String()
+}
+
+func (all attempts) row(name string) string {
+	var lines []string
+	for _, a := range all {
+		lines = append(lines, a.describe())
+	}
+	return fmt.Sprintf("| `%s` | %s | %s |\n", name, all.result(), strings.Join(lines, "<br>"))
 }
 
 func verdict(r record, parts []part) string {

@@ -48,7 +48,8 @@ var divisions = map[string]division{
 	"host-fence":   {shards: 3},
 	"kind-jobs":    {shards: 4},
 	"kind-install": {shards: 2},
-	"kind-state":   {shards: 2},
+	"kind-state":   {shards: 3},
+	"kind-faults":  {shards: 2},
 	"kind-moves":   {shards: 2},
 	"kind-cluster": {shards: 3},
 	"kind-nodes":   {shards: 3},
@@ -59,7 +60,7 @@ func allParts(long, flinks []string) []part {
 	parts := slices.Concat(
 		divide("test", "test", division{}),
 		divide("e2e/apiserver", "need-tests test-apiserver", division{}),
-		divide("e2e/kind", "need-docker-flink-tests test-kind", division{}),
+		divide("e2e/kind", "need-docker-flink-tests test-kind", division{shards: 2}),
 		// Each platform compiles all libraries again, so the package grows in steps.
 		divide("package/amd64", "package test-package SYSTEMS=linux ARCH=amd64", division{}),
 		divide("package/linux", "package SYSTEMS=linux", division{}),
