@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
@@ -80,6 +81,10 @@ func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 	}
 	f, err := base.Fleet(ctx)
 	p := &Platform{Fleet: f, version: o.Version, clients: map[string]*http.Client{}}
+	remove := sync.OnceValue(func() error { return f.Close(ctx) })
+	if !o.Keep {
+		removeAtInterrupt(remove)
+	}
 	if err == nil {
 		for i, name := range f.Names() {
 			p.clients[name] = flinkClient(f.Customers[i])
@@ -89,7 +94,7 @@ func RunWith(ctx context.Context, o Options, tests func(*Platform)) error {
 		err = errors.Join(fmt.Errorf("%w\nlogs: %s", err, artifacts), p.SaveLogs(ctx, artifacts))
 	}
 	if !o.Keep {
-		return errors.Join(err, f.Close(ctx))
+		return errors.Join(err, remove())
 	}
 	if err == nil && f.Meter != nil { // it ends with this process
 		direct := map[string]any{"flink": map[string]any{"settings": f.Storage.Settings()}}
