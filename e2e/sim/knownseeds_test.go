@@ -58,6 +58,8 @@ func TestKnownSeeds(t *testing.T) {
 		requestMix(144334127),
 		// A run that lacks memory lasts for the time to settle.
 		seekMix(1650431913),
+		// A restart brings a bad image to a job that has just got more memory.
+		seekMix(1650432738),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -162,10 +162,11 @@ func giveUpFailing(p *pass, c *RunRecord) *Plan {
 }
 
 // outgrewStable reports whether a run differs from the last good version by memory that the agent added. That version is known
-// to lack memory, so the job does not return to it: the agent judges its decision itself.
+// to lack memory, so the job does not return to it: the agent judges its decision itself. A new image is not its decision.
 func (p *facts) outgrewStable(c *RunRecord) bool {
 	s := p.m.Stable
-	return s != nil && s.Generation == c.Generation && s.Spec.Parallelism == c.Spec.Parallelism && s.Spec.MemoryBytes() < c.Spec.MemoryBytes()
+	isOnlyTuned := s != nil && s.Generation == c.Generation && !s.precedes(c)
+	return isOnlyTuned && s.Spec.Parallelism == c.Spec.Parallelism && s.Spec.MemoryBytes() < c.Spec.MemoryBytes()
 }
 
 // noteFailing keeps a run on trial that has failed ever since its start, however late the agent sees that.
