@@ -181,19 +181,17 @@ func (l *link) broken() error {
 }
 
 // noted is a watch whose end its link is told of. Whoever reads it stops it as soon as it has ended, with an error or
-// without.
+// without. It then lets go of the watch: a reflector keeps its first one for good, whose buffer has the size of a jar.
 type noted struct {
-	watch.Interface
-
-	link *link
-	once sync.Once // it may be stopped twice, the second time after another has begun
+	events <-chan watch.Event
+	stop   func() // acts once: it may be stopped twice, the second time after another has begun
 }
+
+// ResultChan implements watch.Interface.
+func (n *noted) ResultChan() <-chan watch.Event { return n.events }
 
 // Stop implements watch.Interface.
-func (n *noted) Stop() {
-	n.once.Do(n.link.end)
-	n.Interface.Stop()
-}
+func (n *noted) Stop() { n.stop() }
 
 // over notes how each try ends, and when a watch does.
 func (l *link) over(lw *cache.ListWatch) *cache.ListWatch {
@@ -212,7 +210,7 @@ func (l *link) over(lw *cache.ListWatch) *cache.ListWatch {
 			if err != nil {
 				return nil, err
 			}
-			return &noted{Interface: w, link: l}, nil
+			return &noted{events: w.ResultChan(), stop: sync.OnceFunc(func() { l.end(); w.Stop() })}, nil
 		},
 	}
 }

@@ -2,10 +2,12 @@ package kube
 
 import (
 	"context"
+	goruntime "runtime"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -91,4 +93,22 @@ func TestWhatIsNotWatchedIsNotBelievedForLong(t *testing.T) {
 			t.Errorf("with a watch that is up: %v", err)
 		}
 	})
+}
+
+func TestAWatchThatHasEndedIsNotKeptInMemory(t *testing.T) {
+	var source weak.Pointer[watch.FakeWatcher]
+	lw := new(link).over(&cache.ListWatch{WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) {
+		w := watch.NewFake()
+		source = weak.Make(w)
+		return w, nil
+	}})
+	w, err := lw.WatchWithContext(t.Context(), metav1.ListOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Stop() // as a reflector does with its first watch
+	w.Stop()
+	if goruntime.GC(); source.Value() != nil {
+		t.Error("the watch is still in memory")
+	}
 }
