@@ -60,6 +60,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1650431913),
 		// A restart brings a bad image to a job that has just got more memory.
 		seekMix(1650432738),
+		// A consent opens a restart anew, and the cluster is lost before that run has saved.
+		seekMix(1650433418),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
