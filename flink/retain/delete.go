@@ -3,7 +3,6 @@ package retain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -32,7 +31,7 @@ func (f Facts) deletions() (names []string, denied string) {
 			denied = fmt.Sprintf(stillNeeded, s.Name)
 		case forbidden != "":
 			denied = forbidden
-		case !f.mayBePinned(s):
+		case f.knowsAllPins():
 			names = append(names, s.Name)
 		}
 	}
@@ -41,7 +40,7 @@ func (f Facts) deletions() (names []string, denied string) {
 
 // sweeps reports whether released files are to be deleted now. It has the guards of other deletions.
 func (f Facts) sweeps() bool {
-	return f.sweepIsDue() && f.Own && f.forbidden() == "" && f.CutOff.IsZero()
+	return f.sweepIsDue() && f.Own && f.forbidden() == "" && f.knowsAllPins()
 }
 
 func (f Facts) sweepIsDue() bool { return f.Released > 0 && f.Now.Sub(f.SweptAt) >= sweepEvery }
@@ -57,11 +56,9 @@ func (f Facts) forbidden() string {
 	return ""
 }
 
-// mayBePinned reports whether a failover or another job may need a part without this agent knowing. Timed savepoints taken
-// since the cut are safe to delete: the hub never listed them, and no failover starts from one.
-func (f Facts) mayBePinned(s flink.Stored) bool {
-	return !f.CutOff.IsZero() && (!strings.Contains(s.Name, timed) || !s.At.After(f.CutOff))
-}
+// knowsAllPins is false while a failover or another job may need a part without this agent knowing. That holds for parts that the
+// hub never listed too: a person can find them in the state storage.
+func (f Facts) knowsAllPins() bool { return f.CutOff.IsZero() }
 
 // kept is how many snapshots stay by the spec and by the prunes that are asked for.
 func (f Facts) kept() (keep int, all bool) {

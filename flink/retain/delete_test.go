@@ -39,7 +39,6 @@ func TestRetentionSparesOnlyWhatMayBeNeeded(t *testing.T) {
 		"cut off": {
 			more:   []flink.Stored{savepoint("t1-r5-timed-8", 1), savepoint("t1-r4-0", 2), savepoint("t1-r4-timed-7", 4)},
 			change: func(f *retain.Facts) { f.CutOff = now.Add(-3 * time.Hour) },
-			want:   []string{"savepoints/t1-r5-timed-8"},
 		},
 		"being exported": {change: func(f *retain.Facts) { f.Order.Requests = []flink.Request{request(flink.CopySnapshot, "a", old.Name)} }},
 		"entropy":        {change: func(f *retain.Facts) { f.Scattered = true }},
