@@ -56,6 +56,23 @@ var shownRequests = map[string]func(*scenario){
 		s.undisturbed(func() { s.startAgent("north") })
 		s.omits(s.prints("why clicks", 0), "Request")
 	},
+	"a consent that waits for a failover is shown until an edit ends it": func(s *scenario) {
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		s.stopAgent("south")
+		s.edit(func(spec *flink.Spec) {
+			spec.StateChange = flink.StateChange{ID: "0123456789ab", State: flink.StateEmpty}
+		})
+		open := []string{"Request consent-2 is still open", "apply the job without spec.stateChange"}
+		s.exitsWith(0, "why clicks", open...)
+		s.exitsWith(cli.ExitConflict, "withdraw clicks", open...)
+		s.exitsWith(cli.ExitConflict, "withdraw clicks consent-2", "waits for the failover")
+		s.edit(func(spec *flink.Spec) { spec.StateChange = flink.StateChange{} })
+		s.omits(s.prints("why clicks", 0), "Request")
+		s.startAgent("south")
+		s.arrivesIn("south")
+	},
 	"a wait that fails withdraws it": func(s *scenario) {
 		s.stopAgent("north")
 		s.waitsForRestart(func(func()) { s.deploy(sim.Works) }, cli.ExitError, "was changed again", "It was withdrawn.")

@@ -33,6 +33,17 @@ func (j Job) WithHistory(r Report) flink.Job {
 	return history.Released(j.Job, said)
 }
 
+// WaitingConsent is the consent in an edit that the job gets only at the target of its move; zero: there is none. The history
+// lacks it until then.
+func (j Job) WaitingConsent() flink.Intent {
+	hasWaitingEdit := j.Move != nil && j.Move.Spec != nil && (j.Move.Phase == Preparing || j.Move.Phase == Releasing)
+	if !hasWaitingEdit {
+		return flink.Intent{}
+	}
+	edit := history.Edit{Generation: j.Generation + 1, Spec: *j.Move.Spec, Who: j.Move.By}
+	return history.Find(history.Follow(j.History, edit), flink.IntentID{Generation: edit.Generation})
+}
+
 // ArrivedWith is the snapshot that a move, an undelete or a person gave the job, as long as its cluster has reported no state of
 // the job; empty: there is no such one.
 func (w World) ArrivedWith() string {

@@ -58,9 +58,11 @@ func (s *Service) Withdrawable(j store.Job, holderUID string) (all []flink.Inten
 func notWithdrawable(j store.Job, id string) error {
 	i := history.Last(j.History, func(i flink.Intent) bool { return i.ID.String() == id })
 	c := &Conflict{Field: "request " + id, Want: "open", Have: "over", Remedy: fmt.Sprintf("`waterwheel describe job %s` says what came of it", j.Name)}
-	switch {
+	switch waiting := waitingConsent(j); {
 	case id == "" || i.Outcome == flink.IntentWithdrawn:
 		return nil
+	case waiting.IsOpen() && waiting.ID.String() == id:
+		c.Want, c.Have, c.Remedy = "one to withdraw", "part of the edit that waits for the failover", "apply the job without spec.stateChange"
 	case i.ID.IsZero():
 		remedy := fmt.Sprintf("must be an open request that `waterwheel why %s` lists, such as restart-2", j.Name)
 		return &Invalid{Faults: []flink.Fault{{Field: "request", Value: id, Remedy: remedy}}}

@@ -1,6 +1,8 @@
 package jobs
 
 import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
@@ -14,7 +16,12 @@ func (s *Service) RequestsOf(r jobReader, j store.Job) requests.Facts {
 	keepsHistory, _ := s.offers(holder.ClusterUID, j.UID, feed.Histories)
 	j = s.store.WithHistory(r, j)
 	return requests.Facts{
-		Job: j.Job, Reported: row.Status, Withdrawable: s.Withdrawable(j, holder.ClusterUID),
+		Job: j.Job, Reported: row.Status, Waiting: waitingConsent(j), Withdrawable: s.Withdrawable(j, holder.ClusterUID),
 		OlderAgent: !keepsHistory, TakesNoEdit: !command.Takes(r, j, command.Edit),
 	}
+}
+
+// waitingConsent needs a job from store.WithHistory.
+func waitingConsent(j store.Job) flink.Intent {
+	return move.Job{Job: j.Job, Move: j.Move}.WaitingConsent()
 }

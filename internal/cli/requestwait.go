@@ -35,11 +35,21 @@ func openedByConsent(j *flinkv1.Job, way flink.StateChange) (ids []string) {
 	h := wire.HistoryOf(j)
 	consent := requests.ConsentTo(h, way)
 	if !consent.IsOpen() && consent.ID.Generation != j.GetMetadata().GetGeneration() {
-		return nil
+		return waitingForTarget(j)
 	}
 	for _, i := range slices.Backward(h.Intents) {
 		if i.ID.Generation == consent.ID.Generation {
 			ids = append(ids, i.ID.String())
+		}
+	}
+	return ids
+}
+
+// waitingForTarget are the ids of requests that the job's history gets only at the target of its failover.
+func waitingForTarget(j *flinkv1.Job) (ids []string) {
+	for _, r := range pendingRequests(j) {
+		if intentOf(j, r.GetId()).ID.IsZero() {
+			ids = append(ids, r.GetId())
 		}
 	}
 	return ids

@@ -12,6 +12,7 @@ import (
 type Facts struct {
 	Job          flink.Job    // with all that its agent has reported of its history
 	Reported     flink.Status // by that agent, with its own copy of the history
+	Waiting      flink.Intent // a consent that the history gets at the target of a move
 	Withdrawable []flink.Intent
 	OlderAgent   bool // it keeps no history
 	TakesNoEdit  bool // as during a move
@@ -31,6 +32,9 @@ type Request struct {
 func (f Facts) All() (all []Request) {
 	for _, i := range OfPeople(f.Job.History) {
 		all = append(all, f.request(i))
+	}
+	if f.Waiting.IsOpen() {
+		all = append(all, f.request(f.Waiting))
 	}
 	return all
 }
@@ -101,6 +105,8 @@ func (f Facts) wayToEnd(i flink.Intent) (way string, canWithdraw bool) {
 		return "It cannot be withdrawn while the job moves, is deleted, or waits after a restore.", false
 	case f.ForViewer:
 		return "An operator of the tenant can end it.", false
+	case i.ID == f.Waiting.ID:
+		return "It is part of the edit that waits for the failover. To end it, apply the job without spec.stateChange.", false
 	case i.IsArrival():
 		return "The job has no other state in its cluster. To name another: " + f.command("restart", "--from PATH"), false
 	case !slices.ContainsFunc(f.Withdrawable, func(w flink.Intent) bool { return w.ID == i.ID }):
