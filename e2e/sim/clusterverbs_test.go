@@ -78,6 +78,7 @@ func (s *scenario) destroy(cluster string) {
 	s.stopAgent(cluster)
 	s.log("! %s is destroyed", cluster)
 	m := s.member(cluster)
+	s.oracle.with(func() { s.oracle.destroyed[m.Place] = true })
 	s.must(m.Wipe())
 	s.oracle.with(func() { s.oracle.clusters[m.Place] = cluster })
 	s.wait(pick(s, 5*time.Second, 35*time.Second))

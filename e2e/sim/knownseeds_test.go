@@ -62,6 +62,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1650432738),
 		// A consent opens a restart anew, and the cluster is lost before that run has saved.
 		seekMix(1650433418),
+		// A person chooses a timed savepoint that a cluster has taken while it was cut off.
+		seekMix(3635878124),
+		// A wait for a consent runs out during a failover.
+		seekMix(3635877796),
+		// A cluster has used a consent, and is destroyed before it can report that.
+		seekMix(3635878061),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

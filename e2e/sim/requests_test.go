@@ -152,6 +152,7 @@ func (o *oracle) counts(r *request, start sim.Event) bool {
 func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 	term := start.Launch.Run.Term
 	_, isLost := o.lostAt[min(term, r.usedIn)]
+	isLost = isLost || o.destroyed[o.terms[r.usedIn]]
 	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
 }
 
