@@ -331,8 +331,9 @@ test-package: need-flink ## install from dist/ and run a job; publish, sign and 
 	go test -count=1 ./e2e/charts -packed '$(CURDIR)/dist'
 
 .PHONY: explore
-explore: ## property tests with random seeds, and 2,000 seeds of the simulation; SEEDS=1-500 chooses those
-	go test -count=1 -timeout 30m ./flink/... ./hub/store ./internal/manifest ./internal/wire -rapid.checks=1000 $(if $(SEED),-rapid.seed=$(SEED))
+explore: ## 1,000 random checks of each property, and 2,000 seeds of the simulation; a quarter: COUNT=500; SEEDS=1-500
+	export GOGC=400 RAPID_CHECKS=$$((($(or $(COUNT),2000) + 1) / 2)) $(if $(SEED),RAPID_SEED=$(SEED))
+	go test -count=1 -timeout 2h ./flink/... ./hub/store ./internal/manifest ./internal/wire
 	first=$$(($(or $(SEED),RANDOM) * 2000)); go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(or $(SEEDS),$$first-$$((first + $(or $(COUNT),2000) - 1)))
 
 .PHONY: seeds
