@@ -68,6 +68,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3635877796),
 		// A cluster has used a consent, and is destroyed before it can report that.
 		seekMix(3635878061),
+		// A stateless job comes back from a move with an edit that fails.
+		seekMix(3118679891),
+		// A bad edit waits for the failover of a job that has not settled since its undelete.
+		seekMix(3118679894),
+		// A job fails on one bad image, and its edit was refused on another.
+		seekMix(3118680017),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -189,6 +189,7 @@ func (p *Place) Observe(_ context.Context, uid string) ([]flink.RunObserved, fli
 	defer p.Storage.lock()()
 	var seen []flink.RunObserved
 	room := flink.Room{MemoryTotal: p.Memory, Defaults: p.images, Equipment: flink.Equipment{Settings: p.settings}}
+	room.Gives = fmt.Sprint(p.images, p.settings)
 	for r, c := range p.runs {
 		if p.Memory > 0 && !c.ended {
 			room.MemoryUsed += c.launch.Spec.MemoryBytes()

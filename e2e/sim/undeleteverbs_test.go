@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 var undeleteVerbs = []verb{
@@ -105,7 +106,9 @@ func (s *scenario) awaitDeletion() bool {
 
 // lacksGoodVersion reports whether the job is back without its history, and has a bad program before any version has settled.
 func (s *scenario) lacksGoodVersion() bool {
-	return s.unproven && (!works(s.spec()) || !s.takesState(s.spec()))
+	isBad := func(spec flink.Spec) bool { return !works(spec) || !s.takesState(spec) }
+	badEditWaits := s.isLost() && isBad(s.file) // the job shows an edit only once its failover has arrived
+	return s.unproven && (isBad(s.spec()) || badEditWaits)
 }
 
 // filesOfAllUIDs are the job's snapshots, also those from before an undelete, newest first.
