@@ -6,9 +6,9 @@ import "github.com/waterwheel-io/waterwheel/flink"
 func failsOnOldImage(f *Facts, e *flink.Explanation) (finding, bool) {
 	reason, _ := reasonOfReport(f, e)
 	isKnownToFail := reason == Failing && f.Cluster.Freshness == Live && !f.changeWaits()
-	says := "Its cluster has a new image, which the job gets with a restart"
-	if f.Status.ObservedGeneration != f.Job.Generation {
-		says = "Its cluster has a new image, and a restart tries the newest spec with it"
-	}
-	return finding{says: says, remedies: f.allowed(flink.Remedies(flink.RemedyRestart))}, isKnownToFail && f.Status.Outdated.Image != ""
+	runsNewestSpec := f.Status.ObservedGeneration == f.Job.Generation // otherwise a restart tries the refused one
+	return finding{
+		says:     "Its cluster has a new image, which the job gets with a restart",
+		remedies: f.allowed(flink.Remedies(flink.RemedyRestart)),
+	}, isKnownToFail && runsNewestSpec && f.Status.Outdated.Image != ""
 }
