@@ -177,6 +177,7 @@ func (w *world) orderDeparture(a plan.OrderDeparture) plan.Outcome {
 
 // Whichever way each eviction takes, and wherever the agent dies, the job is never said to fail and nothing is held against it.
 func TestEvictionsAreNoFailures(t *testing.T) {
+	t.Parallel()
 	lines := []string{
 		"evict tm", "evict jm", "evict tm 30s", "evict jm 2m", "evict tm 2m", "evict kill", "fault crash before", "fault crash after",
 		"in-place exact", "room 1Gi", "room 64Gi", "turn waiting=1 replacing=0", "turn waiting=0 replacing=3", "turn waiting=0 replacing=0",

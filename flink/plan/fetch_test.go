@@ -146,6 +146,7 @@ var largeLines = []string{
 }
 
 func TestWhateverHappensToAFetchTheLawsHoldAndTheJobGetsItsVersion(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s, faults, end := newScript(), lines, heal
 		if rapid.Bool().Draw(t, "kubernetes") {

@@ -209,6 +209,7 @@ var rescaleLines = []string{
 }
 
 func TestWhateverHappensToARescaleTheLawsHoldAndTheJobGetsItsParallelism(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s, faults, end := newScript(), lines, heal
 		if rapid.Bool().Draw(t, "kubernetes") {

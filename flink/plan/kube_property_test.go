@@ -62,6 +62,7 @@ func healKubernetes(t *rapid.T, s *script) {
 }
 
 func TestInKubernetesWhateverHappensTheLawsHoldAndItSettlesOrAsks(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := playKubernetes(t)
 		healKubernetes(t, s)
@@ -83,6 +84,7 @@ func TestInKubernetesWhateverHappensTheLawsHoldAndItSettlesOrAsks(t *testing.T) 
 }
 
 func TestInKubernetesADeletedJobGoesAndLeavesNothing(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := playKubernetes(t)
 		must(t, s.do("delete "+rapid.SampledFrom([]string{"", "savepoint", "cancel"}).Draw(t, "policy")))
@@ -112,6 +114,7 @@ func TestInKubernetesADeletedJobGoesAndLeavesNothing(t *testing.T) {
 // TestInKubernetesWhatOnlyRestartsHealsWithoutTheAgent: a run whose processes end,
 // whose pods wait and whose objects are deleted stays the same run.
 func TestInKubernetesWhatOnlyRestartsHealsInItsRun(t *testing.T) {
+	t.Parallel()
 	harmless := []string{
 		"kill jm", "kill tm", "kill all", "ha objects", "drift Service j1-t1-r1-rest is missing", "kill rest",
 		"wait jm ImagePull: no such image", "wait tm Unschedulable: no node has room", "wait jm", "wait tm", "fault crash before", "fault crash after",
@@ -135,6 +138,7 @@ func TestInKubernetesWhatOnlyRestartsHealsInItsRun(t *testing.T) {
 }
 
 func TestInKubernetesAHealthyJobIsLeftAloneAndAdoptedWithoutRecords(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := playKubernetes(t)
 		healKubernetes(t, s)
@@ -169,6 +173,7 @@ func TestInKubernetesAHealthyJobIsLeftAloneAndAdoptedWithoutRecords(t *testing.T
 // TestInKubernetesAJobThatFailsComesBackByItself: whatever is seen of its end, and in which order, nobody is asked where
 // to start from while its JobManager lives to tell.
 func TestInKubernetesAJobThatFailsComesBackByItself(t *testing.T) {
+	t.Parallel()
 	usual := []string{
 		"fail com.example.Bug: no", "fail com.example.Bug: no", "cancel", "slow 200ms", "slow 1s", "slow 3s", "slow 12s", "unread 1s", "unread 8s", "kill tm",
 		"program /elsewhere", "tidy graph 100ms", "tidy graph 1s", "tidy pointers 1s", "tidy pointers 0s", "fault late 45s", "fault off",
@@ -196,6 +201,7 @@ func TestInKubernetesAJobThatFailsComesBackByItself(t *testing.T) {
 
 // TestARunThatNeverEndsStopsNoCareForItsSuccessor: its pods stand on a node that is dead.
 func TestARunThatNeverEndsStopsNoCareForItsSuccessor(t *testing.T) {
+	t.Parallel()
 	usual := []string{
 		"order parallelism=1", "order parallelism=2", "order class=com.example.A", "restart", "kill tm", "fail com.example.Bug: no",
 		"drift Service j1-t1-r2-rest is missing", "slow 1s", "unread 3s", "fault preflight com.example.Main: no", "fault savepoints 1", "order switch=cold",

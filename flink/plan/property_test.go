@@ -113,6 +113,7 @@ func settled(s *script, p plan.Plan) error {
 }
 
 func TestWhateverHappensTheLawsHoldAndItSettles(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := newScript()
 		play(t, s)
@@ -126,6 +127,7 @@ func TestWhateverHappensTheLawsHoldAndItSettles(t *testing.T) {
 }
 
 func TestWhateverHappensADeletedJobGoesOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := newScript()
 		play(t, s)
@@ -155,6 +157,7 @@ func TestWhateverHappensADeletedJobGoesOrSaysWhyNot(t *testing.T) {
 }
 
 func TestAHealthyJobIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := newScript()
 		play(t, s)
@@ -177,6 +180,7 @@ func TestAHealthyJobIsLeftAlone(t *testing.T) {
 }
 
 func TestARunningJobOutlivesTheLossOfAllRecords(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s := newScript()
 		play(t, s)
@@ -205,6 +209,7 @@ func TestARunningJobOutlivesTheLossOfAllRecords(t *testing.T) {
 
 // TestEveryInputHasAnAnswer feeds nonsense of every shape.
 func TestEveryInputHasAnAnswer(t *testing.T) {
+	t.Parallel()
 	start := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld(start)

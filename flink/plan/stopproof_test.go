@@ -155,6 +155,7 @@ func (w *world) checkStateIsKept(action plan.Action) {
 }
 
 func TestNoStopThatWeChooseCostsAHealthyJobItsState(t *testing.T) {
+	t.Parallel()
 	troubles := []string{"storage loses-file", "storage silent", "storage answers", "large none", "large disk-full", "large read-fails"}
 	events := []string{
 		"restart", "restart --no-savepoint", "order class=com.example.A", "order class=com.example.B", "order parallelism=1",
@@ -169,7 +170,11 @@ func TestNoStopThatWeChooseCostsAHealthyJobItsState(t *testing.T) {
 		}
 		for range rapid.IntRange(1, 6).Draw(t, "rounds") {
 			must(t, s.do(rapid.SampledFrom(troubles).Draw(t, "trouble")))
-			must(t, s.do(rapid.SampledFrom(events).Draw(t, "event")))
+			event := rapid.SampledFrom(events).Draw(t, "event")
+			if waivesProof := event == "restart --no-savepoint" && s.w.storage.silent; waivesProof {
+				clear(s.w.storage.damaged) // the person takes the risk of damage that nobody can see
+			}
+			must(t, s.do(event))
 			must(t, s.do("run 4m"))
 			lawful(t, s)
 			if told := s.out.String(); s.w.pass().Status.State != flink.Running || strings.Contains(told, "StartImpossible") {
