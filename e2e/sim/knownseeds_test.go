@@ -74,6 +74,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3118679894),
 		// A job fails on one bad image, and its edit was refused on another.
 		seekMix(3118680017),
+		// A job moves between its stop for a stateless edit and the refusal of that edit.
+		seekMix(4093023415),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -198,6 +198,26 @@ func TestMeetings(t *testing.T) {
 	}
 }
 
+func TestAMoveKeepsTheStateOfAJobWhoseStatelessEditIsRefused(t *testing.T) {
+	t.Parallel()
+	for pause := time.Duration(0); pause < 4*time.Second; pause += 500 * time.Millisecond {
+		t.Run(pause.String(), func(t *testing.T) {
+			play(t, func(spec *flink.Spec) { spec.Switch = flink.SwitchCold }, func(s *scenario) {
+				s.edit(func(spec *flink.Spec) {
+					s.setProgram(spec, sim.Throws)
+					spec.UpgradeMode = flink.UpgradeStateless
+				})
+				s.wait(pause)
+				s.moveTo("south")
+				s.wait(time.Minute)
+				if strings.Count(s.story(), "starts from \n") != 1 {
+					s.t.Errorf("want only the first run without state:\n%s", s.story())
+				}
+			}).check(t)
+		})
+	}
+}
+
 // replaceUntilReported returns once the new agent has said that it does not know the job, and before the hub acts on that.
 func (s *scenario) replaceUntilReported(cluster string) {
 	s.destroy(cluster)

@@ -21,6 +21,7 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 	}
 	switch ran := st.ObservedGeneration; {
 	case st.Run == 0, f.Resume && !st.Restored.Proven:
+	case ran >= j.Generation && awaitsEmptyStart(j, st):
 	case ran >= j.Generation:
 		f.Running = nil
 	case st.Restored.Proven && st.State != flink.Failed, slices.Contains(st.Settled, ran):
@@ -44,6 +45,17 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 		f.Resume = false
 	}
 	return f
+}
+
+// awaitsEmptyStart reports whether a stateless edit has stopped the version before it, which still has the job's state. A move must
+// take that state along, since the edit may yet be refused.
+func awaitsEmptyStart(j flink.Job, st flink.Status) bool {
+	before := j.Fallback.Running
+	if j.Spec.Stateful() || before == nil || st.History == nil {
+		return false
+	}
+	head := st.History.Head
+	return before.Spec.Stateful() && head.Snapshot != "" && head.Generation == before.Generation
 }
 
 // version is a generation with its overrides; nil: its spec is not known. An edit ends the overrides of the fields that it
