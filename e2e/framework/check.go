@@ -34,6 +34,16 @@ func (j *Job) WaitCheckpoint(t *testing.T) FlinkJob {
 	return j.WaitFlink(t, "a checkpoint", func(f FlinkJob) bool { return f.Running && f.Checkpoints > 0 && f.Latest > before.Latest })
 }
 
+// WaitReportedCheckpoint waits until the hub knows of a checkpoint that has all records read so far.
+func (j *Job) WaitReportedCheckpoint(t *testing.T) {
+	t.Helper()
+	mayHaveBegun := j.Flink(t).Latest + 1
+	j.Wait(t, "reported with a new checkpoint", func(o Object) bool {
+		n, _ := flink.CheckpointID(o.Status.Snapshot.Path)
+		return n > mayHaveBegun
+	})
+}
+
 // checkRestored checks that Flink runs the spec's parallelism from the snapshot that the agent meant and proved.
 func (j *Job) checkRestored(t *testing.T) FlinkJob {
 	t.Helper()

@@ -97,7 +97,7 @@ func TestKafkaSeekMovesTheSourceOfAJar(t *testing.T) {
 	}
 	job.Start(t)
 	waitPrinted(t, env, job, "(ann,c,111)")
-	job.WaitCheckpoint(t)
+	job.WaitReportedCheckpoint(t)
 
 	env.RunFails(t, "has no offset 9. It has the offsets 0 to 2", "", "seek", job.Name, "--to", "0:9")
 	out := env.Run(t, "seek", job.Name, "--to", "0:1", timeout)

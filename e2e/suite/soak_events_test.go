@@ -88,6 +88,7 @@ func (s *soakScene) drawSeek(j *tally) (next, count int64) {
 // seekBack holds the input, so that the account knows where the job stands without asking the product.
 func (s *soakScene) seekBack(t *testing.T, j *tally) {
 	defer j.hold(t)()
+	j.WaitReportedCheckpoint(t) // the command counts from there
 	next, count := s.drawSeek(j)
 	first := next - count*kafka.Partitions
 	for n := first; n < next; n += kafka.Partitions {

@@ -126,7 +126,8 @@ func (s *seeking) show() error {
 		say(s.cmd, "  %s", oneLine(strings.TrimSpace(line)))
 	}
 	if s.seek.To != "" {
-		say(s.cmd, "  These are the positions in its newest snapshot. All other state stays, and rows behind the watermark are late.")
+		say(s.cmd, "  These are the positions in its last reported snapshot. A running job can be further by now.")
+		say(s.cmd, "  All other state stays, and rows behind the watermark are late.")
 	}
 	return nil
 }
