@@ -76,6 +76,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3118680017),
 		// A job moves between its stop for a stateless edit and the refusal of that edit.
 		seekMix(4093023415),
+		// A cut-off cluster has replayed, and the job is restarted empty during its failover.
+		seekMix(2423262106),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
