@@ -19,7 +19,7 @@ commit=$(git rev-parse HEAD | cut -c1-8)
 first=${SEED:-$((16#$commit))}
 [[ $first =~ ^[1-9][0-9]{0,17}$ ]] || fail "SEED=$first: must be the first seed, such as 7"
 last=$((first + count - 1)) logs=artifacts/seeds/$commit-$mix-$first
-[[ -z $(git status --porcelain) ]] || commit+=" with uncommitted changes"
+[[ -z $(git status --porcelain -- . ':!docs/reference/gate.*') ]] || commit+=" with uncommitted changes"
 rm -rf "$logs" && mkdir -p "$logs"
 trap 'rm -f "$logs/sim.test"' EXIT
 go test -vet=off -c -o "$logs/sim.test" ./e2e/sim
