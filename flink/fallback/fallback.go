@@ -20,6 +20,11 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 		}
 	}
 	switch ran := st.ObservedGeneration; {
+	case st.Run == 0 && runningIsSuperseded(j):
+		f.Running = nil
+		if last := j.History.Head.Generation; last < j.Generation {
+			f.Running = version(j, last, st, j.Overrides, history)
+		}
 	case st.Run == 0, f.Resume && !st.Restored.Proven:
 	case ran >= j.Generation && awaitsEmptyStart(j, st):
 	case ran >= j.Generation:
@@ -45,6 +50,15 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 		f.Resume = false
 	}
 	return f
+}
+
+// runningIsSuperseded reports whether a later version than Fallback.Running has taken over the job's state. An edit that works does
+// not change the saved fallback, so only the history knows of it once the agent has lost its records.
+func runningIsSuperseded(j flink.Job) bool {
+	f, last := j.Fallback, j.History.Head.Generation
+	refusesLast := func(v flink.Verdict) bool { return v.Generation == last && v.Kind == flink.VersionRefused }
+	wasGivenUp := last < j.Generation && slices.ContainsFunc(j.History.Versions, refusesLast) // the spec's own refusal is in f
+	return f.Running != nil && f.Running.Generation < last && !f.Resume && !f.IsRefused() && !wasGivenUp
 }
 
 // awaitsEmptyStart reports whether a stateless edit has stopped the version before it, which still has the job's state. A move must

@@ -3,12 +3,16 @@ package store
 import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Reported is a job with the fallback and the overrides that follow from the last report of the cluster that holds it.
 func (s *Store) Reported(j Job, clusterUID string) Job {
 	row, _ := s.StatusOf(clusterUID, j.UID)
-	j.Job = fallback.Reported(j.Job, row.Status, row.Before != nil, s.History(j))
+	heard := j.Job
+	heard.History = history.Heard(heard, row.Term, row.Forgotten)
+	heard = fallback.Reported(heard, row.Status, row.Before != nil, s.History(j))
+	j.Fallback, j.Overrides = heard.Fallback, heard.Overrides
 	return j
 }
 
