@@ -101,7 +101,7 @@ func (s *scenario) askByCommand(args []string) []*request {
 func (s *scenario) askForChange(consent flink.StateChange) []*request {
 	asked := []*request{s.open(request{allows: changedState, consent: consent})}
 	if restarts := s.requests((*request).isRestart); len(restarts) > 0 {
-		if last := restarts[len(restarts)-1]; last.path != "" && !last.isUsed {
+		if last := restarts[len(restarts)-1]; last.path != "" && !last.isUsed && !last.isUnderWay() {
 			again := s.open(request{allows: otherSnapshot, path: last.path})
 			s.oracle.with(func() { again.restartsBefore = last.restartsBefore }) // a consent does not raise metadata.restart
 			asked = append(asked, again)

@@ -78,6 +78,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(4093023415),
 		// A cut-off cluster has replayed, and the job is restarted empty during its failover.
 		seekMix(2423262106),
+		// A cluster is replaced after an edit has taken over, and before it has settled.
+		seekMix(2278260990),
+		// A replay is asked for before the run of a restart has saved.
+		seekMix(2278261116),
+		// A job whose replay was given up gets a jar in place of its SQL.
+		seekMix(2278261267),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

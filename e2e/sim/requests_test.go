@@ -57,6 +57,9 @@ func (r *request) isOpen() bool    { return !r.isUsed && r.end == nil }
 func (r *request) hasActed() bool  { return r.isUsed || !r.startedBy.IsZero() }
 func (r *request) isRestart() bool { return r.setting == nil && r.allows != changedState }
 
+// isUnderWay reports whether a run has started by an open request, and has saved nothing yet.
+func (r *request) isUnderWay() bool { return r.isOpen() && r.hasActed() }
+
 func (end *requestEnd) binds(cluster string, start sim.Event) bool {
 	at, isKnown := end.knownAt[cluster]
 	hasLaterOrder := start.Launch.Run.UID == end.uid && start.Launch.Generation > end.generation
