@@ -325,8 +325,16 @@ test-apiserver: ## the tests against a real API server, which is compiled the fi
 test-kind:
 	@$(SUITE) -tags e2e,kind -short -run '^Test(Upgrade|Move|Partition|ClusterCheck|KubectlDeletesObjectsOfARun|NodesDrainReplaces.*|Helm.*)$$'
 
+# The tests would compile it too, but without showing progress.
+.PHONY: cosign
+cosign:
+	@if command -v cosign; then exec cosign version; fi
+	$(RETRY) go list -modfile=.ci/tools/long/cosign.mod -deps tool >/dev/null
+	GOGC=400 go build -v -modfile=.ci/tools/long/cosign.mod -ldflags='-s -w' -o /dev/null tool 2>&1 | $(COUNTED)
+	go tool -modfile=.ci/tools/long/cosign.mod cosign version
+
 .PHONY: test-package
-test-package: need-flink ## install from dist/ and run a job; publish, sign and verify it; test the packed charts
+test-package: need-flink cosign ## install from dist/ and run a job; publish, sign and verify it; test the packed charts
 	go test -count=1 -timeout 30m -tags long ./e2e/install
 	go test -count=1 ./e2e/charts -packed '$(CURDIR)/dist'
 

@@ -61,7 +61,8 @@ func allParts(long, flinks []string) []part {
 		divide("test", "test", division{}),
 		divide("e2e/apiserver", "need-tests test-apiserver", division{}),
 		divide("e2e/kind", "need-docker-flink-tests test-kind", division{shards: 2}),
-		// Each platform compiles all libraries again, so the package grows in steps.
+		// The signer is large, and each platform compiles all libraries again, so the package grows in steps.
+		divide("package/cosign", "cosign", division{}),
 		divide("package/amd64", "package test-package SYSTEMS=linux ARCH=amd64", division{}),
 		divide("package/linux", "package SYSTEMS=linux", division{}),
 		divide("package/all", "package test-package", division{}),
