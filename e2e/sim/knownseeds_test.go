@@ -84,6 +84,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(2278261116),
 		// A job whose replay was given up gets a jar in place of its SQL.
 		seekMix(2278261267),
+		// The target of a failover asks for a secret, and is cut off before it gets it.
+		seekMix(5755002780043),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -92,16 +92,19 @@ func (s *service) showMoves(view *store.View, job store.Job, p *flinkv1.JobStatu
 	}
 	m := *job.Move
 	if !m.Over() && m.Why == "" {
-		m.Why = s.waitsFor(job)
+		m.Why = s.waitsFor(view, job)
 	}
 	p.SetMove(showMove(view, m))
 }
 
-// waitsFor is what the cluster says whose turn it is in a move.
-func (s *service) waitsFor(job store.Job) string {
+// waitsFor is what the cluster says whose turn it is in a move. Its last words may be long outdated if it is not connected.
+func (s *service) waitsFor(view *store.View, job store.Job) string {
 	m, cluster := job.Move, job.Move.To
 	if m.Phase == move.Releasing || m.Phase == move.Tidying {
 		cluster = m.From
+	}
+	if c, _ := view.Cluster(cluster); !s.cfg.Session(cluster).Up {
+		return "Cluster " + c.Name + " is not connected"
 	}
 	row, _ := s.cfg.Store.StatusOf(cluster, job.UID)
 
