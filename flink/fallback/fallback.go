@@ -58,7 +58,9 @@ func runningIsSuperseded(j flink.Job) bool {
 	f, last := j.Fallback, j.History.Head.Generation
 	refusesLast := func(v flink.Verdict) bool { return v.Generation == last && v.Kind == flink.VersionRefused }
 	wasGivenUp := last < j.Generation && slices.ContainsFunc(j.History.Versions, refusesLast) // the spec's own refusal is in f
-	return f.Running != nil && f.Running.Generation < last && !f.Resume && !f.IsRefused() && !wasGivenUp
+	laterHasRun := f.Running != nil && f.Running.Generation < last
+	returnsToRunning := f.Resume || f.IsRefused() || wasGivenUp
+	return laterHasRun && !returnsToRunning
 }
 
 // awaitsEmptyStart reports whether a stateless edit has stopped the version before it, which still has the job's state. A move must

@@ -63,7 +63,8 @@ func tablesAreRightFromNowOn(f *Facts, _ *flink.Explanation) (finding, bool) {
 func (f *Facts) replayOnRequest() []flink.Remedy {
 	s := f.Status
 	hasOpenRefusal := s.RefusedChange.ID != "" || s.Situation == preflightRefused && !s.Replay.Abandoned
-	if !f.Job.IsSQL || !f.isChangeable() || !f.knowsNewestOrder() || hasOpenRefusal {
+	takesRequest := f.isChangeable() && f.knowsNewestOrder() && !hasOpenRefusal
+	if !f.Job.IsSQL || !takesRequest {
 		return nil
 	}
 	return []flink.Remedy{{Kind: flink.RemedyReplay, Change: flink.StateChange{State: flink.StateReplay}}}
