@@ -92,6 +92,18 @@ class SourcesTest {
     }
 
     @Test
+    void aNewTopicDoesNotHoldBackTheNotesOfOthers(@TempDir Path job) throws IOException {
+        String checkpoints = job.toUri() + "t1/r2/checkpoints";
+        TopicNotes notes = new TopicNotes(checkpoints);
+        notes.noteId("created", "old", 1);
+        notes.noteId("created", "new", 2);
+        notes.noteEmpty("marked", 0, 3, 6);
+        notes.save();
+        assertEquals(6, new TopicNotes(checkpoints).nextRecord("marked", 0, 3));
+        assertTrue(new TopicNotes(checkpoints).noteId("created", "new", 3));
+    }
+
+    @Test
     void transactionsBeforeTheFirstSavedOneAreNoGap() {
         Gtids saved = new Gtids("A:50-80:90-95,\nb:tag:7");
         for (String purged : List.of("", "a:1-20", "a:1-80", "b:tag:1-7", "c:1-9")) {

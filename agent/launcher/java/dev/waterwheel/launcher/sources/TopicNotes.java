@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.core.fs.EntropyInjector;
@@ -26,8 +27,11 @@ public final class TopicNotes {
     private Content content;
     private byte[] saved;
 
-    /** A new id is not saved before the agent knows of it. So if the run ends first, the next one finds it again. */
-    private volatile boolean hasUnreportedId;
+    /**
+     * By key: the earlier topic, which is saved until the agent knows of the new one. So if the run ends first, the next one finds
+     * the new id again.
+     */
+    private final Map<String, Topic> beforeUnreportedId = new ConcurrentHashMap<>();
 
     static final class Content {
         public Map<String, Topic> topics = new TreeMap<>();
@@ -53,11 +57,11 @@ public final class TopicNotes {
     public synchronized boolean noteId(String key, String id, long checkpoint) throws IOException {
         Topic topic = topic(key);
         boolean isNew = topic.id != null && !topic.id.equals(id);
-        topic.id = id;
         if (isNew) {
-            topic.empty.clear();
-            hasUnreportedId = true;
+            beforeUnreportedId.putIfAbsent(key, content.topics.remove(key));
+            topic = topic(key);
         }
+        topic.id = id;
         boolean isOfEarlierTopic = isNew || checkpoint <= topic.createdAfter;
         if (isOfEarlierTopic) {
             topic.createdAfter = checkpoint; // the job counts on from this one
@@ -76,15 +80,18 @@ public final class TopicNotes {
     }
 
     public void noteReport() {
-        hasUnreportedId = false;
+        beforeUnreportedId.clear();
     }
 
     /** Writes only after a change. */
     public synchronized void save() throws IOException {
-        if (file == null || content == null || hasUnreportedId) {
+        if (file == null || content == null) {
             return;
         }
-        byte[] json = Answer.JSON.writeValueAsBytes(content);
+        Content reported = new Content();
+        reported.topics.putAll(content.topics);
+        reported.topics.putAll(beforeUnreportedId);
+        byte[] json = Answer.JSON.writeValueAsBytes(reported);
         if (!Arrays.equals(json, saved)) {
             Storage.write(path(), json);
             saved = json;
