@@ -106,25 +106,32 @@ func (j *largeJob) awaitSituation(t *testing.T, situations string) string {
 	return ""
 }
 
-// A step may be over before the kill comes. Then the kill hits the next one, which must do no harm either.
 func TestKafkaLargeStateSurvivesKillsInTheSwitch(t *testing.T) {
-	j := newLargeJob(t)
+	t.Parallel()
+	t.Run("agent", func(t *testing.T) {
+		j := newLargeJob(t)
+		j.throughKillsInTheSwitch(t, func() { j.env.KillAgent(t, j.job.Spec.Cluster) })
+	})
+	t.Run("JobManager", func(t *testing.T) {
+		j := newLargeJob(t)
+		j.throughKillsInTheSwitch(t, func() { j.env.KillFlink(t, j.job.Spec.Cluster, j.job.FlinkUID, framework.JobManager) })
+	})
+}
+
+// A step may be over before the kill comes. Then the kill hits the next one, which must do no harm either.
+func (j *largeJob) throughKillsInTheSwitch(t *testing.T, kill func()) {
+	t.Helper()
 	steps := []func(*testing.T){j.fill}
 	for _, situations := range []string{"FetchingState Canceling", "Canceling Submitting", "Submitting Starting"} {
-		for _, kill := range []func(*testing.T){
-			func(t *testing.T) { j.env.KillAgent(t, j.job.Spec.Cluster) },
-			func(t *testing.T) { j.env.KillFlink(t, j.job.Spec.Cluster, j.job.FlinkUID, framework.JobManager) },
-		} {
-			steps = append(steps, func(t *testing.T) {
-				j.applyEdit(t)
-				t.Logf("killed in %s", j.awaitSituation(t, situations))
-				kill(t)
-				j.out.WaitFor(t, j.in)
-				j.job.WaitReady(t)
-				waitFenced(t, j.job)
-				j.settle(t)
-			})
-		}
+		steps = append(steps, func(t *testing.T) {
+			j.applyEdit(t)
+			t.Logf("killed in %s", j.awaitSituation(t, situations))
+			kill()
+			j.out.WaitFor(t, j.in)
+			j.job.WaitReady(t)
+			waitFenced(t, j.job)
+			j.settle(t)
+		})
 	}
 	j.through(t, append(steps, j.check)...)
 }
