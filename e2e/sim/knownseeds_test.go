@@ -86,6 +86,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(2278261267),
 		// The target of a failover asks for a secret, and is cut off before it gets it.
 		seekMix(5755002780043),
+		// A suspended job fails over without a fence, begins a move, and is deleted.
+		seekMix(411827213),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -262,6 +262,22 @@ func TestASuspendedJobFailsOverWithItsState(t *testing.T) {
 	})
 }
 
+func TestUndeleteWarnsOfALostClusterAlsoAfterAMove(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.mayRunTwice()
+		f.start("j", "north")
+		f.equip = func(m *sim.Member) { m.Place.Fences = false }
+		f.join("west")
+		f.powerOff("north")
+		sleep(time.Minute)
+		for _, line := range []string{"suspend j", "failover north --to west --confirm-it-is-down", "move j --to south", "delete job j"} {
+			f.run(line)
+			f.rest()
+		}
+		f.shows("undelete j", "not known whether the deleted job still runs in cluster north")
+	})
+}
+
 func TestTwoRestoresOfOneBackupUseNoTermTwice(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("j", "north", manual)

@@ -28,18 +28,7 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	if arrival := history.OpenIn(j.History).Arrival; arrival.Kind == flink.IntentStateNotKnown || arrival.By == flink.IntentByUndeleteInDoubt {
 		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
 	}
-	cameByFailover := j.Move != nil && j.Move.IsFailover() && j.Move.To == holder.UID
-	if m := j.Move; cameByFailover && !history.HasSavedIn(j.History, m.ArrivalTerm()) {
-		_, hasOrder := t.Order(m.From, j.UID)
-		hasNotEnded := hasOrder && m.From != m.To // the lost cluster has not reported the job's end
-		wasGivenUp, canDiscardState := m.Phase == move.Failed, hasNotEnded && !m.Final && j.Spec.Stateful()
-		if wasGivenUp || canDiscardState {
-			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
-		}
-		if wasGivenUp && !flink.IsNothing(m.StartsFrom()) {
-			deleted.Snapshot = m.StartsFrom()
-		}
-	}
+	deleted = afterFailovers(t, movable(t, j), deleted)
 	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
 		deleted.Doubt = store.DoubtDamaged
 	}
@@ -47,6 +36,31 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
 	return newestText(deleted.Snapshot) + directoryText(deleted)
+}
+
+// afterFailovers adds the doubts of the failovers since which a job has saved nothing. Later moves only pass their snapshot on.
+func afterFailovers(t *store.Txn, j move.Job, deleted store.DeletedJob) store.DeletedJob {
+	if j.StartsFromReplaceable() && flink.SamePath(history.LastNamed(j.Job), deleted.Snapshot) {
+		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
+	}
+	for _, m := range j.AllMoves() {
+		isNewest := j.Move != nil && m.ArrivalTerm() == j.Move.ArrivalTerm()
+		isUnsavedHere := isNewest && m.To == j.Holder.ClusterUID && !history.HasSavedIn(j.History, m.ArrivalTerm())
+		isPassedOn := !isNewest && flink.SamePath(m.StartsFrom(), deleted.Snapshot)
+		if !m.IsFailover() || !isUnsavedHere && !isPassedOn {
+			continue
+		}
+		_, hasOrder := t.Order(m.From, j.UID)
+		hasNotEnded := hasOrder && m.From != j.Holder.ClusterUID // the lost cluster has not reported the job's end
+		wasGivenUp, canDiscardState := isUnsavedHere && m.Phase == move.Failed, hasNotEnded && !m.Final && j.Spec.Stateful()
+		if wasGivenUp || canDiscardState {
+			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
+		}
+		if wasGivenUp && !flink.IsNothing(m.StartsFrom()) {
+			deleted.Snapshot = m.StartsFrom()
+		}
+	}
+	return deleted
 }
 
 // directoryText names where a job's state stays after the hub has forgotten it, below each state root that the job has had.
