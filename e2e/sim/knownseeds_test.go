@@ -88,6 +88,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(5755002780043),
 		// A suspended job fails over without a fence, begins a move, and is deleted.
 		seekMix(411827213),
+		// The last good version ran on an older Flink, and needs two consents.
+		seekMix(411827386),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -84,7 +84,9 @@ func (s *scenario) obey(remedy, text string) {
 func (s *scenario) setBack(text string) {
 	change := func(spec *flink.Spec) {
 		good := s.good[0]
-		hasAllowed := spec.AllowNonRestoredState && version(*spec) == version(good) // a version can need this and a stateChange
+		onThisFlink := good
+		onThisFlink.FlinkVersion = spec.FlinkVersion
+		hasAllowed := spec.AllowNonRestoredState && version(*spec) == version(onThisFlink) // a version can need this and a stateChange
 		leaveSQL(spec)
 		spec.Jar, spec.SQL, spec.AllowNonRestoredState = good.Jar, good.SQL, hasAllowed || strings.Contains(text, "allowNonRestoredState")
 		if flink.Newer(good.FlinkVersion, spec.FlinkVersion) {
