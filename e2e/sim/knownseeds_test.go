@@ -90,6 +90,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(411827213),
 		// The last good version ran on an older Flink, and needs two consents.
 		seekMix(411827386),
+		// A request ends between the advice to withdraw it and the withdrawal.
+		seekMix(4203953396),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -72,12 +72,18 @@ func (s *scenario) obey(remedy, text string) {
 	switch first := command.FindStringSubmatch(out); {
 	case code == 0, strings.Contains(out, "try again"):
 	case strings.Contains(out, "nothing was done: add --confirm-it-is-down") && !strings.Contains(remedy, "--confirm"): // it asked for the plan
+	case strings.Contains(out, "is over, not open") && !s.isStillAdvised(remedy): // the request has ended since the advice
 	case first != nil && strings.HasPrefix(first[1], "uncordon"):
 		s.obey(first[1], out)
 		s.obey(remedy, text)
 	default:
 		s.breaks(wayOut, "the advice `waterwheel %s` is refused", remedy)
 	}
+}
+
+func (s *scenario) isStillAdvised(remedy string) bool {
+	why, _ := s.run("why clicks")
+	return strings.Contains(why, remedy)
 }
 
 // setBack applies the last good program, with the consent that a text asks for.
