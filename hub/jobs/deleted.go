@@ -52,7 +52,8 @@ func afterFailovers(t *store.Txn, j move.Job, deleted store.DeletedJob) store.De
 		}
 		_, hasOrder := t.Order(m.From, j.UID)
 		hasNotEnded := hasOrder && m.From != j.Holder.ClusterUID // the lost cluster has not reported the job's end
-		wasGivenUp, canDiscardState := isUnsavedHere && m.Phase == move.Failed, hasNotEnded && !m.Final && j.Spec.Stateful()
+		canDiscardState := hasNotEnded && !m.Final && j.Spec.Stateful()
+		wasGivenUp := isUnsavedHere && m.Phase == move.Failed
 		if wasGivenUp || canDiscardState {
 			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
 		}
