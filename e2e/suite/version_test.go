@@ -76,6 +76,7 @@ func testLifeOfAJar(t *testing.T) {
 	job.Upgrade(t)
 	checkFormat(true)
 
+	job.WaitReportedCheckpoint(t) // the target finds the options of the run by it, and can prove no quicker way without them
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
 	waitMoved(t, job, env.Clusters[1])
 	checkFormat(true)
