@@ -5,6 +5,7 @@ package suite
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -51,14 +52,18 @@ func TestSQLOfTheClientRunsAndIgnoresItsLayout(t *testing.T) {
 	})
 }
 
-// checkEdit runs `diff --check`, which must print all texts.
-func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) {
+// longVerdict is the verdict on a statement whose parts each have a line of their own.
+var longVerdict = regexp.MustCompile(`(?m)^  spec\.sql, .*(?:\n      .*)+`)
+
+// checkEdit runs `diff --check`, which must print all texts. It returns the output with each verdict in one line, whatever its length.
+func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) string {
 	t.Helper()
 	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	out = fmt.Sprint(out, err)
+	out = longVerdict.ReplaceAllStringFunc(fmt.Sprint(out, err), strings.NewReplacer("\n      ", "; ").Replace)
 	for _, text := range want {
 		if !strings.Contains(out, text) {
 			t.Fatalf("the check does not print %q:\n%s", text, out)
 		}
 	}
+	return out
 }

@@ -52,13 +52,7 @@ func waitPrinted(t *testing.T, env *framework.Env, job *framework.Job, rows ...s
 // refusedChange checks the job's spec, which must be refused with these reasons, and returns the id of the change.
 func refusedChange(t *testing.T, env *framework.Env, job *framework.Job, reasons ...string) string {
 	t.Helper()
-	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	out = fmt.Sprint(out, err)
-	for _, reason := range append(reasons, "exit status 2") {
-		if !strings.Contains(out, reason) {
-			t.Fatalf("the check does not print %q:\n%s", reason, out)
-		}
-	}
+	out := checkEdit(t, env, job, append(reasons, "exit status 2")...)
 	id := regexp.MustCompile(`id: "?([0-9a-f]{12})`).FindStringSubmatch(out)
 	if id == nil {
 		t.Fatalf("the check names no change:\n%s", out)
