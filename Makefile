@@ -166,7 +166,7 @@ scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
 scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),-rounds $(COUNT))
 scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
 scenarios.host-upgrade := -tags e2e -run '^TestFromLastRelease$$'
-scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQLCases|SQLCasesHaveAFixedClock)$$'
+scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQL|SQLEditsOfEachKindOfQuery|SQLCases|SQLCasesHaveAFixedClock|ConnectorsLoad|Kafka|FenceWithKafka)$$'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(Tutorial|Try)?$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'

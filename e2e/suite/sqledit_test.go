@@ -13,12 +13,14 @@ import (
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
+// It runs alone. Its TaskManager answers no heartbeat until it has taken 40 tasks, which takes too long beside other jobs on two cores.
 func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
-	env := setup(t)
+	env := host.New(t, bin, flinkVersion)
 	text, err := os.ReadFile("testdata/queries.sql")
 	framework.Must(t, err)
 	variant := func(n string) string {

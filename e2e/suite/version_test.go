@@ -16,18 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/internal/launchersource"
 )
 
-// TestFlinkVersion is what a Flink version must pass to be supported.
-func TestFlinkVersion(t *testing.T) {
-	t.Run("launcher", testLauncherCompiles)
-	t.Run("jar", testLifeOfAJar)
-	t.Run("end", TestSQL)
-	t.Run("sql", TestSQLEditsOfEachKindOfQuery)
-	t.Run("connectors", TestConnectorsLoad)
-	t.Run("kafka", TestKafka)
-	t.Run("fence", TestFenceWithKafka)
-}
-
-func testLauncherCompiles(t *testing.T) {
+func TestFlinkVersionCompilesTheLauncher(t *testing.T) {
 	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Compiler, nil)
 	framework.Must(t, err)
 	all, err := launchersource.Read("../../agent/launcher")
@@ -38,8 +27,8 @@ func testLauncherCompiles(t *testing.T) {
 	}
 }
 
-// testLifeOfAJar takes state in RocksDB from the minor version before, through a refused edit, a rescale, a move and a kill.
-func testLifeOfAJar(t *testing.T) {
+// The job takes state in RocksDB from the minor version before, through a refused edit, a rescale, a move and a kill.
+func TestFlinkVersionKeepsTheStateOfAJar(t *testing.T) {
 	versions := flink.FlinkVersions()
 	first := versions[max(slices.Index(versions, flinkVersion)-1, 0)]
 	if flink.Newer(flinkVersion, first) {

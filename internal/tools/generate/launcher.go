@@ -23,7 +23,7 @@ const (
 )
 
 // launcherJars compiles the agent's Java parts against the newest and the oldest Flink, to see that both have what they use.
-// TestFlinkVersion in e2e/suite does that for those between.
+// TestFlinkVersionCompilesTheLauncher in e2e/suite does that for those between.
 func launcherJars(ctx context.Context, jdk flinkdist.JDK) (map[string][]byte, error) {
 	work, err := os.MkdirTemp("", "waterwheel-launcher-")
 	if err != nil {

@@ -159,7 +159,7 @@ func TestPatternsNamePartsAndTheirShards(t *testing.T) {
 	parts := allParts([]string{"ipv6", "versions", "host-faults"}, []string{"1.20", "2.0", "2.3"})
 	for pattern, want := range map[string][]string{
 		"ipv6":    {"test-long PART=ipv6 SEED=16"},
-		"*/2.0":   {"test-long PART=versions SEED=16 VERSION=2.0"},
+		"*/2.0":   {"test-long PART=versions SEED=16 VERSION=2.0 SHARD=1/2", "test-long PART=versions SEED=1016 VERSION=2.0 SHARD=2/2"},
 		"seeds/3": {"seeds SEED=2016 COUNT=500"},
 		"host-*/1.20": {
 			"test-long PART=host-faults SEED=16 VERSION=1.20 SHARD=1/2", "test-long PART=host-faults SEED=1016 VERSION=1.20 SHARD=2/2",

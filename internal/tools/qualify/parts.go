@@ -39,6 +39,7 @@ var divisions = map[string]division{
 	"oracle":       {3, "COUNT=100"},
 	"host-blind":   {4, "COUNT=15"},
 	"host-replays": {4, "COUNT=250"},
+	"versions":     {shards: 2},
 	"host-jobs":    {shards: 3},
 	"host-state":   {shards: 4},
 	"host-faults":  {shards: 2},
