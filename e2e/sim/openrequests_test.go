@@ -45,6 +45,16 @@ var shownRequests = map[string]func(*scenario){
 		s.prints("rollback clicks --dry-run", 1, "The job does not restart.")
 		s.undisturbed(func() { s.succeeds("rollback clicks --wait") })
 	},
+	"a refused restart stays ended when the agent loses its records": func(s *scenario) {
+		s.exitsWith(cli.ExitError, "restart clicks --from file:///nowhere/savepoint-1 --wait", "It has no later effect.")
+		s.wait(15 * time.Second)
+		s.undisturbed(func() {
+			s.stopAgent("north")
+			s.must(s.member("north").Forget("agent.db"))
+			s.startAgent("north")
+		})
+		s.omits(s.prints("why clicks", 0, "Running since"), "restart")
+	},
 	"a wait that runs out or is interrupted leaves it open": func(s *scenario) {
 		s.stopAgent("north")
 		s.exitsWith(cli.ExitUsage, "restart clicks --empty --wait --timeout 0s", "must be greater than 0")

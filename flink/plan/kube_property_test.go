@@ -161,6 +161,7 @@ func TestInKubernetesAHealthyJobIsLeftAloneAndAdoptedWithoutRecords(t *testing.T
 			must(t, s.do("kill jm"))
 			must(t, s.do("run "+rapid.SampledFrom(pauses).Draw(t, "pause")))
 		}
+		must(t, s.do("hub-hears"))
 		must(t, s.do("forget"))
 		must(t, s.do("run 2m"))
 		lawful(t, s)

@@ -192,6 +192,7 @@ func TestARunningJobOutlivesTheLossOfAllRecords(t *testing.T) {
 			t.Skip("not in sync")
 		}
 		run := p.Memory.Current.Run
+		must(t, s.do("hub-hears"))
 		must(t, s.do("forget"))
 		must(t, s.do("run 1m"))
 		if p = s.w.pass(); p.Situation != plan.InSync || p.Memory.Current.Run != run {

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
@@ -116,6 +117,14 @@ var verbs = map[string]func(s *script, rest string) error{
 
 	"hopeless": (*script).hopeless,
 	"fallback": (*script).fallback,
+	"hub-hears": func(s *script, _ string) error { // and takes a restart that has ended out of the order
+		o, h := &s.w.order, s.w.mem.History
+		if history.Last(h, flink.Intent.IsRestart).HasEnded() {
+			j := history.Released(flink.Job{Restart: o.Restart, History: h}, flink.Status{})
+			o.History, o.RestartFrom, o.Unsaved = history.ForOrder(h), j.RestartFrom, j.Unsaved
+		}
+		return nil
+	},
 	"stand-by": func(s *script, rest string) error { // for a job that has so far run in another cluster
 		s.w.order.Spec.State = flink.StateSuspended
 		if s.w.mem.LastRun > 0 {
@@ -293,7 +302,7 @@ func (s *script) restart(rest string) error {
 	}
 	s.w.emptied = s.w.emptied || from == flink.FromNothing
 	s.w.order.Restart++
-	s.w.order.RestartFrom = from
+	s.w.order.RestartFrom, s.w.order.History = from, nil // the planner derives the intent from the released fields
 	return nil
 }
 
