@@ -107,8 +107,9 @@ func checkRemedy(t *rapid.T, s *story, r Remedy) {
 		if d.Outcome == flink.Trying {
 			t.Fatalf("beside %+v: %+v", d, r)
 		}
-		if d.Outcome == flink.Undone && fmt.Sprint(d.Changes) == fmt.Sprint(r.Changes) {
-			t.Fatalf("did not help before: %+v", r)
+		// A change that did not cure one failure may cure another.
+		if d.Outcome == flink.Undone && d.Rule == r.Rule && fmt.Sprint(d.Changes) == fmt.Sprint(r.Changes) {
+			t.Fatalf("%+v did not help before: %+v", d, r)
 		}
 		if len(d.Changes) > 0 && s.Now.Sub(d.At) < 24*time.Hour {
 			today++
