@@ -77,6 +77,7 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 	case c.HA:
 		return p.askPerson(c, SnapshotMissing, ownWords("%s", newestTooOld+brief(n.Snapshot.Path)))
 	}
+	p.dropNext() // it would keep its memory for as long as the job waits
 	about := advisingSnapshot(ownWords(newestMissing, brief(c.Checkpoint.Path), kindOfSnapshot(n.Snapshot.Path)), or(n.Snapshot.Path, p.m.Earlier.Path))
 	about.Quote.Text = strings.TrimPrefix(p.notNamed(), ". ")
 	return p.say(SnapshotMissing, flink.Failed, fmt.Sprintf(hasEnded, c.Run, p.why(c), about.Detail, p.notNamed()),
