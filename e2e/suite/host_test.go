@@ -16,6 +16,9 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/jobs/trouble"
 )
 
+// movesAtOnce is how many jobs of a drained cluster move at the same time.
+const movesAtOnce = 2
+
 var bin string
 
 func onPlatform(ctx context.Context, runTests func()) (err error) {

@@ -20,6 +20,8 @@ const (
 	agentUser = "system:serviceaccount:" + fleet.AgentNamespace + ":waterwheel-agent"
 	// agentPass is longer than the agent takes from one look at a job to the next.
 	agentPass = 15 * time.Second
+	// movesAtOnce keeps a drain at three Flinks. Beside five nodes on two cores, a fifth cannot start its JobManager.
+	movesAtOnce = 1
 )
 
 var (

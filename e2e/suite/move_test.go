@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -32,12 +33,12 @@ func TestMoveSurvivesAKilledHub(t *testing.T) {
 
 func TestMoveAllJobsOfADrainedCluster(t *testing.T) {
 	env := setup(t)
-	jobs := make([]*framework.Job, 3) // more than move at once
+	jobs := make([]*framework.Job, movesAtOnce+1)
 	for i := range jobs {
 		jobs[i] = env.NewJob("drain").WithFlinkDefaults().Start(t)
 	}
 	t.Cleanup(func() { env.Run(t, "uncordon", env.Clusters[0]) })
-	env.Run(t, "drain", env.Clusters[0], "--to", env.Clusters[1], "--at-once", "2", "--timeout", "20m")
+	env.Run(t, "drain", env.Clusters[0], "--to", env.Clusters[1], "--at-once", strconv.Itoa(movesAtOnce), "--timeout", "20m")
 	for _, job := range jobs {
 		waitMoved(t, job, env.Clusters[1])
 		job.CheckLedger(t)
