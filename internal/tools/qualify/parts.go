@@ -47,13 +47,15 @@ var divisions = map[string]division{
 	"host-kafka":   {shards: 6},
 	"host-status":  {shards: 3},
 	"host-fence":   {shards: 3},
-	"kind-jobs":    {shards: 4},
-	"kind-install": {shards: 2},
-	"kind-state":   {shards: 3},
+
+	// The clusters take five minutes, and so does a usual scenario: a shard has at most three.
+	"kind-jobs":    {shards: 6},
+	"kind-install": {shards: 3},
+	"kind-state":   {shards: 4},
 	"kind-faults":  {shards: 2},
-	"kind-moves":   {shards: 2},
-	"kind-cluster": {shards: 3},
-	"kind-nodes":   {shards: 3},
+	"kind-moves":   {shards: 3},
+	"kind-cluster": {shards: 5},
+	"kind-nodes":   {shards: 4},
 }
 
 // allParts is the whole gate. It takes the long parts from the Makefile, so that none can be forgotten.
