@@ -175,7 +175,7 @@ func lastWords(message string) string {
 	last, found, place := "", "", ""
 	for line := range strings.Lines(joblog.TextOfTail(message)) {
 		line = strings.TrimSpace(line)
-		if line == "" || failure.OfShutdown(line) {
+		if isLeftOutFrames := strings.HasPrefix(line, "... "); line == "" || isLeftOutFrames || failure.OfShutdown(line) {
 			continue
 		}
 		last = line

@@ -196,6 +196,7 @@ func TestCauseIsTheInnermostOfTheLastChain(t *testing.T) {
 		"java.io.IOException: a\n\tat x\nCaused by: b.C: first\nCaused by: d.E: second\n\tat y\n":     "d.E: second",
 		"java.io.IOException: a\nCaused by: b.C: old\njava.lang.IllegalStateException: new\n\tat x\n": "java.lang.IllegalStateException: new",
 		"a.BException: c\njava.lang.NoClassDefFoundError: hadoop/util/ShutdownHookManager$2\n":        "a.BException: c",
+		"a.BException: c\nCaused by: java.lang.ClassNotFoundException: org.apache.pekko.actor.A$1\n":  "a.BException: c",
 		"x.Y: z\njava.lang.OutOfMemoryError: Metaspace\njava.lang.RuntimeException: then\n":           "java.lang.OutOfMemoryError: Metaspace",
 		"Caused by: " + strings.Repeat("é", 400):                                                      strings.Repeat("é", reasonRune) + "…",
 	} {

@@ -99,7 +99,3 @@ func addLibrary(artifact string) string {
 func libraryLine(artifact string) string {
 	return "`jar: {libraries: [{uri: \"" + artifact + ":VERSION\"}]}`"
 }
-
-// OfShutdown reports whether a line of a log follows from the end of the process, and so is not its cause. A Hadoop among a
-// job's jars leaves a shutdown hook that no longer finds its classes.
-func OfShutdown(line string) bool { return strings.Contains(line, "ShutdownHookManager") }
