@@ -27,6 +27,13 @@ func Command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// AwaitChildren returns when the children of a Command that ctx has ended are gone too. Wait waits only for the program.
+func AwaitChildren(cmd *exec.Cmd) {
+	if cmd.Process != nil {
+		killAfter(cmd.WaitDelay, -cmd.Process.Pid)
+	}
+}
+
 // killAfter kills what still lives of a process group after a time. It looks often, since the number of a group that
 // ended may be given to another.
 func killAfter(grace time.Duration, group int) {

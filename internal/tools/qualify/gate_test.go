@@ -19,6 +19,8 @@ unsteady:
 	@if test -e artifacts/broken; then echo '--- FAIL: TestMove (1s)'; exit 1; fi
 endless:
 	@echo >artifacts/began; sleep 600
+tidy:
+	@sh -c 'sleep 600 & trap "sleep 0.3; echo >artifacts/removed; exit" TERM; echo >artifacts/began; wait' & wait
 edits:
 	@echo >>Makefile
 `
@@ -128,9 +130,9 @@ func TestOnlyANamedMendEndsAFailure(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedPartIsNotRunAndALateOneFails(t *testing.T) {
-	c := newCheckout(t, "endless")
-	ctx, interrupt := context.WithCancel(t.Context())
+// interrupt runs the gate, and stops it once its part has begun.
+func (c *checkout) interrupt() {
+	ctx, interrupt := context.WithCancel(c.t.Context())
 	go func() {
 		defer interrupt()
 		for range time.Tick(10 * time.Millisecond) {
@@ -140,6 +142,19 @@ func TestAnInterruptedPartIsNotRunAndALateOneFails(t *testing.T) {
 		}
 	}()
 	c.run(ctx, nil)
+}
+
+func TestAStoppedPartRemovesItsClustersBeforeTheGateGoesOn(t *testing.T) {
+	c := newCheckout(t, "tidy")
+	c.interrupt()
+	if _, err := os.Stat(filepath.Join(c.root, "artifacts/removed")); err != nil {
+		t.Errorf("the part's test is still at work: %v", err)
+	}
+}
+
+func TestAnInterruptedPartIsNotRunAndALateOneFails(t *testing.T) {
+	c := newCheckout(t, "endless")
+	c.interrupt()
 	c.wantOnPage("`endless` | not run |", "interrupted")
 
 	c.parts[0].limit = 50 * time.Millisecond

@@ -18,6 +18,9 @@ import (
 var narrowing = strings.Fields(`MAKEFLAGS MFLAGS MAKEOVERRIDES MAKELEVEL PART VERSION FLAGS SEED SEEDS SHARD COUNT MIX ARCH SYSTEMS RELEASE BENCH
 	ONLY RAPID_CHECKS RAPID_SEED FLINK_HOME`)
 
+// cleanUpLimit is how long the tests of a stopped part may remove their clusters. The next part could not begin beside them.
+const cleanUpLimit = 3 * time.Minute
+
 // make runs one part, with its output in the file log.
 func (g gate) make(ctx context.Context, args []string, limit time.Duration, log string) (r result, faults []string, err error) {
 	file, err := os.Create(log)
@@ -36,7 +39,11 @@ func (g gate) make(ctx context.Context, args []string, limit time.Duration, log 
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains(narrowing, name)
 	})
+	cmd.WaitDelay = cleanUpLimit
 	failure := cmd.Run()
+	if limited.Err() != nil {
+		run.AwaitChildren(cmd)
+	}
 	cancel()
 	progress.Wait()
 	if failure == nil {
