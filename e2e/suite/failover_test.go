@@ -33,14 +33,21 @@ func TestFailover(t *testing.T) {
 	if !testing.Short() { // the job returns by its manifest
 		uncordon()
 		job.Spec.Cluster = lost
-		framework.Eventually(t, "the cluster to report its clean-up", func(ctx context.Context) error {
-			_, err := env.Client.Run(ctx, job.Manifest(), "apply", "-f", "-")
-			return err
-		})
+		applyAfterPartition(t, env, job)
 		env.RunWith(t, job.Manifest(), "apply", "-f", "-", "--wait", timeout)
 		waitMoved(t, job, lost)
 	}
 	job.CheckLedger(t)
+}
+
+// applyAfterPartition applies the job's manifest until its cluster takes it. Before that cluster is connected again, the
+// job stays where it is, and until the cluster has reported its clean-up, the hub refuses.
+func applyAfterPartition(t *testing.T, env *framework.Env, job *framework.Job) {
+	t.Helper()
+	framework.Eventually(t, job.Spec.Cluster+" to take "+job.Name, func(ctx context.Context) error {
+		out, err := env.Client.Run(ctx, job.Manifest(), "apply", "-f", "-")
+		return framework.Unless(!strings.Contains(out, "The job stays in "), err, "apply says: %s", out)
+	})
 }
 
 // waitWitness asks for the plan of a failover until the second cluster has read a sign of the job in the state storage.

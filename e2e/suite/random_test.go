@@ -3,7 +3,6 @@
 package suite
 
 import (
-	"context"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -34,10 +33,7 @@ func TestRandomEditsAndFaults(t *testing.T) {
 		}
 		events["heal"]()
 		job.Spec = good
-		framework.Eventually(t, "the first spec", func(ctx context.Context) error {
-			_, err := env.Client.Run(ctx, job.Manifest(), "apply", "-f", "-")
-			return err
-		})
+		applyAfterPartition(t, env, job)
 		since := time.Now()
 		job.Wait(t, "as at first", func(o framework.Object) bool {
 			s := o.Status
