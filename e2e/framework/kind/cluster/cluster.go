@@ -158,7 +158,13 @@ func List(e *engine.Engine) ([]string, error) {
 func (c *Cluster) Delete() error {
 	ctx, cancel := context.WithTimeoutCause(context.Background(), 2*time.Minute, errors.New("not within two minutes"))
 	defer cancel()
-	if err := until(ctx, 5*time.Second, func() error { return c.provider.Delete(c.Name, c.Kubeconfig) }); err != nil {
+	remove := func() error {
+		if err := c.provider.Delete(c.Name, c.Kubeconfig); err != nil {
+			return errors.Join(err, c.thawPods(ctx))
+		}
+		return nil
+	}
+	if err := until(ctx, 5*time.Second, remove); err != nil {
 		return fmt.Errorf("delete cluster %s: %w", c.Name, err)
 	}
 	return os.RemoveAll(c.dir)
