@@ -12,8 +12,8 @@ import (
 // freezer exists only with cgroup v1, in which a frozen process outlives SIGKILL.
 const freezer = "/sys/fs/cgroup/freezer"
 
-// thawPods lets the processes in the cluster's nodes end. runc freezes a container while it creates it, and leaves it so
-// if it is killed at that moment. Docker can then never remove the node.
+// thawPods lets the processes in the cluster's nodes end. A start of a container that broke off can leave runc's process
+// frozen, and Docker can then never remove the node.
 func (c *Cluster) thawPods(ctx context.Context) error {
 	ids, err := c.engine.Docker(ctx, "ps", "--all", "--quiet", "--no-trunc", "--filter", "label=io.x-k8s.kind.cluster="+c.Name)
 	for id := range strings.FieldsSeq(ids) {
