@@ -167,7 +167,7 @@ scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),
 scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
 scenarios.host-upgrade := -tags e2e -run '^TestFromLastRelease$$'
 scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQL|SQLEditsOfEachKindOfQuery|SQLCases|SQLCasesHaveAFixedClock|ConnectorsLoad|Kafka|FenceWithKafka)$$'
-scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(Tutorial|Try)?$$'
+scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(ThroughFaults|Tutorial|Try)?$$'
 scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))' -skip '^Test($(MOVES))'

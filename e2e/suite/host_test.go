@@ -16,8 +16,12 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/jobs/trouble"
 )
 
-// movesAtOnce is how many jobs of a drained cluster move at the same time.
-const movesAtOnce = 2
+const (
+	// movesAtOnce is how many jobs of a drained cluster move at the same time.
+	movesAtOnce = 2
+	// kafkaFaultsRunApart is false where one job has the time for its edits, its move and its faults.
+	kafkaFaultsRunApart = false
+)
 
 var bin string
 

@@ -35,7 +35,10 @@ func newKafkaPipeline(t *testing.T, transactionVersion int) *kafkaPipeline {
 
 func TestKafka(t *testing.T) {
 	p := newKafkaPipeline(t, 2)
-	steps := []func(*testing.T){p.edit, p.move, p.rescale, p.killTaskManager, p.killAll, p.brokerOutage}
+	steps := []func(*testing.T){p.edit, p.move, p.rescale}
+	if !kafkaFaultsRunApart {
+		steps = append(steps, p.faults()...)
+	}
 	p.through(t, byLength(steps[:2], steps)...)
 }
 
@@ -126,6 +129,10 @@ func (p *kafkaPipeline) rescale(t *testing.T) {
 func (p *kafkaPipeline) suspend(t *testing.T) {
 	p.job.Suspend(t)
 	p.job.Resume(t)
+}
+
+func (p *kafkaPipeline) faults() []func(*testing.T) {
+	return []func(*testing.T){p.killTaskManager, p.killAll, p.brokerOutage}
 }
 
 // settle keeps the next fault from being held against the last edit.

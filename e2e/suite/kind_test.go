@@ -22,6 +22,8 @@ const (
 	agentPass = 15 * time.Second
 	// movesAtOnce keeps a drain at three Flinks. Beside five nodes on two cores, a fifth cannot start its JobManager.
 	movesAtOnce = 1
+	// kafkaFaultsRunApart leaves them to TestKafkaThroughFaults: on two cores, an edit and a move already take eleven minutes.
+	kafkaFaultsRunApart = true
 )
 
 var (

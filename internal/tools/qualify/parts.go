@@ -56,6 +56,8 @@ var divisions = map[string]division{
 	"kind-moves":   {shards: 3},
 	"kind-cluster": {shards: 5},
 	"kind-nodes":   {shards: 4},
+	// A scenario with Kafka takes three times as long.
+	"kind-kafka": {shards: 4},
 }
 
 // allParts is the whole gate. It takes the long parts from the Makefile, so that none can be forgotten.
