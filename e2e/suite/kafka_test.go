@@ -155,6 +155,9 @@ func (p *kafkaPipeline) killAll(t *testing.T) {
 	p.job.Kill(t, framework.AllRoles, 2)
 	p.job.WaitRecovered(t, before)
 	p.job.WaitReported(t)
+	if p.env.HighAvailability && p.job.Status.Flink.JobID != before.ID {
+		t.Errorf("run %d has replaced the run whose JobManager should have brought the job back", p.job.Status.Run)
+	}
 }
 
 // brokerOutage lasts until the clients have given up, and Flink has restored the job.

@@ -90,5 +90,10 @@ func TestKafkaTutorial(t *testing.T) {
 	}
 	env.KillFlink(t, cluster, job.Metadata.UID, framework.TaskManager) // else it could count the next word before it notices
 	redGives(`{"word":"red","n":4}`)
+	view, err := env.AgentView(t.Context(), cluster)
+	framework.Must(t, err)
+	if now := view.Job(job.Metadata.UID).Run; env.HighAvailability && now != job.Status.Run {
+		t.Errorf("run %d has replaced run %d, whose JobManager should have brought the job back", now, job.Status.Run)
+	}
 	heal()
 }

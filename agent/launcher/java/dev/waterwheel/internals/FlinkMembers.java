@@ -104,6 +104,7 @@ public final class FlinkMembers {
             flink(RUNTIME + "highavailability.AbstractHaServices").field("leaderElectionService", TAKEOVER);
     public static final DeclaredField ELECTION_DRIVER =
             flink(RUNTIME + "leaderelection.DefaultLeaderElectionService").field("leaderElectionDriver", TAKEOVER);
+    public static final DeclaredField CHAIN_HEADS = SUBMITTED_STREAM_GRAPH.field("nodeToHeadOperatorCache", TAKEOVER);
     public static final DeclaredMethod APPLICATION_OF_JOB = JOB_RESULT.method("getApplicationId()", TAKEOVER);
     public static final DeclaredMethod RESULT_STATUS = JOB_RESULT.method("getJobStatus()", TAKEOVER);
     public static final DeclaredMethod RESULT_NAME = JOB_RESULT.method("getJobName()", TAKEOVER);

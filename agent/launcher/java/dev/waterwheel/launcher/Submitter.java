@@ -1,10 +1,13 @@
 package dev.waterwheel.launcher;
 
+import static dev.waterwheel.internals.FlinkMembers.CHAIN_HEADS;
+
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.stop.FormatGuard;
 import dev.waterwheel.launcher.stop.OptionsFile;
 import dev.waterwheel.launcher.stop.StateOptions;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.flink.api.dag.Pipeline;
@@ -45,6 +48,7 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
             KafkaSinks.wrap(pipeline, config, cluster.checkpoints);
             IcebergCommitters.wrap(pipeline, config, classes);
         }
+        forgetChainHeads(pipeline);
         CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)
                 ? uploaded.submit(cluster, pipeline, config, classes)
                 : cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
@@ -54,6 +58,16 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
             accepted.thenAccept(job -> FirstCheckpoints.start(cluster, job.getJobID(), interval));
         }
         return accepted;
+    }
+
+    /**
+     * Asking for the ids or chains of operators fills a cache in the graph with the program's own objects. Flink 2 saves that cache
+     * with the graph, and the next JobManager reads it without the job's jars: it would end at each start. So this comes last.
+     */
+    private static void forgetChainHeads(Pipeline pipeline) {
+        if (Fit.has(Feature.TAKEOVER) && CHAIN_HEADS.isExpectedIn(pipeline)) {
+            CHAIN_HEADS.<Map<?, ?>>get(pipeline).clear();
+        }
     }
 
     @Override

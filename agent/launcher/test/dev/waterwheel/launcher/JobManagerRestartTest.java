@@ -1,9 +1,11 @@
 package dev.waterwheel.launcher;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,12 +19,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
 import org.apache.flink.shaded.zookeeper3.org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.flink.shaded.zookeeper3.org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.flink.util.FileUtils;
@@ -67,6 +73,8 @@ class JobManagerRestartTest {
                         "io.tmp.dirs: " + directory,
                         "web.tmpdir: " + directory,
                         "web.upload.dir: " + directory,
+                        "execution.checkpointing.interval: 1 h",
+                        "execution.checkpointing.dir: file://" + directory.resolve("t1/r1/checkpoints"),
                         "high-availability.type: zookeeper",
                         "high-availability.zookeeper.quorum: 127.0.0.1:" + connections.getLocalPort(),
                         "high-availability.storageDir: file://" + directory.resolve("ha"),
@@ -108,8 +116,7 @@ class JobManagerRestartTest {
         http.sendAsync(request("PATCH", "/jobs/" + WARM_UP, ""), HttpResponse.BodyHandlers.discarding());
         Path clean = directory.resolve("jobs/" + WARM_UP + ".json");
         await("its result", () -> !jobManager.isAlive() || Files.exists(clean));
-        jobManager.destroyForcibly().waitFor();
-        new ArrayList<>(zooKeeper.getZKDatabase().getSessions()).forEach(zooKeeper::expire);
+        killJobManager();
         Files.delete(applications);
 
         startJobManager();
@@ -121,13 +128,50 @@ class JobManagerRestartTest {
         await("the answer of a tool", () -> get(tool).contains("\"plan\""));
     }
 
+    /** Flink reads a saved graph before it has the job's jars. */
+    @Test
+    void bringsBackAJobWhoseCodeIsOnlyInItsJar() throws Exception {
+        String file = KeyedProgram.class.getName().replace('.', '/') + ".class";
+        try (InputStream code = getClass().getClassLoader().getResourceAsStream(file)) {
+            Path jar = Packed.jar(directory, Map.of(file, new String(code.readAllBytes(), StandardCharsets.ISO_8859_1)));
+            Files.move(jar, directory.resolve("flink-web-upload/keyed.jar"));
+        }
+        startJobManager();
+        String job = new JobID().toHexString();
+        String start = Answer.JSON.writeValueAsString(Map.of(
+                "entryClass", Launcher.class.getName(),
+                "programArgsList", List.of(KeyedProgram.class.getName()),
+                "jobId", job));
+        HttpResponse<String> answer =
+                http.send(request("POST", "/jars/keyed.jar/run", start), HttpResponse.BodyHandlers.ofString());
+        assertEquals(200, answer.statusCode(), answer.body());
+        Callable<Boolean> waitsForSlots = () -> get("/jobs/" + job + "/status").matches(".*(CREATED|RUNNING).*");
+        await("the job", waitsForSlots);
+        killJobManager();
+
+        startJobManager();
+
+        await("the job in the second JobManager", waitsForSlots);
+    }
+
+    private void killJobManager() throws InterruptedException {
+        jobManager.destroyForcibly().waitFor();
+        new ArrayList<>(zooKeeper.getZKDatabase().getSessions()).forEach(zooKeeper::expire);
+    }
+
+    private static String classPathWithoutTests() {
+        return Stream.of(System.getProperty("java.class.path").split(":"))
+                .filter(entry -> !entry.endsWith("test-classes"))
+                .collect(Collectors.joining(":"));
+    }
+
     private void startJobManager() throws Exception {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of(
                 "-Dlog4j.configurationFile=" + directory.resolve("log4j.properties"),
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPathWithoutTests(),
                 JobManager.class.getName(),
                 "--configDir",
                 directory.toString()));
