@@ -61,8 +61,9 @@ class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactor
     }
 
     /**
-     * Asking for the ids or chains of operators fills a cache in the graph with the program's own objects. Flink 2 saves that cache
-     * with the graph, and the next JobManager reads it without the job's jars: it would end at each start. So this comes last.
+     * Asking for the ids or chains of operators fills a cache in the graph with the program's own objects. Flink 2 saves
+     * that cache with the graph, and the next JobManager, which reads it without the job's jars, would end at each start.
+     * So nothing may look at the graph after this.
      */
     private static void forgetChainHeads(Pipeline pipeline) {
         if (Fit.has(Feature.TAKEOVER) && CHAIN_HEADS.isExpectedIn(pipeline)) {

@@ -133,7 +133,8 @@ class JobManagerRestartTest {
     void bringsBackAJobWhoseCodeIsOnlyInItsJar() throws Exception {
         String file = KeyedProgram.class.getName().replace('.', '/') + ".class";
         try (InputStream code = getClass().getClassLoader().getResourceAsStream(file)) {
-            Path jar = Packed.jar(directory, Map.of(file, new String(code.readAllBytes(), StandardCharsets.ISO_8859_1)));
+            Path jar =
+                    Packed.jar(directory, Map.of(file, new String(code.readAllBytes(), StandardCharsets.ISO_8859_1)));
             Files.move(jar, directory.resolve("flink-web-upload/keyed.jar"));
         }
         startJobManager();
