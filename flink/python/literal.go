@@ -20,9 +20,10 @@ var quoted = regexp.MustCompile(`^(?i:[rbuft]{0,2})("""|'''|"|')`)
 // Literals are in the order of the program. A text that does not end is read to the end of its line, or of the program.
 func Literals(program string) []Literal {
 	var all []Literal
-	line, lineStart := 1, 0
+	line, column, counted := 1, 1, 0 // column is that of the offset counted, so a long line is counted only once
 	add := func(start int, name, text string, filled bool) {
-		all = append(all, Literal{Line: line, Column: utf8.RuneCountInString(program[lineStart:start]) + 1, Name: name, Text: text, Filled: filled})
+		column, counted = column+utf8.RuneCountInString(program[counted:start]), start
+		all = append(all, Literal{Line: line, Column: column, Name: name, Text: text, Filled: filled})
 	}
 	inWord := false
 	for at := 0; at < len(program); {
@@ -42,7 +43,7 @@ func Literals(program string) []Literal {
 		}
 		inWord = isWord(program[end-1])
 		if n := strings.Count(program[at:end], "\n"); n > 0 {
-			line, lineStart = line+n, at+strings.LastIndex(program[at:end], "\n")+1
+			line, column, counted = line+n, 1, at+strings.LastIndex(program[at:end], "\n")+1
 		}
 		at = end
 	}

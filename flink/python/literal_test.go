@@ -21,6 +21,7 @@ func TestTextsAreFoundWithTheirPlacesAndNames(t *testing.T) {
 		`a = rb'\'' + f"{b['c']}d{e}%s"`: {{1, 5, "a", `\'`, false}, {1, 14, "", "$d$$", true}},
 		`a = "{0} {name} {x: 1}" % 'b'`:  {{1, 5, "a", "$ $ {x: 1}", true}, {1, 27, "", "b", false}},
 		"a = 'open\nb = 'c'":             {{1, 5, "a", "open", false}, {2, 5, "b", "c", false}},
+		"'é' '''a\nü''' 'b' 'c'":         {{1, 1, "", "é", false}, {1, 5, "", "a\nü", false}, {2, 6, "", "b", false}, {2, 10, "", "c", false}},
 		"a = '''open\n":                  {{1, 5, "a", "open\n", false}},
 		`"password=***"`:                 {{1, 1, "", "password=$", true}},
 		`subtf"x"`:                       {{1, 6, "", "x", false}},
