@@ -292,7 +292,9 @@ test-java-cached:
 
 .PHONY: test-unshortened
 test-unshortened:
-	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale|e2e/sim)')
+	@$(GOTEST_RACE) -tags apiserver -shuffle=on $$(go list ./... | grep -Ev '/waterwheel/(flink|agent/render|e2e/bench/autoscale|e2e/sim)') || failed=1
+	$(GOTEST) ./e2e/access -run '^TestNoShapeOfARequestTakesMuchMemory$$' # it cannot measure under the race detector
+	exit $${failed:-0}
 
 .PHONY: test-flink
 test-flink: ## edit, rollback, partition, failover, SQL, and Kafka with a move on real Flink; VERSION=1.20

@@ -1,3 +1,7 @@
+//go:build !race
+
+// Under the race detector, sync.Pool drops what it is given, and the hub allocates several times as much as it does for users.
+
 package access
 
 import (
