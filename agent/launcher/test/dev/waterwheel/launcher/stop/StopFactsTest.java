@@ -62,10 +62,11 @@ class StopFactsTest {
 
     @BeforeAll
     static void startFlink() throws Exception {
-        flink = new MiniCluster(new MiniClusterConfiguration.Builder()
-                .setConfiguration(
-                        Configuration.fromMap(Map.of("rest.bind-port", "0", "rest.bind-address", "127.0.0.1")))
-                .build());
+        Configuration config = Configuration.fromMap(Map.of("rest.bind-port", "0", "rest.bind-address", "127.0.0.1"));
+        // Small state gets files of its own. Flink 1.20 takes this option from the cluster, not from the job.
+        config.setString("execution.checkpointing.data-inline-threshold", "0");
+        flink = new MiniCluster(
+                new MiniClusterConfiguration.Builder().setConfiguration(config).build());
         flink.start();
     }
 
@@ -84,7 +85,6 @@ class StopFactsTest {
         config.setString("execution.checkpointing.dir", checkpoints());
         config.setString("execution.checkpointing.interval", "1 h");
         config.setString("execution.checkpointing.incremental", "true");
-        config.setString("execution.checkpointing.data-inline-threshold", "0");
         config.setString("execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION");
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(config).setParallelism(1);
         env.fromSequence(0, Long.MAX_VALUE - 1)
