@@ -87,7 +87,7 @@ INSERT INTO backlog SELECT COUNT(*), SUM(cents) FROM orders WHERE status IN (` +
 	job.Spec.SQL, job.Spec.Switch = backlogOf("'new', 'held', 'late'"), "warm"
 	job.Spec.Extra = fmt.Sprintf("  stateChange: {id: %q, state: keep}", id)
 	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	line := regexp.MustCompile(`stateChange: \{id: "\w+", state: keep}`).FindString(fmt.Sprint(err))
+	line := regexp.MustCompile(`stateChange: \{id: "\w+", state: keep}`).FindString(out)
 	if t.Log(out, err); line == "" || strings.Contains(line, id) {
 		t.Fatalf("the check offers %q", line)
 	}
