@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -81,6 +82,11 @@ INSERT INTO nowhere SELECT CAST(CASE WHEN n < 0 THEN 'never' ELSE '1' END AS BIG
 	producer := broker.Produce(t, "in", 20)
 	checkFailsAndGoesOn(t, job, func() {})
 	producer.Stop()
+	// A checkpoint among good records before the bad one is progress, and puts the stop off each time.
+	framework.Eventually(t, "a checkpoint with all good records", func(context.Context) error {
+		lag := broker.Lag(t, job.Name, "in")
+		return framework.Unless(lag == 0, nil, "%d are not in one", lag)
+	})
 	broker.Send(t, "in", `{"n": -1, "k": 1}`)
 	checkStoppedWith(t, job, "makes no progress")
 }
