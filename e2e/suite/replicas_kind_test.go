@@ -21,6 +21,7 @@ import (
 const (
 	replicasSpace = "waterwheel-replicas"
 	replicasPort  = 30544
+	replicaPods   = "app.kubernetes.io/component=hub,pod-template-hash"
 )
 
 const replicasVolume = `
@@ -98,7 +99,9 @@ func TestReplicasAreImportedUpgradedAndInstalledByHelm(t *testing.T) {
 	framework.Must(t, client.WaitHub(ctx))
 	applyDuringUpgrade(t, client, env.NewJob("replicas"), "database.importClaim=")
 
-	framework.Must(t, kube.Helm(ctx, kube.Vendor, nil, "helm uninstall waterwheel-hub --wait --cascade foreground -n "+replicasSpace))
+	// Helm's --wait takes an object that it has not yet seen for deleted, so it can end at once.
+	framework.Must(t, kube.Helm(ctx, kube.Vendor, nil, "helm uninstall waterwheel-hub -n "+replicasSpace))
+	besideReplicas(t, "", "wait", "--for=delete", "pods", "-l", replicaPods, "--timeout", framework.Timeout.String())
 	framework.Must(t, upgradeReplicas(ctx, base+","+putSecrets(t, server, "new", newKeys)))
 	becomeAdmin(t, client, "deployment/waterwheel-hub")
 	framework.Must(t, kube.Helm(ctx, kube.Vendor, nil, "helm test waterwheel-hub -n "+replicasSpace))
@@ -108,7 +111,7 @@ func TestReplicasAreImportedUpgradedAndInstalledByHelm(t *testing.T) {
 func applyDuringUpgrade(t *testing.T, client framework.Client, job *framework.Job, values string) {
 	t.Helper()
 	pods := func(ctx context.Context) (string, error) {
-		return kube.Vendor.Kubectl(ctx, "-n", replicasSpace, "get", "pods", "-l", "app.kubernetes.io/component=hub,pod-template-hash", "-o", "name")
+		return kube.Vendor.Kubectl(ctx, "-n", replicasSpace, "get", "pods", "-l", replicaPods, "-o", "name")
 	}
 	old, err := pods(t.Context())
 	framework.Must(t, err)
