@@ -55,6 +55,24 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	return nil
 }
 
+func fenceMayHaveEnded(job flink.JobObserved) bool {
+	return job.State == flink.JobCanceled || job.Cause.IsSaved()
+}
+
+// fenceOfArchived asks the fence of a job that Flink lists no more. A JobManager that was only elected again still has it. One
+// that started again has none, and what it answers is not about the job.
+func (c *Client) fenceOfArchived(ctx context.Context, endpoint string, q flink.RESTQuery, job *flink.JobObserved) error {
+	if !q.Canceler || !fenceMayHaveEnded(*job) {
+		return nil
+	}
+	told := *job
+	err := c.fence(ctx, endpoint, &told)
+	if told.Fence.On {
+		*job = told
+	}
+	return err
+}
+
 // stopWithin is well below the time for which Fence.java expects a stop that it was told of.
 const stopWithin = 20 * time.Second
 

@@ -1,6 +1,7 @@
 package flinkrest_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"testing"
@@ -74,5 +75,25 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 	}
 	if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").lacks("Witness").URL, "s3://b/j", 1, 2, true); err != nil || got.Marked {
 		t.Errorf("a shared Flink of an older agent: %+v, %v", got, err)
+	}
+}
+
+// A JobManager that was elected again lists no job that ended before, and neither does one that started again.
+func TestTheFenceIsAskedAboutAJobFromTheArchive(t *testing.T) {
+	overview, _ := json.Marshal(`{"jobs":[{"jid":"` + job1 + `","state":"CANCELED"}]}`)
+	archive := `{"archive":[{"path":"/jobs/overview","json":` + string(overview) + `}],`
+	for name, c := range map[string]struct {
+		fence            string
+		isFenced, isTold bool
+	}{
+		"the fence canceled it":       {`"on":true,"takenOver":true}`, true, true},
+		"somebody else canceled it":   {`"on":true}`, false, true},
+		"its JobManager has no fence": {`"limits":["FlinkBuild"]}`, false, false},
+	} {
+		w := newWorld(t, "2.3.0").recorded("overview").says("GET /jobs/overview", http.StatusOK, `{"jobs":[]}`).tool(archive + c.fence)
+		r := client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1, Archive: "s3://b/ended", Canceler: true})
+		if !r.Archived || r.Job.State != flink.JobCanceled || r.Job.Cause.IsFence() != c.isFenced || r.Job.Fence.Known() != c.isTold {
+			t.Errorf("%s: %+v, job %+v", name, r, r.Job)
+		}
 	}
 }

@@ -55,6 +55,15 @@ func (p *ledger) endFenced(c *RunRecord) {
 	p.m.Fencing.Ended = c.Run.Term
 }
 
+// canceledBy says who canceled a job that neither this agent nor, as far as it is known, its fence has canceled. If the fence
+// did, it also ends the next run before that restores.
+func (p *facts) canceledBy(j flink.JobObserved) string {
+	if fenceUntold := p.m.Fencing.Fence.On && !j.Fence.On; fenceUntold {
+		return canceledByUnknown
+	}
+	return canceledElsewhere
+}
+
 func (p *facts) fenced() bool { return p.m.Fencing.Ended > 0 && p.m.Fencing.Ended >= p.order.Term }
 
 // restFenced keeps a job stopped until the hub gives it another term.

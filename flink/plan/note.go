@@ -124,7 +124,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	case j.State == flink.JobCanceled && mainFailure(c, s) != nil:
 		p.end(c, EndFailed, mainFailure(c, s)) // Flink's application mode cancels what still runs then, too
 	case j.State == flink.JobCanceled:
-		p.end(c, EndLost, &flink.Cause{Message: canceledElsewhere, At: p.now})
+		p.end(c, EndLost, &flink.Cause{Message: p.canceledBy(*j), At: p.now})
 	case j.State == flink.JobFailed:
 		cause := j.Cause
 		if cause == nil {

@@ -231,6 +231,7 @@ const (
 	jobsUnlisted       = "its JobManager has been unable to list its jobs for "
 	andUnwanted        = ", and something else is wanted now"
 	andNoLease         = " and does not renew its lease"
+	canceledByUnknown  = "the job was canceled, and it is not known by whom"
 	canceledElsewhere  = "the job was canceled, and not by Waterwheel"
 	noCause            = "Flink gave no cause"
 	taskManagersHung   = "its TaskManagers are running but not registered, and its tasks have not run for "
