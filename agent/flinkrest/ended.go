@@ -20,5 +20,11 @@ func (c *Client) ended(ctx context.Context, endpoint string, q flink.RESTQuery) 
 	if err != nil {
 		c.log.Warn("JobManager's archive of its job cannot be read", "job", q.JobID, "err", err)
 	}
+	if job != nil && q.Canceler && job.State != flink.JobFinished {
+		if err := c.fenceOfArchived(ctx, endpoint, job); err != nil {
+			c.log.Warn("JobManager does not tell whether the fence ended its job", "job", q.JobID, "err", err)
+			return nil, nil
+		}
+	}
 	return job, program
 }

@@ -55,22 +55,22 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	return nil
 }
 
-func fenceMayHaveEnded(job flink.JobObserved) bool {
-	return job.State == flink.JobCanceled || job.Cause.IsSaved()
-}
-
-// fenceOfArchived asks the fence of a job that Flink lists no more. A JobManager that was only elected again still has it. One
-// that started again has none, and what it answers is not about the job.
-func (c *Client) fenceOfArchived(ctx context.Context, endpoint string, q flink.RESTQuery, job *flink.JobObserved) error {
-	if !q.Canceler || !fenceMayHaveEnded(*job) {
-		return nil
-	}
+// fenceOfArchived asks the fence of a job that ended, and that Flink lists no more: it drops a job that ends for the second
+// time, and a lost election counts as the first. The archive does not tell whether the fence ended the job. A JobManager that
+// has started again has no fence, and what it answers is not about the job.
+func (c *Client) fenceOfArchived(ctx context.Context, endpoint string, job *flink.JobObserved) error {
 	told := *job
-	err := c.fence(ctx, endpoint, &told)
-	if told.Fence.On {
-		*job = told
+	told.Latest = flink.Snapshot{}
+	if err := c.fence(ctx, endpoint, &told); err != nil || !told.Fence.On {
+		return err
 	}
-	return err
+	if told.Latest.IsZero() {
+		told.Latest = job.Latest
+	} else if !told.Cause.IsFence() {
+		told.Cause = &flink.Cause{Class: flink.SavedClass}
+	}
+	*job = told
+	return nil
 }
 
 // stopWithin is well below the time for which Fence.java expects a stop that it was told of.

@@ -1,9 +1,10 @@
 package flinkrest_test
 
 import (
-	"encoding/json"
+	"cmp"
 	"net/http"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -78,22 +79,38 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 	}
 }
 
-// A JobManager that was elected again lists no job that ended before, and neither does one that started again.
+// Flink lists no job that has ended after its JobManager was elected again, or before it started again.
 func TestTheFenceIsAskedAboutAJobFromTheArchive(t *testing.T) {
-	overview, _ := json.Marshal(`{"jobs":[{"jid":"` + job1 + `","state":"CANCELED"}]}`)
-	archive := `{"archive":[{"path":"/jobs/overview","json":` + string(overview) + `}],`
+	const savepoint = "s3://b/savepoints/t1-r1-0/savepoint-1"
 	for name, c := range map[string]struct {
-		fence            string
-		isFenced, isTold bool
+		state, fence, cause, latest string
+		isTold                      bool
 	}{
-		"the fence canceled it":       {`"on":true,"takenOver":true}`, true, true},
-		"somebody else canceled it":   {`"on":true}`, false, true},
-		"its JobManager has no fence": {`"limits":["FlinkBuild"]}`, false, false},
+		"the fence canceled it":       {state: flink.JobCanceled, fence: `"on":true,"takenOver":true`, cause: flink.FencedClass, isTold: true},
+		"the fence failed it":         {state: flink.JobFailed, fence: `"on":true,"takenOver":true`, cause: flink.FencedClass, isTold: true},
+		"its stop had committed":      {state: flink.JobFailed, fence: `"on":true,"savedAs":"` + savepoint + `"`, cause: flink.SavedClass, latest: savepoint, isTold: true},
+		"somebody else canceled it":   {state: flink.JobCanceled, fence: `"on":true`, isTold: true},
+		"its JobManager has no fence": {state: flink.JobCanceled, fence: `"limits":["FlinkBuild"]`},
 	} {
-		w := newWorld(t, "2.3.0").recorded("overview").says("GET /jobs/overview", http.StatusOK, `{"jobs":[]}`).tool(archive + c.fence)
-		r := client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1, Archive: "s3://b/ended", Canceler: true})
-		if !r.Archived || r.Job.State != flink.JobCanceled || r.Job.Cause.IsFence() != c.isFenced || r.Job.Fence.Known() != c.isTold {
-			t.Errorf("%s: %+v, job %+v", name, r, r.Job)
+		r := lookIntoArchive(t, c.state, c.fence)
+		if !r.Archived || r.Job.State != c.state {
+			t.Fatalf("%s: %+v", name, r)
+		}
+		cause := cmp.Or(r.Job.Cause, &flink.Cause{})
+		if cause.Class != c.cause || r.Job.Latest.Path != c.latest || r.Job.Fence.Known() != c.isTold {
+			t.Errorf("%s: job %+v, cause %+v", name, r.Job, cause)
 		}
 	}
+	if r := lookIntoArchive(t, flink.JobFailed, `"on":"no answer"`); r.Job != nil {
+		t.Errorf("an end is told without the answer of the fence: %+v", r.Job)
+	}
+}
+
+// lookIntoArchive gives both tools one answer, which has the fields of both.
+func lookIntoArchive(t *testing.T, state, fence string) flink.REST {
+	t.Helper()
+	overview := strconv.Quote(`{"jobs":[{"jid":"` + job1 + `","state":"` + state + `"}]}`)
+	w := newWorld(t, "2.3.0").recorded("overview").says("GET /jobs/overview", http.StatusOK, `{"jobs":[]}`)
+	w.tool(`{"archive":[{"path":"/jobs/overview","json":` + overview + `}],` + fence + `}`)
+	return client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1, Archive: "s3://b/ended", Canceler: true})
 }

@@ -89,7 +89,6 @@ func (c *Client) Observe(ctx context.Context, endpoint string, q flink.RESTQuery
 				r.Program = program
 			}
 			r.Job, r.Archived = job, true
-			note(c.fenceOfArchived(ctx, endpoint, q, job))
 		}
 	}
 	note(untold)
@@ -165,7 +164,7 @@ func (c *Client) wanted(ctx context.Context, endpoint string, q flink.RESTQuery,
 	if q.Commits {
 		errs[2] = c.commits(ctx, endpoint, job)
 	}
-	if q.Fence && job.State == flink.JobRunning || q.Canceler && fenceMayHaveEnded(*job) {
+	if q.Fence && job.State == flink.JobRunning || q.Canceler && (job.State == flink.JobCanceled || job.Cause.IsSaved()) {
 		errs[3] = c.fence(ctx, endpoint, job)
 	}
 	if q.IdleState && job.State == flink.JobRunning && job.Latest.Path != "" {

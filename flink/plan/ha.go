@@ -163,6 +163,9 @@ func (p *ledger) lastWord(c *RunRecord, s flink.RunObserved) {
 	if !c.HA || c.End.Listed || c.HAFault != "" || j.Unread || j.State != flink.JobFailed && j.State != flink.JobCanceled {
 		return
 	}
+	if j.State == flink.JobFailed && mayHaveSaved(c, s) {
+		return
+	}
 	switch _, ok := fits(c, *j); {
 	case c.Life.Proven:
 	case ok: // only now it is asked, as where a person held the job all its life

@@ -192,7 +192,7 @@ func (p *facts) untold(c *RunRecord, s flink.RunObserved, since time.Time) time.
 	stopped := j.State == flink.JobFinished && c.StopTrigger != "" && !s.REST.TriggerGone // what it left is the answer to that
 	last := s.REST.Archived || p.seen.At.Sub(c.OverSince) >= config.AnswersFor
 	switch {
-	case !j.Unread && last || stopped || !flink.JobTerminal(j.State):
+	case !j.Unread && !savepointUntold(*j) && last || stopped || !flink.JobTerminal(j.State):
 		return time.Time{}
 	case since.IsZero():
 		return p.now

@@ -657,7 +657,7 @@ func (s *script) setFault(rest string) error {
 	case "stop-fails":
 		f.stopFails = true
 	case "stop-fails-saved":
-		f.stopSaved = true
+		f.stopSaved, f.savedUntold = true, arg
 	case "stuck":
 		f.stuck = true
 		return s.withJob(func(s *script, r *run) {

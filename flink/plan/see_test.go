@@ -158,6 +158,9 @@ func (w *world) see(r *run, q plan.Questions) flink.RunObserved {
 		TaskManagers: n, SlotsTotal: n * l.Spec.TaskManager.Slots,
 	}
 	o.REST.Job = w.seeJob(r, r.job)
+	if j := o.REST.Job; j != nil && j.Cause.IsSaved() && w.fault.savedUntold == "archived" {
+		o.REST.Archived, j.Cause = true, nil
+	}
 	if r.job != nil && flink.JobTerminal(r.job.state) {
 		o.REST.Program = r.main
 	}

@@ -87,6 +87,7 @@ type faults struct {
 	saveStuck          bool           // savepoints stay in progress
 	stopFails          bool           // a task is lost once the savepoint of the next stop is written
 	stopSaved          bool           // a task is lost after the savepoint of a stop has committed, and the fence ends the job
+	savedUntold        string         // and does not name that savepoint: it is "silent", or the job is "archived" without its cause
 	unreadable         string         // listing the state storage fails, while set
 	damaged, hasBefore bool           // the _metadata of a dead run's newest checkpoint; the one before it is sound
 	undead             string         // EndRun ends nothing of this run, while set, or of "all"
@@ -381,9 +382,13 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 			j.pos = j.from
 			return
 		}
+		checkpoint := j.latest
 		j.latest = flink.Snapshot{Path: path, Kind: flink.KindSavepoint, CompletedAt: w.now}
 		w.commit(r, j)
 		if w.fault.stopSaved {
+			if w.fault.savedUntold != "" {
+				j.latest = checkpoint
+			}
 			t.location, t.failure = "", &flink.Cause{Class: "org.apache.flink.util.FlinkException", Message: "a task was lost"}
 			j.become(flink.JobFailed, w.now)
 			j.cause = &flink.Cause{Class: flink.SavedClass, At: w.now}
