@@ -8,7 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// ended asks a JobManager that started again how the job of its earlier life ended: Flink wrote that into storage which the
+// ended asks a JobManager that lists its job no more how that ended: Flink wrote it into storage which the
 // agent cannot read. The job is nil if it did not end, or that cannot be told.
 func (c *Client) ended(ctx context.Context, endpoint string, q flink.RESTQuery) (*flink.JobObserved, *flink.Main) {
 	var answer json.RawMessage

@@ -55,9 +55,9 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	return nil
 }
 
-// fenceOfArchived asks the fence of a job that ended, and that Flink lists no more: it drops a job that ends for the second
-// time, and a lost election counts as the first. The archive does not tell whether the fence ended the job. A JobManager that
-// has started again has no fence, and what it answers is not about the job.
+// fenceOfArchived asks the fence of a job that ended, and that Flink lists no more, as 1.20 does once its JobManager was
+// elected again. The archive does not tell whether the fence ended the job. A JobManager that has started again has no fence,
+// and what it answers is not about the job.
 func (c *Client) fenceOfArchived(ctx context.Context, endpoint string, job *flink.JobObserved) error {
 	told := *job
 	told.Latest = flink.Snapshot{}

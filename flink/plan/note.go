@@ -191,8 +191,9 @@ func (p *facts) untold(c *RunRecord, s flink.RunObserved, since time.Time) time.
 	j := s.REST.Job
 	stopped := j.State == flink.JobFinished && c.StopTrigger != "" && !s.REST.TriggerGone // what it left is the answer to that
 	last := s.REST.Archived || p.seen.At.Sub(c.OverSince) >= config.AnswersFor
+	hasToldAll := last && !j.Unread && !savepointUntold(*j)
 	switch {
-	case !j.Unread && !savepointUntold(*j) && last || stopped || !flink.JobTerminal(j.State):
+	case hasToldAll || stopped || !flink.JobTerminal(j.State):
 		return time.Time{}
 	case since.IsZero():
 		return p.now
