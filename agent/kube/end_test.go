@@ -145,8 +145,8 @@ func TestARunWithoutACheckpointHasNoneAndOneWithoutARecordMayHave(t *testing.T) 
 	if s, err := a.Snapshots().Newest(t.Context(), run, "s3://b/c"); err != nil || !s.IsZero() {
 		t.Errorf("an empty record: %+v, %v", s, err)
 	}
-	if s, err := a.Snapshots().Savepoint(t.Context(), run, "s3://b/s"); err != nil || !s.IsZero() {
-		t.Errorf("a job that did not end: %+v, %v", s, err)
+	if _, err := a.Snapshots().Savepoint(t.Context(), run, "s3://b/s"); err == nil {
+		t.Error("a job that did not end: it is taken for known that its stop committed no savepoint")
 	}
 	if ok, err := a.Snapshots().Exists(t.Context(), "s3://b/c/chk-1"); ok || err == nil {
 		t.Errorf("exists: %v, %v", ok, err)

@@ -61,18 +61,10 @@ func (s Snapshots) remembered(run flink.Run) (id int64, seen bool) {
 	return 0, false
 }
 
-// Savepoint implements reconcile.Snapshots. As long as the record of checkpoints
-// is there the job did not come to its end, so no stop was completed; without it
-// nobody here can tell.
-func (s Snapshots) Savepoint(ctx context.Context, run flink.Run, directory string) (flink.Snapshot, error) {
-	cm, err := s.pointers(ctx, run)
-	if err == nil && cm == nil {
-		err = errUnread
-	}
-	if err != nil {
-		return flink.Snapshot{}, fmt.Errorf("look for a savepoint in %s: %w", directory, err)
-	}
-	return flink.Snapshot{}, nil
+// Savepoint implements reconcile.Snapshots: it is never known. The record of checkpoints does not name the savepoint of a
+// stop, and stays if the JobManager dies after that has committed.
+func (s Snapshots) Savepoint(_ context.Context, _ flink.Run, directory string) (flink.Snapshot, error) {
+	return flink.Snapshot{}, fmt.Errorf("look for a savepoint in %s: %w", directory, errUnread)
 }
 
 // pointers asks the API server for the run's record of checkpoints; nil: there is none.

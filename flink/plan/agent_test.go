@@ -79,11 +79,14 @@ func (w *world) judge(ob flink.Observed, p plan.Plan) {
 		if w.order.Deleted && !w.hasJob(a.Launch.Run) && !unheard(ob, a.Launch.Run) {
 			w.sin("a deleted job gets processes for %s", a.Launch.Run)
 		}
-		if w.order.Spec.State == flink.StateSuspended && len(w.order.Requests) == 0 && w.find(a.Launch.Run) == nil {
+		if w.order.Spec.State == flink.StateSuspended && len(w.order.Requests) == 0 && w.find(a.Launch.Run) == nil && !searchesStop(p.Memory) {
 			w.sin("a suspended job gets a new run %s", a.Launch.Run)
 		}
 	case plan.Submit:
 		w.judgeImage(a.Run)
+		if w.order.Spec.State == flink.StateSuspended && len(w.order.Requests) == 0 {
+			w.sin("a suspended job is handed in as run %s", a.Run)
+		}
 		if a.Submission.SnapshotPath == "" && w.order.StartsEmpty() {
 			w.disown() // by that word, from the first hand-in on
 		}

@@ -69,11 +69,6 @@ func savepointUntold(j flink.JobObserved) bool {
 	return j.Cause.IsSaved() && j.Latest.Kind != flink.KindSavepoint
 }
 
-// mayHaveSaved reports whether a job that failed may have committed the savepoint of its stop first, which no checkpoint shows.
-func mayHaveSaved(c *RunRecord, s flink.RunObserved) bool {
-	return c.StopDir != "" && (s.REST.Archived || savepointUntold(*s.REST.Job))
-}
-
 func (p *facts) fenced() bool { return p.m.Fencing.Ended > 0 && p.m.Fencing.Ended >= p.order.Term }
 
 // restFenced keeps a job stopped until the hub gives it another term.

@@ -163,7 +163,7 @@ func (p *ledger) lastWord(c *RunRecord, s flink.RunObserved) {
 	if !c.HA || c.End.Listed || c.HAFault != "" || j.Unread || j.State != flink.JobFailed && j.State != flink.JobCanceled {
 		return
 	}
-	if j.State == flink.JobFailed && mayHaveSaved(c, s) {
+	if c.mayHaveSaved() && !c.isOfStop(j.Latest) {
 		return
 	}
 	switch _, ok := fits(c, *j); {
@@ -209,7 +209,7 @@ func (p *ledger) notePointers(c *RunRecord, s flink.RunObserved) {
 	if p.now.Sub(c.End.GoneAt) < readAfter {
 		return
 	}
-	if !c.HA || h == nil || h.Err != "" || !h.Pointers || c.HAFault != "" || c.End.Kind == EndStopped {
+	if !c.HA || h == nil || h.Err != "" || !h.Pointers || c.HAFault != "" || c.End.Kind == EndStopped || c.mayHaveSaved() {
 		return
 	}
 	if n := p.seen.Newest; n != nil && n.Run == c.Run && n.Err == "" && n.Snapshot.ID > h.Newest {

@@ -28,6 +28,7 @@ var kubeLines = []string{
 	"fault crash before", "fault crash before", "fault crash after", "fault crash after", "fault late 45s", "fault stuck", "fault forgets",
 	"order settle=10s", "order settle=10s", "trip com.example.Bug: no", "trip com.example.Bug: no", "trip com.example.Bug: no", "program drops", "program /elsewhere", "slow 1s", "slow 12s", "unread 1s", "unread 8s", "unread 1m", "tidy graph 2s", "tidy pointers 2s", "tidy pointers 0s",
 	"evict tm", "evict jm", "evict jm", "evict tm 30s", "evict kill",
+	"fault stop-fails-saved silent", "fault stop-fails-saved archived", "fault stop-fails-saved unplaced", "fault stop-fails-saved lost",
 	"fault cancel-hangs", "fault swallows", "cancel", "finish", "fault off", "fault off",
 }
 

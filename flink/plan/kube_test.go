@@ -341,6 +341,8 @@ func (w *world) newestOnRecord(d plan.DeadRun) *flink.NewestCheckpoint {
 	}
 	r := w.find(d.Run)
 	switch {
+	case d.StopDir != "":
+		n.Err = "the savepoint of its stop is in the state storage, if anywhere, and that cannot be read from here"
 	case r == nil || !r.kube.pointers:
 		n.Err = "its high availability data is gone, and state storage cannot be read from here"
 	case r.kube.newest > 0:

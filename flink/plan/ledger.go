@@ -75,6 +75,7 @@ func (p *ledger) endDone(c *RunRecord) {
 func (p *ledger) stopAsked(c *RunRecord) {
 	p.goesDown()
 	c.StopTrigger, c.StopDir, c.StopSince = c.Run.TriggerID("stop", c.Stops), p.stopDir(c), p.now
+	c.StopFailed = time.Time{}
 	c.Stops++
 }
 

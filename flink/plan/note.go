@@ -114,6 +114,8 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 		p.endFenced(c)
 	case flink.JobTerminal(j.State) && j.Cause.IsSaved() && j.Latest.Kind == flink.KindSavepoint:
 		p.saved(c, j.Latest.Path)
+	case flink.JobTerminal(j.State) && j.Cause.IsSaved() && c.mayHaveSaved():
+		p.end(c, EndStopped, nil) // the fence does not say where the savepoint is: the directory of the stop tells
 	case j.State == flink.JobFinished:
 		if c.StopTrigger == "" && !stoppedByAnother(c, *j) && p.mainGoesOn(c, s) {
 			return
@@ -142,6 +144,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 		return
 	}
 	p.noteTasks(c, j.AllRunning())
+	p.noteRunsOn(c, *j)
 	p.noteCommits(c, *j)
 	c.Idle.recordAnswer(j.IdleState, c.Checkpoint.ID)
 	switch reduced := j.AllRunning() && j.Parallelism > 0 && j.Parallelism < j.Wanted && int(s.REST.TaskManagers) < working(s); {
@@ -310,7 +313,7 @@ func (p *ledger) noteTrigger(c *RunRecord, s flink.RunObserved) {
 	p.m.Savepoint.Attempt++
 	p.m.Savepoint.LastErr = t.Failure.String()
 	p.m.Savepoint.RetryAt = p.now.Add(backoff(p.m.Savepoint.Attempt, backoffMin, backoffMax))
-	c.StopTrigger, c.StopDir, c.StopSince = "", "", time.Time{}
+	p.stopFailed(c)
 }
 
 // noteMissing records the end of a run whose JobManager or job is gone.

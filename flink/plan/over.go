@@ -14,7 +14,7 @@ func tidyUp(p *pass, c *RunRecord) *Plan {
 	p.lostProgram(c)
 	p.dropPrevious() // it waited for a proof that does not come
 	p.healsInstead(c)
-	if n := p.m.Next; n != nil && (p.suspend() || p.fenced() || p.refused() && !p.goesOn() || p.outdatedNext(n) || p.finished()) {
+	if n := p.m.Next; n != nil && (p.restsSuspended(c) || p.fenced() || p.refused() && !p.goesOn() || p.outdatedNext(n) || p.finished()) {
 		p.dropNext()
 	}
 	return nil

@@ -107,8 +107,9 @@ type Job struct {
 type Stopping struct {
 	Stops       int    // stops asked of this run: a trigger id is never used for two
 	StopTrigger string // trigger id of the stop under way
-	StopDir     string // the directory of that stop alone
+	StopDir     string // the directory of that stop alone; see mayHaveSaved
 	StopSince   time.Time
+	StopFailed  time.Time `json:",omitzero"` // when Flink said so, while StopDir is kept
 	CancelSince time.Time
 	Replaced    bool // it works and is to be replaced, which was counted: run after run ever later
 

@@ -190,6 +190,7 @@ func (w *world) seeJob(r *run, j *job) *flink.JobObserved {
 	o.StateTold = len(w.vertices) > 0 && j.latest.ID > 0
 	o.Vertices = w.graph(r.launch.Spec, o.StateTold)
 	o.CheckpointFailure, o.RowsInFlight = w.fault.incomplete, w.disk[j.latest.Path].inFlight
+	o.Fence.On = w.fault.stopSaved || !r.savedAs.IsZero()
 	if w.fault.noProof {
 		o.Restored = nil
 	}

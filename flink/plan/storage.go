@@ -7,7 +7,7 @@ import (
 // readStorage has the next run come up before it is known where that starts from: only its JobManager can look into the state
 // storage for what the dead run left.
 func readStorage(p *pass, c *RunRecord) *Plan {
-	if !p.unreadHere(c) || c.End.Searched || p.suspend() || p.refused() && !p.goesOn() {
+	if !p.unreadHere(c) || c.End.Searched || p.restsSuspended(c) || p.refused() && !p.goesOn() {
 		return nil
 	}
 	if p.m.Next == nil {

@@ -87,7 +87,7 @@ type faults struct {
 	saveStuck          bool           // savepoints stay in progress
 	stopFails          bool           // a task is lost once the savepoint of the next stop is written
 	stopSaved          bool           // a task is lost after the savepoint of a stop has committed, and the fence ends the job
-	savedUntold        string         // and does not name that savepoint: it is "silent", or the job is "archived" without its cause
+	savedUntold        string         // and nothing names that savepoint: see breakAfterSavepoint
 	unreadable         string         // listing the state storage fails, while set
 	damaged, hasBefore bool           // the _metadata of a dead run's newest checkpoint; the one before it is sound
 	undead             string         // EndRun ends nothing of this run, while set, or of "all"
@@ -139,6 +139,7 @@ type process struct {
 
 type run struct {
 	launch     flink.Launch
+	savedAs    flink.Snapshot // the savepoint of its stop, if its job did not finish with that: the fence lets it restore no more
 	place      string
 	jm         *process
 	tms        []*process
@@ -324,6 +325,9 @@ func (w *world) tick(r *run, step time.Duration) {
 			j.become(flink.JobRestarting, w.now)
 			j.cause = w.fault.vain
 		case w.fault.stuck && j.state == flink.JobRestarting:
+		case r.slots(w.now) && age >= deployTime && !r.savedAs.IsZero():
+			w.endSaved(j)
+			j.latest = r.savedAs
 		case r.slots(w.now) && age >= deployTime:
 			if j.state == flink.JobRestarting && j.latest.ID > 0 {
 				j.restored = &flink.Restored{Path: j.latest.Path, ID: j.latest.ID, At: w.now}
@@ -386,12 +390,11 @@ func (w *world) runJob(r *run, j *job, step time.Duration) {
 		j.latest = flink.Snapshot{Path: path, Kind: flink.KindSavepoint, CompletedAt: w.now}
 		w.commit(r, j)
 		if w.fault.stopSaved {
-			if w.fault.savedUntold != "" {
+			if r.savedAs = j.latest; w.fault.savedUntold != "" {
 				j.latest = checkpoint
 			}
 			t.location, t.failure = "", &flink.Cause{Class: "org.apache.flink.util.FlinkException", Message: "a task was lost"}
-			j.become(flink.JobFailed, w.now)
-			j.cause = &flink.Cause{Class: flink.SavedClass, At: w.now}
+			w.breakAfterSavepoint(r, j)
 			return
 		}
 		w.finish(r, j)

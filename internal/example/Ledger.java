@@ -41,12 +41,12 @@ import org.apache.flink.util.Collector;
  * Arguments, each with a value unless noted: --out DIR, or --print (no value), or --transactions
  * committed|fenced, which writes nowhere: see Transactions; --rate per second; --keys; --n: end after so many; --fault none|throw-once|throw-always|fail-main|oom|slow|no-job|
  * two-jobs, from number --fault-at on; --marker FILE: tells throw-once that it is done; --snapshot-ms:
- * time each snapshot takes; --pad: bytes of extra state per key; --uid and --max-parallelism;
+ * time each snapshot takes; --close-ms: time that a task takes to end; --pad: bytes of extra state per key; --uid and --max-parallelism;
  * --rolling default|checkpoint|bulk: when a file of --out ends. An automatic failover needs one of the last two.
  */
 public final class Ledger {
   private static final List<String> KNOWN = Arrays.asList("out", "rate", "keys", "n", "fault", "fault-at", "marker",
-      "snapshot-ms", "pad", "uid", "max-parallelism", "transactions", "rolling");
+      "snapshot-ms", "close-ms", "pad", "uid", "max-parallelism", "transactions", "rolling");
   private static final List<String> FAULTS = Arrays.asList("none", "throw-once", "throw-always", "fail-main", "oom",
       "slow", "no-job", "two-jobs");
 
@@ -129,7 +129,7 @@ public final class Ledger {
 
   private static final class Count extends KeyedProcessFunction<Long, Long, String> implements CheckpointedFunction {
     private static final List<byte[]> HOARD = new ArrayList<>();
-    private final long keys, faultAt, snapshotMs;
+    private final long keys, faultAt, snapshotMs, closeMs;
     private final int pad;
     private final String fault, marker;
     private transient ValueState<Long> count;
@@ -142,6 +142,7 @@ public final class Ledger {
       faultAt = number(args, "fault-at", 0);
       marker = args.get("marker");
       snapshotMs = number(args, "snapshot-ms", 0);
+      closeMs = number(args, "close-ms", 0);
       pad = (int) number(args, "pad", 0);
     }
 
@@ -154,6 +155,10 @@ public final class Ledger {
 
     @Override public void snapshotState(FunctionSnapshotContext context) throws Exception {
       if (snapshotMs > 0) Thread.sleep(snapshotMs);
+    }
+
+    @Override public void close() throws Exception {
+      if (closeMs > 0) Thread.sleep(closeMs);
     }
 
     @Override public void processElement(Long n, Context context, Collector<String> lines) throws Exception {
