@@ -56,6 +56,7 @@ var divisions = map[string]division{
 	"kind-moves":   {shards: 3},
 	"kind-cluster": {shards: 5},
 	"kind-nodes":   {shards: 4},
+	"kind-fence":   {shards: 2},
 	// A scenario with Kafka takes three times as long.
 	"kind-kafka": {shards: 4},
 }
