@@ -209,7 +209,8 @@ func (p *ledger) notePointers(c *RunRecord, s flink.RunObserved) {
 	if p.now.Sub(c.End.GoneAt) < readAfter {
 		return
 	}
-	if !c.HA || h == nil || h.Err != "" || !h.Pointers || c.HAFault != "" || c.End.Kind == EndStopped || c.mayHaveSaved() {
+	isRecordSound := c.HA && h != nil && h.Err == "" && h.Pointers && c.HAFault == ""
+	if mayLackSavepoint := c.End.Kind == EndStopped || c.mayHaveSaved(); !isRecordSound || mayLackSavepoint {
 		return
 	}
 	if n := p.seen.Newest; n != nil && n.Run == c.Run && n.Err == "" && n.Snapshot.ID > h.Newest {
