@@ -16,15 +16,48 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/config"
 )
 
-// The savepoint of a stop commits while the agent is away, and all pods die before the job has finished. They find no node, so no
-// JobManager of the run can tell of that savepoint. From the checkpoint before it, the job would write rows twice.
 func TestRecoveryFindsTheSavepointOfAStopThatNeverFinished(t *testing.T) {
 	env := setup(t)
 	job := env.NewJob("saved")
 	usual := job.Spec.Args
-	job.Spec.Args = append(job.Spec.Args, "--snapshot-ms", "15000", "--close-ms", "120000")
+	startSlowToStop(t, job)
+	loseTheRunAfterItsSavepoint(t, env, job, func() {
+		job.Spec.State = "suspended"
+		job.Apply(t)
+	})
+	job.WaitStopped(t, "Suspended")
+	t.Logf("suspended with the %s %s", job.Status.Snapshot.Kind, job.Status.Snapshot.Path)
+
+	job.Spec.Args, job.Spec.State = usual, "running"
+	job.Apply(t)
+	job.WaitReady(t)
+	job.CheckLedger(t)
+}
+
+func TestMoveFindsTheSavepointOfAStopThatNeverFinished(t *testing.T) {
+	env := setup(t)
+	job := env.NewJob("saved")
+	startSlowToStop(t, job)
+	loseTheRunAfterItsSavepoint(t, env, job, func() {
+		env.Run(t, "move", job.Name, "--to", env.Clusters[1], "--wait=false")
+	})
+	waitMoved(t, job, env.Clusters[1])
+	job.CheckLedger(t)
+}
+
+// startSlowToStop starts a job that takes long for a savepoint, and long to finish after it.
+func startSlowToStop(t *testing.T, job *framework.Job) {
+	t.Helper()
+	job.Spec.Args = append(job.Spec.Args, "--snapshot-ms", "15000", "--close-ms", "60000")
 	job.Spec.Sizing = strings.Replace(job.Spec.Sizing, "interval: 3s", "interval: 30s", 1)
 	job.Start(t).WaitCheckpoint(t)
+}
+
+// loseTheRunAfterItsSavepoint has the savepoint of a stop commit while the agent is away, and all pods die before the job has
+// finished. They find no node until the run is over, so no JobManager of it can tell of that savepoint. From the checkpoint before
+// it, the job would write rows twice.
+func loseTheRunAfterItsSavepoint(t *testing.T, env *framework.Env, job *framework.Job, stop func()) {
+	t.Helper()
 	cluster, pods := job.Spec.Cluster, kind.Selector(job.Metadata.UID, framework.AllRoles)
 	var uncordons []func()
 	for _, node := range kube.Workers() {
@@ -38,8 +71,7 @@ func TestRecoveryFindsTheSavepointOfAStopThatNeverFinished(t *testing.T) {
 		})
 	}
 
-	job.Spec.State = "suspended"
-	job.Apply(t)
+	stop()
 	waitForFile("the announcement of the stop", dirs.Checkpoints, "*/_stopping-*")
 	startAgent := env.StopAgent(t, cluster)
 	waitForFile("the savepoint", dirs.Savepoints, "*/*/_metadata")
@@ -49,16 +81,10 @@ func TestRecoveryFindsTheSavepointOfAStopThatNeverFinished(t *testing.T) {
 	kube.Kubectl(t, cluster, "delete", "pods", "-l", pods, "--force", "--grace-period=0")
 	startAgent()
 	job.WaitUpTo(t, 5*time.Minute, "past the end of its run", func(o framework.Object) bool {
-		return o.Status.State == "Suspended" || strings.Contains(o.Status.Message, "in the state storage")
+		stopped := o.Status.State == "Suspended" || o.Status.Cluster != cluster
+		return stopped || strings.Contains(o.Status.Message, "in the state storage")
 	})
 	for _, uncordon := range uncordons {
 		uncordon()
 	}
-	job.WaitStopped(t, "Suspended")
-	t.Logf("suspended with the %s %s", job.Status.Snapshot.Kind, job.Status.Snapshot.Path)
-
-	job.Spec.Args, job.Spec.State = usual, "running"
-	job.Apply(t)
-	job.WaitReady(t)
-	job.CheckLedger(t)
 }
