@@ -29,6 +29,6 @@ const (
 
 // Turn is where a job stands among those that have to leave the same node.
 type Turn struct {
-	Waiting   int // others that go first, and have not begun
+	Waiting   int // others that go first, and do not hold their room yet
 	Replacing int // others whose next run is coming up
 }

@@ -181,7 +181,7 @@ func (r *Reconciler) look(ctx context.Context, uid string, wake chan struct{}) {
 		if err == nil && !known {
 			// Before the place is given up: after it, this could undo what the next loop of the same job does.
 			r.claims.set(uid, "", 0)
-			r.turns.set(uid, 0, plan.Memory{})
+			r.turns.set(uid, 0, plan.Memory{}, nil)
 			r.cfg.Left(uid)
 			if r.leave(uid, wake) {
 				return
@@ -246,6 +246,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	opens := r.windowOpens()
 	order := plan.InForce(r.effective(rec.Order), rec.Memory, !opens.IsZero())
 	j.restart = rec.Order.Restart
+	turn := r.turns.turn(j.uid) // before the look: that then counts the room of each job that has begun
 	seen, err := r.cfg.Observe(ctx, order, rec.Memory)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -255,7 +256,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	j.blind = time.Time{}
 	seen.Room.MemoryUsed += r.claims.others(j.uid, seen.Room.Place)
-	seen.Turn, seen.WindowOpens = r.turns.turn(j.uid), opens
+	seen.Turn, seen.WindowOpens = turn, opens
 	excused := rec.Memory.Excused(seen)
 	memory := r.tuned(order, excused, rec.Memory)
 	p := plan.Next(order, seen, memory, time.Now())
@@ -267,7 +268,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	if p.Situation != plan.StaleObservation && p.Situation != plan.Unseen {
 		r.claims.set(j.uid, seen.Room.Place, claim(p, seen.Runs))
-		r.turns.set(j.uid, order.Spec.Priority, p.Memory)
+		r.turns.set(j.uid, order.Spec.Priority, p.Memory, seen.Runs)
 	}
 	if e, ok := r.cfg.Keeper.(examiner); ok {
 		e.Examine(ctx, order, p, seen)

@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -18,9 +19,11 @@ type evicted struct {
 	node     string
 	priority int32
 	hasTurn  bool
+	// takesRoom: its next run is decided on, and not yet counted in the room that other jobs see.
+	takesRoom bool
 }
 
-func (t *turns) set(uid string, priority int32, m plan.Memory) {
+func (t *turns) set(uid string, priority int32, m plan.Memory, runs []flink.RunObserved) {
 	node, hasTurn := m.EvictedFrom()
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -31,7 +34,13 @@ func (t *turns) set(uid string, priority int32, m plan.Memory) {
 	if t.of == nil {
 		t.of = map[string]evicted{}
 	}
-	t.of[uid] = evicted{node, priority, hasTurn}
+	t.of[uid] = evicted{node, priority, hasTurn, m.Next != nil && !holdsRoom(m.Next.Run, runs)}
+}
+
+func holdsRoom(run flink.Run, runs []flink.RunObserved) bool {
+	return slices.ContainsFunc(runs, func(r flink.RunObserved) bool {
+		return r.Run == run && r.JobManager.Exists() && r.TaskManagersAlive() > 0
+	})
 }
 
 // turn is where a job stands. Among equal priorities the uid decides, so that exactly one is the next.
@@ -45,6 +54,9 @@ func (t *turns) turn(uid string) (turn flink.Turn) {
 	for other, e := range t.of {
 		switch {
 		case other == uid, e.node != own.node:
+		case e.takesRoom: // to begin now would be to race it for that room
+			turn.Replacing++
+			turn.Waiting++
 		case e.hasTurn:
 			turn.Replacing++
 		case cmp.Or(cmp.Compare(own.priority, e.priority), cmp.Compare(other, uid)) < 0:
