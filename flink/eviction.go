@@ -27,6 +27,12 @@ const (
 	DepartEnded        Departure = "ended"         // leave without a checkpoint: the run is being ended
 )
 
+// PriorityAnnotation has the job's spec.priority, which the spec of an order lacks.
+const PriorityAnnotation = "waterwheel.dev/priority"
+
+// Priority says which jobs of a node take their turn first: those with the highest.
+func (o Order) Priority() int32 { return countOf(o.Annotations[PriorityAnnotation]) }
+
 // Turn is where a job stands among those that have to leave the same node.
 type Turn struct {
 	Waiting   int // others that go first, and do not hold their room yet

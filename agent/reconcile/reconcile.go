@@ -268,7 +268,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	}
 	if p.Situation != plan.StaleObservation && p.Situation != plan.Unseen {
 		r.claims.set(j.uid, seen.Room.Place, claim(p, seen.Runs))
-		r.turns.set(j.uid, order.Spec.Priority, p.Memory, seen.Runs)
+		r.turns.set(j.uid, order.Priority(), p.Memory, seen.Runs)
 	}
 	if e, ok := r.cfg.Keeper.(examiner); ok {
 		e.Examine(ctx, order, p, seen)

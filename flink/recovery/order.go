@@ -37,7 +37,7 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
 	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()
 
-	// An order says neither where the job may run, nor its priority. Not all say who fails it over.
+	// An order's spec says neither where the job may run, nor its priority. Not all say who fails it over.
 	j.Spec.Priority, j.Spec.Failover = have.Spec.Priority, have.Spec.Failover
 	if mode, after, says := strings.Cut(o.Annotations[FailoverAnnotation], ","); says {
 		j.Spec.Failover = flink.Failover{Mode: mode, After: after}
