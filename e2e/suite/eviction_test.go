@@ -116,14 +116,19 @@ func TestNodesEvictionDoesNotDelayADeletion(t *testing.T) {
 
 func TestNodesDrainTakesJobsByPriority(t *testing.T) {
 	env := setup(t)
-	low, high := env.NewJob("low"), env.NewJob("high")
-	high.Spec.Extra = "  priority: 10"
+	low, high := env.NewJob("turn"), env.NewJob("turn")
 	// On two cores, two starts in a row can take longer than the default grace allows, and the second job would hand over.
 	grace := func(seconds int) map[string]any { return map[string]any{"evictionGraceSeconds": seconds} }
 	t.Cleanup(func() { kube.UpgradeAgent(t, low.Spec.Cluster, map[string]any{"flink": grace(300)}) })
 	changeFlinkValues(t, low.Spec.Cluster, grace(600))
 	startOnOneWorker(t, low)
 	node := startOnOneWorker(t, high)
+	if high.Metadata.UID < low.Metadata.UID { // it would go first without a priority, too
+		low, high = high, low
+	}
+	high.Spec.Extra = "  priority: 10"
+	high.Apply(t)
+	high.WaitReady(t)
 	kube.FillQuota(t, low.Spec.Cluster)
 	kube.Kubectl(t, low.Spec.Cluster, "patch", "quota", "full", "-p", `{"spec": {"hard": {"limits.memory": "3840Mi"}}}`) // three runs
 	kube.Drain(t, node)
