@@ -20,7 +20,7 @@
         <!-- e2e/storage sets these two: it has the servers that tests with the first tag need. `make test-long` runs the second. -->
         <excludedGroups>server,long</excludedGroups>
         <test.jvm/>
-        <!-- e2e/suite sets this to Kafka's connector for the version of Flink. Other tests run without one. -->
+        <!-- e2e/suite sets this to the jars of Kafka's connector and client, with commas between. Other tests run without them. -->
         <test.connector>none</test.connector>
         <!-- The same parts of Java as flink/config/jvm.go opens. -->
         <flink.opens>
@@ -92,9 +92,9 @@
             <systemPath>${flink.lib}/flink-connector-files-${flink.version}.jar</systemPath>
         </dependency>
         <dependency>
-            <groupId>org.apache.flink</groupId>
-            <artifactId>flink-sql-connector-kafka</artifactId>
-            <version>5.0.0-2.2</version>
+            <groupId>org.apache.kafka</groupId>
+            <artifactId>kafka-clients</artifactId>
+            <version>3.9.2</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
@@ -162,7 +162,7 @@
                         <element>${flink.lib}/*</element>
                         <element>${test.connector}</element>
                     </additionalClasspathElements>
-                    <classpathDependencyExcludes>org.apache.flink:flink-sql-connector-kafka</classpathDependencyExcludes>
+                    <classpathDependencyExcludes>org.apache.kafka:kafka-clients</classpathDependencyExcludes>
                     <failIfNoTests>true</failIfNoTests>
                 </configuration>
             </plugin>

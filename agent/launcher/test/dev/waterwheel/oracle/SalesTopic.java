@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.admin.Admin;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.admin.NewTopic;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.flink.kafka.shaded.org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.flink.kafka.shaded.org.apache.kafka.common.TopicPartition;
-import org.apache.flink.kafka.shaded.org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A topic on a real broker, which e2e/suite starts. */
 final class SalesTopic extends SalesLog {
