@@ -42,9 +42,14 @@ func (j *largeJob) applyEdit(t *testing.T) {
 // checkNotCopied checks that the job started from a checkpoint, and has not uploaded its state again.
 func (j *largeJob) checkNotCopied(t *testing.T) {
 	t.Helper()
+	j.checkCopiedAtMost(t, 10)
+}
+
+func (j *largeJob) checkCopiedAtMost(t *testing.T, percent int64) {
+	t.Helper()
 	f := j.job.WaitFlink(t, "a checkpoint after the switch", func(f framework.FlinkJob) bool { return f.Running && f.FirstUpload > 0 })
 	t.Logf("the first checkpoint uploaded %d of %d KiB", f.FirstUpload>>10, f.StateBytes>>10)
-	if !strings.Contains(f.Restored, "/chk-") || f.FirstUpload > f.StateBytes/10 {
+	if !strings.Contains(f.Restored, "/chk-") || f.FirstUpload > f.StateBytes*percent/100 {
 		t.Errorf("the job started from %s, and its first checkpoint uploaded %d of %d bytes", f.Restored, f.FirstUpload, f.StateBytes)
 	}
 	waitFenced(t, j.job)
@@ -73,6 +78,10 @@ func (j *largeJob) halfTheTasks(t *testing.T) {
 	j.job.Spec.Extra += "  rescale: new-run\n"
 	j.job.Apply(t)
 	j.job.WaitNewRun(t)
+	if flinkVersion == "1.20" { // it keeps the files of one task, and copies the other half of the state into them
+		j.checkCopiedAtMost(t, 60)
+		return
+	}
 	j.checkNotCopied(t)
 }
 
