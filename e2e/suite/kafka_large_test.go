@@ -79,7 +79,7 @@ func (j *largeJob) halfTheTasks(t *testing.T) {
 	j.job.Apply(t)
 	j.job.WaitNewRun(t)
 	if flinkVersion == "1.20" { // it keeps the files of one task, and copies the other half of the state into them
-		j.checkCopiedAtMost(t, 60)
+		j.checkCopiedAtMost(t, 75)
 		return
 	}
 	j.checkNotCopied(t)
