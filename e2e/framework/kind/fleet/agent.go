@@ -1,33 +1,49 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/cluster"
 )
 
+// agentPod selects the pod of an agent, and not those of its chart's hooks.
+const agentPod = "app.kubernetes.io/component=agent"
+
 // Join invites a customer's cluster and types the command that the invitation prints. For a cluster that has joined before
 // it is the same command without the token: the agent finds its identity where the last one left it.
-func (f *Fleet) Join(ctx context.Context, i int, inviteFlags ...string) error {
-	c := f.Customers[i]
-	command, err := f.invitation(ctx, f.Name(i), inviteFlags...)
+func (f *Fleet) Join(ctx context.Context, i int) error {
+	command, err := f.invitation(ctx, f.Name(i))
 	if err != nil {
 		return err
 	}
+	return f.installAgent(ctx, i, command)
+}
+
+func (f *Fleet) installAgent(ctx context.Context, i int, command string) error {
+	c := f.Customers[i]
 	if err := f.helm(ctx, c, f.Name(i), f.AgentValues(), command); err != nil {
 		return err
 	}
 	return f.GiveCredentials(ctx, c)
 }
 
-// Uninstall removes the release of a customer's agent, if there is one.
+// Uninstall removes the release of a customer's agent, if there is one, and waits until the agent has ended. Helm's own --wait
+// takes an object that it has not yet seen for deleted.
 func (f *Fleet) Uninstall(ctx context.Context, i int) error {
-	return f.Helm(ctx, f.Customers[i], nil, "helm uninstall waterwheel-agent --ignore-not-found --wait --timeout 5m -n "+AgentNamespace)
+	c := f.Customers[i]
+	if err := f.Helm(ctx, c, nil, "helm uninstall waterwheel-agent --ignore-not-found --timeout 5m -n "+AgentNamespace); err != nil {
+		return err
+	}
+	_, err := c.Kubectl(ctx, "-n", AgentNamespace, "wait", "--for=delete", "pods", "-l", agentPod, "--timeout", "5m")
+	return err
 }
 
 // Rejoin replaces a customer's agent by a new one with a new certificate.
@@ -38,26 +54,53 @@ func (f *Fleet) Rejoin(ctx context.Context, i int) error {
 	if _, err := f.Customers[i].Kubectl(ctx, "-n", AgentNamespace, "delete", "secrets", "--all"); err != nil {
 		return err
 	}
-	return f.Join(ctx, i, "--replace")
+	command, err := f.replacement(ctx, f.Name(i))
+	if err != nil {
+		return err
+	}
+	return f.installAgent(ctx, i, command)
 }
 
 // invitation is the helm command for a cluster: a new one, or for a cluster that has joined, as the hub says, the last.
-func (f *Fleet) invitation(ctx context.Context, name string, flags ...string) (string, error) {
-	kept := filepath.Join(f.home, "invitation-"+name)
+func (f *Fleet) invitation(ctx context.Context, name string) (string, error) {
+	command, err := f.invite(ctx, name)
+	if err == nil || !strings.Contains(err.Error(), "has already joined") {
+		return command, err
+	}
+	last, missing := os.ReadFile(f.lastInvitation(name))
+	if missing != nil {
+		return "", err
+	}
+	return string(last) + " --set-string join.token=", nil
+}
+
+// replacement is the helm command for an agent in the place of one that has ended. It waits until the hub knows of that end.
+func (f *Fleet) replacement(ctx context.Context, name string) (command string, err error) {
+	gaveUp := framework.Poll(ctx, framework.Timeout, func(ctx context.Context) error {
+		if command, err = f.invite(ctx, name, "--replace"); err != nil && agentMayLive.MatchString(err.Error()) {
+			return err
+		}
+		return nil
+	})
+	return command, cmp.Or(gaveUp, err)
+}
+
+// agentMayLive is how the hub refuses before it has seen a connection close, and in its first 90 s if the agent never connected.
+var agentMayLive = regexp.MustCompile("its agent is connected|is still expected to reconnect")
+
+func (f *Fleet) invite(ctx context.Context, name string, flags ...string) (string, error) {
 	said, err := f.Client.Run(ctx, "", append([]string{"cluster", "invite", name}, flags...)...)
 	if err != nil {
-		text, missing := os.ReadFile(kept)
-		if missing != nil || !strings.Contains(err.Error(), "has already joined") {
-			return "", err
-		}
-		return string(text) + " --set-string join.token=", nil
+		return "", err
 	}
 	command, err := helmCommand(said)
 	if err != nil {
 		return "", err
 	}
-	return command, os.WriteFile(kept, []byte(command), 0o600)
+	return command, os.WriteFile(f.lastInvitation(name), []byte(command), 0o600)
 }
+
+func (f *Fleet) lastInvitation(name string) string { return filepath.Join(f.home, "invitation-"+name) }
 
 // helmCommand finds the command in what an invitation says: it begins with helm, and goes on while lines end in a backslash.
 func helmCommand(said string) (string, error) {
