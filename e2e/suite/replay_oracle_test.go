@@ -41,8 +41,8 @@ func TestReplayOracle(t *testing.T) {
 // fills topics. On Flink 1.20 the connector uses that client too; later ones bring a shaded copy.
 func kafkaClassPath(t *testing.T) []string {
 	t.Helper()
-	jars := connector.Jars([]string{"kafka"}, *flinkFlag, false)
-	for _, jar := range connector.Jars([]string{"kafka"}, *flinkFlag, true) {
+	jars := connector.Jars([]string{"kafka"}, flinkVersion, false)
+	for _, jar := range connector.Jars([]string{"kafka"}, flinkVersion, true) {
 		if jar.Artifact == "kafka-clients" && !slices.Contains(jars, jar) {
 			jars = append(jars, jar)
 		}
