@@ -19,8 +19,8 @@ const agentPod = "app.kubernetes.io/component=agent"
 
 // Join invites a customer's cluster and types the command that the invitation prints. For a cluster that has joined before
 // it is the same command without the token: the agent finds its identity where the last one left it.
-func (f *Fleet) Join(ctx context.Context, i int) error {
-	command, err := f.invitation(ctx, f.Name(i))
+func (f *Fleet) Join(ctx context.Context, i int, inviteFlags ...string) error {
+	command, err := f.invitation(ctx, f.Name(i), inviteFlags...)
 	if err != nil {
 		return err
 	}
@@ -62,8 +62,8 @@ func (f *Fleet) Rejoin(ctx context.Context, i int) error {
 }
 
 // invitation is the helm command for a cluster: a new one, or for a cluster that has joined, as the hub says, the last.
-func (f *Fleet) invitation(ctx context.Context, name string) (string, error) {
-	command, err := f.invite(ctx, name)
+func (f *Fleet) invitation(ctx context.Context, name string, flags ...string) (string, error) {
+	command, err := f.invite(ctx, name, flags...)
 	if err == nil || !strings.Contains(err.Error(), "has already joined") {
 		return command, err
 	}
