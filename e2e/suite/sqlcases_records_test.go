@@ -125,13 +125,14 @@ func TestSQLCasesReadRecordsAsAJobDoes(t *testing.T) {
 	c.test(t, 0, "-f drawn.yaml", fmt.Sprintf("ok tests/drawn/a (%d rows)", total))
 }
 
-// copyAsTexts casts each column, so that no reader of ours can hide a difference.
+// copyAsTexts casts each column, so that no reader of ours can hide a difference. A cast can hide digits past the precision.
 func (c sqlCases) copyAsTexts(name, options string) string {
 	typed, texts, casts := []string{"id INT"}, []string{"id INT"}, []string{"id"}
 	for _, column := range drawnColumns {
 		typed, texts = append(typed, column.name+" "+column.kind), append(texts, column.name+" STRING")
 		casts = append(casts, "CAST("+column.name+" AS STRING)")
 	}
+	texts, casts = append(texts, "micros STRING"), append(casts, "DATE_FORMAT(ts, 'SSSSSS')")
 	return fmt.Sprintf(`CREATE TABLE %[1]s (%[2]s) WITH (%[3]s);
 CREATE TABLE of_%[1]s (%[4]s) WITH ('connector' = 'filesystem', 'format' = 'json', 'path' = '%[5]s/written/%[1]s');
 INSERT INTO of_%[1]s SELECT %[6]s FROM %[1]s;

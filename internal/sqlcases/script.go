@@ -26,7 +26,6 @@ var fixed = map[string]string{
 
 	"parallelism.default":                               "1",
 	"table.exec.resource.default-parallelism":           "1",
-	"pipeline.operator-chaining.enabled":                "false",
 	"table.exec.operator-fusion-codegen.enabled":        "false",
 	"table.optimizer.multiple-input-enabled":            "false",
 	"table.optimizer.runtime-filter.enabled":            "false",
@@ -36,7 +35,7 @@ var fixed = map[string]string{
 
 var (
 	// affectsResults leaves out the options of the cluster.
-	affectsResults = regexp.MustCompile(`^(table\..*|execution\.runtime-mode|pipeline\.global-job-parameters.*)$`)
+	affectsResults = regexp.MustCompile(`^(table\..*|execution\.runtime-mode|pipeline\.(global-job-parameters|operator-chaining).*)$`)
 	// leavesTraces matches the options with which Flink's planner writes files or calls other systems.
 	leavesTraces = regexp.MustCompile(`^table\.(catalog-store|catalog-modification|resources|secret-store)\.`)
 	ttlHint      = regexp.MustCompile(`(?is)/\*\+.*?\*/`)

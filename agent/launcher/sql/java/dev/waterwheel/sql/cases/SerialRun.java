@@ -6,16 +6,20 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.flink.api.common.io.RichInputFormat;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.runtime.checkpoint.SubTaskInitializationMetricsBuilder;
 import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.apache.flink.streaming.api.graph.StreamConfig;
 import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
+import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.BoundedMultiInput;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
@@ -50,6 +54,9 @@ public final class SerialRun {
     private final ClassLoader classes = Thread.currentThread().getContextClassLoader();
     private final Map<Integer, StreamConfig> configs = new HashMap<>();
 
+    /** The ids of the operators that a job runs in one task with the operator before them. */
+    private final Set<Integer> chained = new HashSet<>();
+
     /** What each operator has emitted in this case, by its id. */
     private final Map<Integer, List<Event>> emitted = new HashMap<>();
 
@@ -63,10 +70,15 @@ public final class SerialRun {
         private static final long serialVersionUID = 1;
     }
 
-    /** The graph must have no chains, so that each operator has a configuration of its own. */
+    /** It breaks the chains of the graph, so that each operator has a configuration of its own. */
     public SerialRun(StreamGraph graph, StreamTask<?, ?> task) {
         this.graph = graph;
         this.task = (StreamTask<Object, ?>) task;
+        graph.getStreamNodes().stream()
+                .flatMap(operator -> operator.getInEdges().stream())
+                .filter(edge -> StreamingJobGraphGenerator.isChainable(edge, graph))
+                .forEach(edge -> chained.add(edge.getTargetId()));
+        graph.getJobConfiguration().set(PipelineOptions.OPERATOR_CHAINING, false);
         for (JobVertex vertex : graph.getJobGraph().getVertices()) {
             StreamConfig config = new StreamConfig(vertex.getConfiguration());
             configs.put(config.getVertexID(), config);
@@ -79,10 +91,10 @@ public final class SerialRun {
         emitted.putAll(sources);
     }
 
-    /** Runs all operators before one, and returns the events that reach it. */
+    /** Runs all operators before one, and returns the events that reach it, with no more digits than their types have. */
     public List<Event> eventsInto(StreamNode target) throws Exception {
         List<Event> events = new ArrayList<>();
-        arrivals(target).forEach(arrival -> events.add(arrival.event));
+        arrivals(target, false).forEach(arrival -> events.add(arrival.event));
         return events;
     }
 
@@ -95,7 +107,7 @@ public final class SerialRun {
         Event event;
     }
 
-    private List<Arrival> arrivals(StreamNode target) throws Exception {
+    private List<Arrival> arrivals(StreamNode target, boolean isChained) throws Exception {
         List<Arrival> all = new ArrayList<>();
         for (StreamEdge edge : target.getInEdges()) {
             if (!emitted.containsKey(edge.getSourceId())) {
@@ -105,7 +117,8 @@ public final class SerialRun {
             for (Event event : emitted.get(edge.getSourceId())) {
                 Arrival arrival = new Arrival();
                 arrival.edge = edge;
-                arrival.event = new Event(event.step, copy(event.element, serializer));
+                arrival.event = new Event(
+                        event.step, isChained ? copy(event.element, serializer) : sent(event.element, serializer));
                 all.add(arrival);
             }
         }
@@ -113,8 +126,20 @@ public final class SerialRun {
         return all;
     }
 
-    /** Operators reuse and change their rows, and some need them in the binary form that the network gives them. */
-    private static Object copy(Object element, TypeSerializer<Object> serializer) throws Exception {
+    /** Operators reuse and change their rows. */
+    private static Object copy(Object element, TypeSerializer<Object> serializer) {
+        if (element instanceof Watermark) {
+            return element;
+        }
+        StreamRecord<Object> record = (StreamRecord<Object>) element;
+        return record.copy(serializer.copy(record.getValue()));
+    }
+
+    /**
+     * Gives a row the binary form that it has after the network, which some operators need. It also cuts a TIMESTAMP(3) to three
+     * digits, while a chain keeps all that the format has read.
+     */
+    private static Object sent(Object element, TypeSerializer<Object> serializer) throws Exception {
         if (element instanceof Watermark) {
             return element;
         }
@@ -124,7 +149,7 @@ public final class SerialRun {
     }
 
     private List<Event> run(StreamNode next) throws Exception {
-        List<Arrival> arrivals = arrivals(next);
+        List<Arrival> arrivals = arrivals(next, chained.contains(next.getId()));
         List<Event> events = new ArrayList<>();
         StreamConfig config = configs.get(next.getId());
         Output<StreamRecord<Object>> output = into(events, config);
