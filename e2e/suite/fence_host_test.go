@@ -3,8 +3,9 @@
 package suite
 
 import (
-	"bytes"
 	"context"
+	"encoding/json"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -51,13 +52,28 @@ func TestFenceAbortsOpenTransactions(t *testing.T) {
 	record := stored(t, p.env, "fences/t1.sinks")[0]
 	prefixes, err := os.ReadFile(record)
 	framework.Must(t, err)
-	framework.Must(t, os.WriteFile(record, bytes.Replace(prefixes, []byte("-1-tx"), []byte("-2-tx"), 1), 0o600)) // as if it were fixed
+	framework.Must(t, os.WriteFile(record, asIfFixed(t, prefixes), 0o600))
 
 	p.env.Crash(t, p.env.Clusters[0])
 	p.job.WaitWhy(t, "The prefix of its Kafka transactions lacks the term")
 	framework.Must(t, os.WriteFile(record, prefixes, 0o600))
 	waitFailedOver(t, p.job, p.env.Clusters[1])
 	t.Log(p.out.Check(t, p.in))
+}
+
+// asIfFixed makes the prefixes of term 1 equal those of whichever term stands by: the hub's checks of other clusters use up terms too.
+func asIfFixed(t *testing.T, record []byte) []byte {
+	t.Helper()
+	var ofFirstTerm, ofLaterTerms []string
+	framework.Must(t, json.Unmarshal(record, &ofFirstTerm))
+	for _, prefix := range ofFirstTerm {
+		for term := 2; term < 10; term++ {
+			ofLaterTerms = append(ofLaterTerms, strings.Replace(prefix, "-1-tx", fmt.Sprintf("-%d-tx", term), 1))
+		}
+	}
+	changed, err := json.Marshal(ofLaterTerms)
+	framework.Must(t, err)
+	return changed
 }
 
 func TestFenceRefusesAutoForKafkaWithoutTheTerm(t *testing.T) {
