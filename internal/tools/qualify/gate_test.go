@@ -23,6 +23,8 @@ tidy:
 	@sh -c 'sleep 600 & trap "sleep 0.3; echo >artifacts/removed; exit" TERM; echo >artifacts/began; wait' & wait
 edits:
 	@echo >>Makefile
+tests:
+	@go test -vet=off ./...
 `
 
 type checkout struct {
@@ -128,6 +130,23 @@ func TestOnlyANamedMendEndsAFailure(t *testing.T) {
 	if all := c.attemptsOf("unsteady"); all[3].Seed != all[0].Seed || all[4].Seed == all[0].Seed {
 		t.Errorf("want the failure's seed until its mend, and then the commit's: %+v", all)
 	}
+}
+
+func TestEachAttemptRunsAllOfItsTests(t *testing.T) {
+	t.Setenv("GOFLAGS", "-run=Nothing") // it must not reach a part
+	c := newCheckout(t, "tests")
+	c.write("go.mod", "module part\n")
+	// Go's test cache does not see the files that another process reads.
+	c.write("part_test.go", `package part
+import ("os/exec"; "testing")
+func TestMove(t *testing.T) { if exec.Command("test", "-e", "artifacts/broken").Run() == nil { t.Fail() } }`)
+	c.commit()
+	if err := c.qualify(); err != nil {
+		t.Fatal(err)
+	}
+	c.write("artifacts/broken", "")
+	c.qualify("tests")
+	c.wantOnPage("`tests` | failed |", "(TestMove)")
 }
 
 // interrupt runs the gate, and stops it once its part has begun.

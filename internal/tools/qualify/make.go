@@ -16,7 +16,16 @@ import (
 
 // narrowing are the variables with which a part would test less, or something else.
 var narrowing = strings.Fields(`MAKEFLAGS MFLAGS MAKEOVERRIDES MAKELEVEL PART VERSION FLAGS SEED SEEDS SHARD COUNT MIX ARCH SYSTEMS RELEASE BENCH
-	ONLY RAPID_CHECKS RAPID_SEED FLINK_HOME`)
+	ONLY RAPID_CHECKS RAPID_SEED FLINK_HOME GOFLAGS`)
+
+// partEnvironment makes a part run all of its tests. Go's test cache must not answer: it does not see the servers that a test starts.
+func partEnvironment(environment []string) []string {
+	kept := slices.DeleteFunc(environment, func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains(narrowing, name)
+	})
+	return append(kept, "GOFLAGS=-count=1")
+}
 
 // cleanUpLimit is how long the tests of a stopped part may remove their clusters. The next part could not begin beside them.
 const cleanUpLimit = 3 * time.Minute
@@ -35,10 +44,7 @@ func (g gate) make(ctx context.Context, args []string, limit time.Duration, log 
 
 	cmd := run.Command(limited, "make", args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = g.root, file, file
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
-		name, _, _ := strings.Cut(variable, "=")
-		return slices.Contains(narrowing, name)
-	})
+	cmd.Env = partEnvironment(os.Environ())
 	cmd.WaitDelay = cleanUpLimit
 	failure := cmd.Run()
 	if limited.Err() != nil {
