@@ -37,8 +37,9 @@ func TestKafkaTry(t *testing.T) {
 	}
 
 	shows("INSERT INTO dst: 6 rows", "--rows", "6")
-	shows("\n1,9\n", "SELECT k, SUM(n) FROM src GROUP BY k", "--for", "5s", "-o", "csv")
-	shows("The source src has given 6 rows.\n  The filter (n > 9) has dropped all of 6 rows.", "SELECT n FROM src WHERE n > 9", "--for", "5s")
+	// These two end by the clock. They have the default time, since a busy Kafka takes seconds to let a new consumer in.
+	shows("\n1,9\n", "SELECT k, SUM(n) FROM src GROUP BY k", "-o", "csv")
+	shows("The source src has given 6 rows.\n  The filter (n > 9) has dropped all of 6 rows.", "SELECT n FROM src WHERE n > 9")
 	shows("\n***\n", "SELECT '$("+kafka.PasswordVariable+")'", "-o", "csv")
 	inputs := t.TempDir()
 	shows("src.jsonl has 6 rows", "--save", inputs, "--rows", "6")
