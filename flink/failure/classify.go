@@ -133,6 +133,9 @@ func ClassifyCause(c *flink.Cause, where Where) Verdict {
 		return Verdict{}
 	}
 	chain := []Link{{Class: c.Class, Message: c.Message, By: c.By}}
+	if c.Message == "" && newerDriverRow.matchesMessage(c.Outer) {
+		chain[0].Message = c.Outer // only the outer message tells this fault from others
+	}
 	if c.Top != "" {
 		chain = slices.Insert(chain, 0, Link{Class: c.Top, By: c.By})
 	}

@@ -27,3 +27,17 @@ func TestAMissingJarIsAnsweredWithTheLineToAdd(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIncrementalSnapshotThatNeedsAnOlderDriverNamesIt(t *testing.T) {
+	const read = "org.apache.flink.util.FlinkRuntimeException: Read split SnapshotSplit{tableId=postgres.public.payments} error due to "
+	for innermost, want := range map[string]bool{
+		"java.lang.NullPointerException":                                            true,
+		`java.lang.NullPointerException: Cannot invoke "Table.primaryKeyColumns()"`: false,
+		"org.postgresql.util.PSQLException: permission denied for table payments":   false,
+	} {
+		cause := failure.OfJob(read+innermost+".\nCaused by: "+innermost, "Source: payments[1]")
+		if got := failure.ClassifyCause(&cause, failure.AtRunning).Sentence; strings.Contains(got, "postgresql:42.7.3") != want {
+			t.Errorf("%s: got %q; want the older driver in it: %t", innermost, got, want)
+		}
+	}
+}
