@@ -142,13 +142,14 @@ func (o *Observer) exists(ctx context.Context, path string) *flink.SnapshotCheck
 // newest finds what a dead run left: the savepoint of its stop, or its newest checkpoint. A stop can fail after its savepoint is
 // complete. A job without a fence then goes on, and commits checkpoints with higher numbers.
 func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestCheckpoint {
+	newestIn := func(dir string) (flink.Snapshot, error) { return o.snapshots.Newest(ctx, d.Run, dir) }
 	var savepoint flink.Snapshot
 	if d.StopDir != "" {
 		var err error
 		if savepoint, err = o.snapshots.Savepoint(ctx, d.Run, d.StopDir); err != nil {
 			n := unread(d.Run, err)
 			if n.Damaged {
-				checkpoint, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
+				checkpoint, err := searchDirectories(d, newestIn)
 				if n.Before = checkpoint.Path; err != nil {
 					n.Before = unread(d.Run, err).Before
 				}
@@ -161,7 +162,7 @@ func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestChec
 	if !savepoint.IsZero() && number == 0 { // the stop has ended the job
 		return &flink.NewestCheckpoint{Run: d.Run, Snapshot: savepoint}
 	}
-	checkpoint, err := o.snapshots.Newest(ctx, d.Run, d.CheckpointsDir)
+	checkpoint, err := searchDirectories(d, newestIn)
 	switch {
 	case err != nil:
 		return unread(d.Run, err)
@@ -169,6 +170,23 @@ func (o *Observer) newest(ctx context.Context, d plan.DeadRun) *flink.NewestChec
 		return &flink.NewestCheckpoint{Run: d.Run, Snapshot: savepoint}
 	}
 	return &flink.NewestCheckpoint{Run: d.Run, Snapshot: checkpoint}
+}
+
+// searchDirectories prefers a run's own record of where its checkpoints are. A run of an earlier release has none: its
+// checkpoints are searched where the agent saw some last.
+func searchDirectories(d plan.DeadRun, newestIn func(dir string) (flink.Snapshot, error)) (flink.Snapshot, error) {
+	if d.RecordsDir == "" {
+		return newestIn(d.CheckpointsDir)
+	}
+	recorded, recordErr := newestIn(d.RecordsDir)
+	if recorded.Kind == flink.KindCheckpoint {
+		return recorded, recordErr
+	}
+	found, err := newestIn(d.CheckpointsDir)
+	if recordErr != nil && found.Kind != flink.KindCheckpoint {
+		return flink.Snapshot{}, recordErr
+	}
+	return found, err
 }
 
 // damageError is an error of Snapshots for which a snapshot's own file is to blame.
@@ -192,7 +210,9 @@ func (o *Observer) read(ctx context.Context, d plan.DeadRun, runs []flink.RunObs
 		if !d.Storage || r.Run == d.Run || !r.REST.Reachable {
 			continue
 		}
-		s, err := o.flink.ReadNewest(ctx, r.Endpoint, d.CheckpointsDir+"/"+d.Run.JobID(), d.StopDir)
+		s, err := searchDirectories(d, func(dir string) (flink.Snapshot, error) {
+			return o.flink.ReadNewest(ctx, r.Endpoint, dir+"/"+d.Run.JobID(), d.StopDir)
+		})
 		if err != nil {
 			n.Err = err.Error()
 			return

@@ -63,6 +63,9 @@ func (Snapshots) Newest(ctx context.Context, r flink.Run, checkpointsDir string)
 	if errors.Is(err, fs.ErrNotExist) {
 		return flink.Snapshot{}, nil // its job never got so far
 	}
+	if err == nil {
+		dir, entries, err = followElsewhere(dir, entries)
+	}
 	if err != nil {
 		return flink.Snapshot{}, fmt.Errorf("list checkpoints of run %s: %w", r, err)
 	}

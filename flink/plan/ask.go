@@ -34,6 +34,7 @@ func (q Questions) WantsEnd(run flink.Run) bool { return q.AllEnded || run == q.
 type DeadRun struct {
 	Run            flink.Run
 	CheckpointsDir string
+	RecordsDir     string // where it was told to write its checkpoints, and records if they are elsewhere; empty: CheckpointsDir
 	StopDir        string // of the stop that was under way; empty when there was none
 	Storage        bool   // the JobManager of the next run is to read them, since nobody else can
 }
@@ -68,6 +69,9 @@ func Ask(o flink.Order, m Memory) Questions {
 	q.Replay = m.Replay.question(c)
 	if c != nil && c.End != nil && !c.End.Listed {
 		q.Dead = &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(o.Tenant), Storage: m.storedAfar(c) && m.Next != nil}
+		if listsDirectories := !c.HA; listsDirectories && c.Elsewhere != "" {
+			q.Dead.RecordsDir = c.toldDir(o.Tenant)
+		}
 	}
 	open := history.OpenIn(history.OfOrder(m.History, o, c != nil, time.Time{}))
 	if isUnderWay := live(c) && c.Intents.Start == open.Naming().ID; open.NamedPath() != "" && !isUnderWay {

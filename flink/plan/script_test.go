@@ -199,6 +199,10 @@ var verbs = map[string]func(s *script, rest string) error{
 		}
 		return nil
 	},
+	"older-launcher": func(s *script, _ string) error {
+		s.w.olderLauncher = true
+		return nil
+	},
 	"tidy": func(s *script, rest string) error { // what an ended job's JobManager deletes last, and how much later
 		last, took, _ := strings.Cut(rest, " ")
 		s.w.graphLast = last == "graph"

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -98,11 +99,15 @@ func (w *world) newest(d plan.DeadRun) *flink.NewestCheckpoint {
 
 // stored is what the state storage has of a dead run.
 func (w *world) stored(d plan.DeadRun) (newest flink.Snapshot) {
+	dir := flink.NormalizePath(d.CheckpointsDir + "/" + d.Run.JobID())
+	if recorded, ok := w.recordedDirs[flink.NormalizePath(cmp.Or(d.RecordsDir, d.CheckpointsDir))]; ok {
+		dir = recorded
+	}
 	for path, s := range w.disk {
 		if d.StopDir != "" && strings.HasPrefix(path, flink.NormalizePath(d.StopDir)+"/") {
 			return flink.Snapshot{Path: path, Kind: s.kind, CompletedAt: s.at, Run: d.Run}
 		}
-		if strings.HasPrefix(path, flink.NormalizePath(d.CheckpointsDir+"/"+d.Run.JobID())+"/") && s.id > newest.ID {
+		if strings.HasPrefix(path, dir+"/") && s.id > newest.ID {
 			newest = flink.Snapshot{Path: path, Kind: s.kind, ID: s.id, CompletedAt: s.at, Run: d.Run}
 		}
 	}

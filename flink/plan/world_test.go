@@ -44,6 +44,9 @@ type world struct {
 	place string              // namespace of the job's tenant; of others nothing is seen
 	fault faults
 
+	recordedDirs  map[string]string // where runs have their checkpoints, by the directory that each was told
+	olderLauncher bool              // it records none
+
 	done    bool // the last job has finished by itself
 	emptied bool // since the last hand-in a person asked for a start without state
 
@@ -443,7 +446,19 @@ func (w *world) checkpoint(r *run, j *job) {
 	if k := r.kube; k != nil {
 		k.completed(j)
 	}
+	w.recordDir(r)
 	w.commit(r, j)
+}
+
+func (w *world) recordDir(r *run) {
+	if w.olderLauncher {
+		return
+	}
+	if w.recordedDirs == nil {
+		w.recordedDirs = map[string]string{}
+	}
+	told := config.Dirs(r.launch.Spec.StateStorage.Root, r.launch.Tenant, r.launch.Run).Checkpoints
+	w.recordedDirs[flink.NormalizePath(told)] = w.dir(r)
 }
 
 func (w *world) dir(r *run) string {

@@ -17,6 +17,7 @@ import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.util.ratelimit.RateLimiterStrategy;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.datagen.source.DataGeneratorSource;
 import org.apache.flink.connector.datagen.source.GeneratorFunction;
 import org.apache.flink.connector.file.sink.FileSink;
@@ -43,10 +44,11 @@ import org.apache.flink.util.Collector;
  * two-jobs, from number --fault-at on; --marker FILE: tells throw-once that it is done; --snapshot-ms:
  * time each snapshot takes; --close-ms: time that a task takes to end; --pad: bytes of extra state per key; --uid and --max-parallelism;
  * --rolling default|checkpoint|bulk: when a file of --out ends. An automatic failover needs one of the last two.
+ * --checkpoints DIR: writes them there, whatever the cluster says.
  */
 public final class Ledger {
   private static final List<String> KNOWN = Arrays.asList("out", "rate", "keys", "n", "fault", "fault-at", "marker",
-      "snapshot-ms", "close-ms", "pad", "uid", "max-parallelism", "transactions", "rolling");
+      "snapshot-ms", "close-ms", "pad", "uid", "max-parallelism", "transactions", "rolling", "checkpoints");
   private static final List<String> FAULTS = Arrays.asList("none", "throw-once", "throw-always", "fail-main", "oom",
       "slow", "no-job", "two-jobs");
 
@@ -58,6 +60,11 @@ public final class Ledger {
 
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
     if (args.containsKey("max-parallelism")) env.setMaxParallelism((int) number(args, "max-parallelism", 0));
+    if (args.containsKey("checkpoints")) {
+      Configuration own = new Configuration();
+      own.setString("execution.checkpointing.dir", args.get("checkpoints"));
+      env.configure(own);
+    }
     ledger(env, args);
     env.execute("ledger");
     if (fault.equals("two-jobs")) {

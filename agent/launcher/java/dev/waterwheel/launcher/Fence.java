@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -60,6 +61,7 @@ final class Fence {
     private volatile Path lastVoid;
     private volatile Path lastStopping;
     private volatile boolean described;
+    private volatile boolean directoryRecorded;
 
     private static final class Stop {
         final long at = System.nanoTime();
@@ -118,6 +120,19 @@ final class Fence {
             pass(GATE_LIMIT);
             gateNanos.accept(System.nanoTime() - began);
         }
+    }
+
+    /** Comes before a checkpoint commits, also in a job without gates. See {@link Elsewhere}. */
+    void recordDirectory(CompletedCheckpoint checkpoint) throws IOException {
+        if (directoryRecorded || !own(checkpoint)) {
+            return;
+        }
+        Path record = inJobDirectory(Elsewhere.RECORD);
+        Optional<Address> directory = Elsewhere.directoryOf(checkpoint.getExternalPointer(), record.getParent());
+        if (directory.isPresent()) {
+            within(GATE_LIMIT, () -> TermFiles.write(record, directory.get().toString()));
+        }
+        directoryRecorded = true;
     }
 
     void afterCommit(CompletedCheckpoint checkpoint) {

@@ -130,7 +130,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     private Object create(Method method, Object[] args, Callable<Object> flink) throws Exception {
         Object made = behindLease(method.getReturnType(), flink.call());
         if (method.getReturnType() == CompletedCheckpointStore.class) {
-            made = askingSources((JobID) args[0], made);
+            made = recordingDirectory((JobID) args[0], askingSources((JobID) args[0], made));
         }
         Fence fence = method.getName().startsWith("create") ? Fence.of((JobID) args[0]) : null;
         if (fence == null || !fence.setup.fits()) {
@@ -142,6 +142,19 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
             return counter(fence, own == null ? counter : own.around(counter));
         }
         return store(fence, (JobID) args[0], own == null ? made : own.around((CompletedCheckpointStore) made));
+    }
+
+    private static Object recordingDirectory(JobID job, Object store) {
+        Fence fence = Fence.of(job);
+        if (fence == null || fence.setup.directory.isEmpty()) {
+            return store;
+        }
+        return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
+            if (method.getName().equals("addCheckpointAndSubsumeOldestOne")) {
+                fence.recordDirectory((CompletedCheckpoint) args[0]);
+            }
+            return flink.call();
+        });
     }
 
     private static Object askingSources(JobID job, Object store) {

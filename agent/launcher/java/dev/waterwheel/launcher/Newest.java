@@ -18,7 +18,7 @@ public final class Newest {
     /** A stop can fail after its savepoint is complete. A job without a fence then goes on, and commits later checkpoints. */
     static Map<String, Object> find(Path checkpoints, Path stop) throws IOException {
         Path savepoint = stop == null ? null : Snapshots.savepoint(stop);
-        Path checkpoint = Snapshots.newestCheckpoint(checkpoints);
+        Path checkpoint = Snapshots.newestCheckpoint(Elsewhere.listBoth(checkpoints, savepoint != null));
         boolean saved = savepoint != null && (checkpoint == null || Snapshots.savepointNumber(savepoint) >= Snapshots.number(checkpoint));
         Path found = saved ? savepoint : checkpoint;
         return Map.of("path", found == null ? "" : Address.of(found).toString(), "savepoint", saved);

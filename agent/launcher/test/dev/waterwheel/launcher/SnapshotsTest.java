@@ -13,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.Checkpoints;
@@ -65,6 +66,33 @@ class SnapshotsTest {
         java.nio.file.Path metadata = write(RUN_1 + "/chk-8/state", new byte[0]).resolveSibling("_metadata");
         Files.createSymbolicLink(metadata, metadata);
         assertThrows(IOException.class, () -> Snapshots.newestCheckpoint(at(RUN_1)));
+    }
+
+    @Test
+    void onlyADirectoryThatTheProgramChoseIsRecorded() {
+        Path expected = new Path("file:///state/" + RUN_1);
+        assertEquals(Optional.empty(), Elsewhere.directoryOf("file:/state/" + RUN_1 + "/chk-1", expected));
+        assertEquals(Optional.empty(), Elsewhere.directoryOf("<checkpoint-not-externally-addressable>", expected));
+        assertEquals(
+                Address.parse("s3://own/" + FIRST_JOB),
+                Elsewhere.directoryOf("s3://own/" + FIRST_JOB + "/chk-1", expected));
+    }
+
+    @Test
+    void checkpointsElsewhereAreFoundByTheirRecord() throws IOException {
+        String chosen = "my state/" + FIRST_JOB;
+        snapshot(chosen + "/chk-9", 9, 0);
+        snapshot(chosen + "/chk-10", 10, 0);
+        write(RUN_1 + "/_void-9-11", new byte[0]);
+        TermFiles.write(at(RUN_1 + "/_elsewhere"), Address.of(at(chosen)).toString());
+        assertEquals(
+                Address.of(at(chosen + "/chk-9")).toString(),
+                Newest.find(at(RUN_1), null).get("path"));
+
+        for (String unusable : List.of("my state", "missing/" + FIRST_JOB)) {
+            TermFiles.write(at(RUN_1 + "/_elsewhere"), at(unusable).toString());
+            assertThrows(IOException.class, () -> Newest.find(at(RUN_1), null));
+        }
     }
 
     @Test
