@@ -69,7 +69,11 @@ INSERT INTO lake.bank.accounts SELECT * FROM changes WHERE id > -1;`)
 	catchUp()
 	for _, job := range jobs {
 		job.Spec.SQL = strings.Replace(job.Spec.SQL, "id > -1", "id > 0", 1)
-		job.Upgrade(t)
+		job.Apply(t)
+		job.WaitWhy(t, "these rows can change") // only the owner knows that no account has the id 0
+		env.Run(t, "allow-change", job.Name, "--state", "keep", "--wait", timeout)
+		job.WaitNewRun(t)
+		job.CheckFromSavepoint(t)
 		catchUp()
 		env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
 		waitMoved(t, job, env.Clusters[1])
