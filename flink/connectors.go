@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink/connector"
+	"github.com/waterwheel-io/waterwheel/flink/sql"
 )
 
 // MaxConnectors bounds spec.connectors.
@@ -35,10 +36,24 @@ func (f *faults) connectors(s Spec) {
 // connectorJars are the jars of the spec's connectors, without those of which jar.libraries names a version.
 func (s Spec) connectorJars() []connector.Jar {
 	jars := connector.Jars(s.Connectors, s.FlinkVersion, s.SQL == "" && !s.inPython())
+	if s.needsTheDriverOfPostgresCDC() {
+		jars = slices.DeleteFunc(jars, func(j connector.Jar) bool { return j.Artifact == "postgresql" })
+	}
 	for _, l := range s.Jar.Libraries {
 		if own, err := connector.Parse(l.URI); err == nil {
 			jars = slices.DeleteFunc(jars, func(j connector.Jar) bool { return own.Replaces(j.Coordinates) })
 		}
 	}
 	return jars
+}
+
+// needsTheDriverOfPostgresCDC reports whether SQL takes an incremental snapshot with Flink CDC 3.5. That finds its table with the
+// driver in its own jar, and not with the one that jdbc brings. All other jobs keep the newer driver, for its security fixes.
+func (s Spec) needsTheDriverOfPostgresCDC() bool {
+	if s.FlinkVersion != "1.20" || !slices.Contains(s.Connectors, "postgres-cdc") {
+		return false
+	}
+	return slices.ContainsFunc(sql.Parse(s.SQL).Literals, func(l sql.Literal) bool {
+		return !l.Comment && l.Name == "scan.incremental.snapshot.enabled" && strings.EqualFold(l.Text, "true")
+	})
 }

@@ -53,6 +53,26 @@ func TestTheJarsOfConnectorsFitTheProgram(t *testing.T) {
 	}
 }
 
+func TestOnlyAnIncrementalSnapshotOnFlink1GivesUpTheNewerDriver(t *testing.T) {
+	const incremental = "'scan.incremental.snapshot.enabled' = 'TRUE'"
+	for _, c := range []struct {
+		version, capture, options string
+		hasNewerDriver            bool
+	}{
+		{"1.20", "postgres-cdc", incremental, false},
+		{"1.20", "postgres-cdc", "'scan.incremental.snapshot.enabled' = 'false'", true},
+		{"1.20", "postgres-cdc", "'port' = '1' /* " + incremental + " */", true},
+		{"1.20", "mysql-cdc", incremental, true},
+		{"2.3", "postgres-cdc", incremental, true},
+	} {
+		s := withConnectors("jdbc", c.capture)
+		s.FlinkVersion, s.SQL = c.version, "CREATE TABLE t (n INT) WITH ("+c.options+");\n"+s.SQL
+		if text, err := s.JarsText(nil); err != nil || strings.Contains(text, "postgresql:42") != c.hasNewerDriver {
+			t.Errorf("%+v: got %s, %v", c, text, err)
+		}
+	}
+}
+
 func TestLakesGetMoreMemoryByDefault(t *testing.T) {
 	for name, want := range map[string]string{"kafka": "512Mi", "paimon": "1Gi", "iceberg-aws": "1Gi"} {
 		if got := flink.Default(withConnectors(name)).TaskManager.Memory; got != want {

@@ -82,18 +82,6 @@ func TestKafkaChangeCaptureIsLookedAfter(t *testing.T) { testChangeCapture(t, fa
 
 func TestKafkaIncrementalChangeCaptureIsLookedAfter(t *testing.T) { testChangeCapture(t, true) }
 
-// startWithTheAdvisedDriver meets a known fault of Flink CDC 3.5, and takes the way out that `why` names.
-func startWithTheAdvisedDriver(t *testing.T, env *framework.Env, job *framework.Job) {
-	t.Helper()
-	const advice = `jar: {libraries: [{uri: "org.postgresql:postgresql:42.7.3"}]}`
-	job.Apply(t)
-	job.WaitWhy(t, advice)
-	t.Log(env.Run(t, "why", job.Name))
-	job.Spec.Extra += "  " + advice + "\n"
-	job.Apply(t)
-	job.WaitReady(t)
-}
-
 func testChangeCapture(t *testing.T, incremental bool) {
 	env := setup(t)
 	db := postgres.Start(t)
@@ -120,11 +108,7 @@ CREATE TABLE paid (k STRING, cents BIGINT, PRIMARY KEY (k) NOT ENFORCED) %sINSER
 	} else {
 		env.RunFails(t, "REPLICA IDENTITY FULL", job.Manifest(), "diff", "--check", "-f", "-")
 	}
-	if incremental && strings.HasPrefix(job.Spec.FlinkVersion, "1.") {
-		startWithTheAdvisedDriver(t, env, job)
-	} else {
-		job.Start(t)
-	}
+	job.Start(t)
 	waitPaid("100")
 	job.WaitCheckpoint(t)
 	db.Run(t, "UPDATE payments SET cents = 200")

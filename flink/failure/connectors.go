@@ -40,12 +40,12 @@ const (
 	noDialect = "factory that can handle url 'jdbc:"
 )
 
-// newerDriverRow is a fault of Flink CDC 3.5: it does not find a table for which PostgreSQL's driver names the database. The
-// owner chooses the older driver, since that one ignores channelBinding and lacks security fixes.
+// newerDriverRow is a fault of Flink CDC 3.5: it does not find a table for which PostgreSQL's driver names the database. Its
+// checkpoints then have that name too, so another driver alone does not help.
 var newerDriverRow = Row{
 	ID: "postgres-driver", Classes: []string{"NullPointerException"}, Texts: []string{"Read split SnapshotSplit{"}, Kind: Permanent,
 	Sentence: "the incremental snapshot cannot read its table; on Flink 1.20, postgres-cdc needs an older driver than jdbc brings, " +
-		"so use Flink 2 or add to the spec `jar: {libraries: [{uri: \"org.postgresql:postgresql:42.7.3\"}]}`",
+		"so add to the spec `jar: {libraries: [{uri: \"org.postgresql:postgresql:42.7.3\"}]}` and restart the job with --empty",
 }
 
 // withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
