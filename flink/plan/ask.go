@@ -68,10 +68,7 @@ func Ask(o flink.Order, m Memory) Questions {
 	q.Fence, q.Canceler = m.askOfFence()
 	q.Replay = m.Replay.question(c)
 	if c != nil && c.End != nil && !c.End.Listed {
-		q.Dead = &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(o.Tenant), Storage: m.storedAfar(c) && m.Next != nil}
-		if listsDirectories := !c.HA; listsDirectories && c.Elsewhere != "" {
-			q.Dead.RecordsDir = c.toldDir(o.Tenant)
-		}
+		q.Dead = m.deadRun(o.Tenant)
 	}
 	open := history.OpenIn(history.OfOrder(m.History, o, c != nil, time.Time{}))
 	if isUnderWay := live(c) && c.Intents.Start == open.Naming().ID; open.NamedPath() != "" && !isUnderWay {
@@ -83,6 +80,15 @@ func Ask(o flink.Order, m Memory) Questions {
 		q.SnapshotPath = from
 	}
 	return q
+}
+
+func (m Memory) deadRun(tenant string) *DeadRun {
+	c := m.Current
+	dead := &DeadRun{Run: c.Run, StopDir: c.StopDir, CheckpointsDir: c.checkpointsDir(tenant), Storage: m.storedAfar(c) && m.Next != nil}
+	if listsDirectories := !c.HA; listsDirectories && c.Elsewhere != "" {
+		dead.RecordsDir = c.toldDir(tenant)
+	}
+	return dead
 }
 
 // checkpointsDir is where a run's checkpoints lie, below the id of its job: where the newest was seen, since a program can
