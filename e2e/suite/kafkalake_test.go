@@ -70,8 +70,8 @@ INSERT INTO lake.bank.accounts SELECT * FROM changes WHERE id > -1;`)
 	for _, job := range jobs {
 		job.Spec.SQL = strings.Replace(job.Spec.SQL, "id > -1", "id > 0", 1)
 		job.Apply(t)
-		job.WaitWhy(t, "these rows can change") // only the owner knows that no account has the id 0
-		env.Run(t, "allow-change", job.Name, "--state", "keep", "--wait", timeout)
+		waitRefused(t, job, "these rows can change") // only the owner knows that no account has the id 0
+		env.Run(t, "allow-change", job.Name, "--id", job.Status.RefusedChange.ID, "--state", "keep", "--wait", timeout)
 		job.WaitNewRun(t)
 		job.CheckFromSavepoint(t)
 		catchUp()
