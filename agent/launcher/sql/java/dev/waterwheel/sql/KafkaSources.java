@@ -10,10 +10,11 @@ import java.util.Set;
 /** Notes in a plan which Kafka each source reads. A later edit of the address then needs only the new one. */
 final class KafkaSources {
 
-    /** A start waits only this long for an answer that it does not need itself. */
-    private static final Duration FOR_LATER = Duration.ofSeconds(5);
+    /** It includes the loading of Kafka's client, which takes seconds on a busy node. */
+    private static final Duration FOR_CURRENT_ADDRESS = Duration.ofSeconds(20);
 
-    private static final Duration FOR_THIS_CHANGE = Duration.ofSeconds(20);
+    /** An address that the job leaves is often gone. */
+    private static final Duration FOR_OLD_ADDRESS = Duration.ofSeconds(5);
 
     private final Map<Map<String, String>, KafkaIdentity> answers = new HashMap<>();
     private final Set<String> silent = new HashSet<>();
@@ -26,14 +27,14 @@ final class KafkaSources {
             }
             Plan.Step old = matching.predecessor(number);
             if (old != null && !now.premises.get(Premises.BROKERS).equals(old.premises.get(Premises.BROKERS))) {
-                now.kafka = ask(now.options, FOR_THIS_CHANGE);
+                now.kafka = ask(now.options, FOR_CURRENT_ADDRESS);
                 if (old.kafka == null && old.options != null) {
-                    old.kafka = ask(old.options, FOR_LATER);
+                    old.kafka = ask(old.options, FOR_OLD_ADDRESS);
                 }
             } else if (old != null && old.kafka != null && !old.kafka.topics.isEmpty()) {
                 now.kafka = old.kafka;
             } else if (!checking) {
-                now.kafka = ask(now.options, FOR_LATER);
+                now.kafka = ask(now.options, FOR_CURRENT_ADDRESS);
             }
         }
     }
