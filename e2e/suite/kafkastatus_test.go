@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -45,13 +46,17 @@ func TestKafkaStatusWithAMissingTopicAndABadRow(t *testing.T) {
 	broker.CreateTopics(t, "in")
 	producer, consumer := broker.Produce(t, "in", 20), broker.Consume(t, "out")
 	job.WaitReady(t)
-	consumer.WaitFor(t, producer)
+	consumer.Check(t, producer) // it ends the input: healing stops no job whose other partition advances
 
 	broker.Send(t, "in", "no JSON")
 	waitStopped(t, job, "table src", "Failed to deserialize", "JsonParseException")
 	job.Spec.SQL = strings.Replace(job.Spec.SQL, "'format' = 'json'", "'format' = 'json', 'json.ignore-parse-errors' = 'true'", 1)
 	job.Apply(t)
 	job.WaitReady(t)
+	framework.Eventually(t, "a checkpoint behind the bad row", func(context.Context) error {
+		lag := broker.Lag(t, job.Name, "in")
+		return framework.Unless(lag == 0, nil, "the lag is %d", lag)
+	})
 	consumer.Check(t, producer)
 }
 
