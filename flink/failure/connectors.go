@@ -45,7 +45,7 @@ const (
 var newerDriverRow = Row{
 	ID: "postgres-driver", Classes: []string{"NullPointerException"}, Texts: []string{"Read split SnapshotSplit{"}, Kind: Permanent,
 	Sentence: "the incremental snapshot cannot read its table; on Flink 1.20, postgres-cdc needs an older driver than jdbc brings, " +
-		"so add to the spec `jar: {libraries: [{uri: \"org.postgresql:postgresql:42.7.3\"}]}` and restart the job with --empty",
+		"so add to the spec `jar: {libraries: [{uri: \"org.postgresql:postgresql:42.7.3\"}]}` and restart the job with --empty, which gives up all its state",
 }
 
 // withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
