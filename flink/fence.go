@@ -123,7 +123,7 @@ var limitSentences = map[Limit]string{
 	LimitSwitchedOff:       "The fence is switched off by -Dwaterwheel.fence=off.",
 	LimitNoStorage:         "The job has no state storage, so it has no fence.",
 	LimitNoCheckpoints:     "A batch job, or one without checkpoints, has no fence and starts from its beginning.",
-	LimitElsewhere:         "The program writes its checkpoints outside the job's state storage, where a failover does not look.",
+	LimitElsewhere:         "The program writes its checkpoints outside the job's state storage, so a person must choose one in a failover.",
 	LimitFileMerging:       "With execution.checkpointing.file-merging.enabled the job has no fence.",
 	LimitChangelog:         "With state.changelog.enabled the job has no fence.",
 	LimitAtLeastOnce:       "With checkpoints in the mode AT_LEAST_ONCE, a restore repeats records.",
@@ -204,4 +204,7 @@ type LifeSign struct {
 	Stopping bool   `json:",omitzero"` // it announced a stop whose savepoint can still come, and commit
 	Run      int32  `json:",omitzero"` // its last run whose job began
 	Origin   string `json:",omitzero"` // the snapshot that this run started from
+
+	SavedElsewhere  bool   `json:",omitzero"` // this run wrote checkpoints outside of the job's directory
+	NewestElsewhere string `json:",omitzero"` // of those; empty: the witness has found none
 }

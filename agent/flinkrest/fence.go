@@ -102,6 +102,9 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 		SamePrefix bool           `json:"samePrefix"`
 		Limited    bool           `json:"limited"`
 		Progress   progressAnswer `json:"progress"`
+
+		SavedElsewhere  bool   `json:"savedElsewhere"`
+		NewestElsewhere string `json:"newestElsewhere"`
 	}
 	how := "watch"
 	if fence {
@@ -116,9 +119,9 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 	l := failover.Look{
 		Beat: a.Beat, BeatRun: a.Run, Every: time.Duration(a.Every) * time.Millisecond, Age: time.Duration(a.Age) * time.Millisecond,
 		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping, SamePrefix: a.SamePrefix,
-		Limited: a.Limited, Progress: a.Progress.parsed(),
+		Limited: a.Limited, Progress: a.Progress.parsed(), SavedElsewhere: a.SavedElsewhere,
 	}
-	// Programs can write to the storage, and these two reach the hub as they are.
+	// Programs can write to the storage, and these three reach the hub as they are.
 	switch a.State {
 	case flink.BeatRunning, flink.BeatStopped, flink.BeatEnded, flink.BeatFinished:
 		l.State = a.State
@@ -128,6 +131,9 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 		l.Origin = flink.FromNothing
 	case origin != "" && len(flink.ValidateSnapshot("", origin)) == 0:
 		l.Origin = origin
+	}
+	if newest := flink.AddressOf(a.NewestElsewhere).String(); newest != "" && len(flink.ValidateSnapshot("", newest)) == 0 {
+		l.NewestElsewhere = newest
 	}
 	return l, nil
 }

@@ -67,8 +67,10 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 			Marked: true, Limited: true,
 			Progress: flink.Progress{Tasks: flink.TasksUnplaced, TasksFor: time.Second, SinceCheckpoint: 3 * time.Second, CheckpointEvery: 2 * time.Second},
 		},
-		`{"progress":{"tasks":"any text","tasksFor":1000}}`: {Marked: true},
-		`{"state":"any text","origin":"any text"}`:          {Marked: true},
+		`{"savedElsewhere":true,"newestElsewhere":"s3://own/a/chk-9"}`: {Marked: true, SavedElsewhere: true, NewestElsewhere: "s3://own/a/chk-9"},
+		`{"savedElsewhere":true,"newestElsewhere":"any text"}`:         {Marked: true, SavedElsewhere: true},
+		`{"progress":{"tasks":"any text","tasksFor":1000}}`:            {Marked: true},
+		`{"state":"any text","origin":"any text"}`:                     {Marked: true},
 	} {
 		if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").tool(answer).URL, "s3://b/j", 1, 2, true); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", answer, got, err)

@@ -22,6 +22,9 @@ type Look struct {
 	SamePrefix bool
 	Progress   flink.Progress
 	Limited    bool
+
+	SavedElsewhere  bool
+	NewestElsewhere string
 }
 
 // beatsToEcho is how many heartbeats may lack the probe. The first may have been under way when it was written.
@@ -59,6 +62,7 @@ func (w Watch) Saw(l Look, now time.Time) Watch {
 	s.Age = max(l.Age, s.Watched)
 	s.Marked, s.Stopping, s.Run, s.Origin = l.Marked, l.Stopping, l.LastRun, l.Origin
 	s.SamePrefix, s.Progress, s.Limited = l.SamePrefix, l.Progress, l.Limited
+	s.SavedElsewhere, s.NewestElsewhere = l.SavedElsewhere, l.NewestElsewhere
 	if l.LastRun > l.BeatRun { // an older agent has started a run since
 		s.State = ""
 	}

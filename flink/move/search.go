@@ -146,6 +146,8 @@ func (f *failover) newestState(facts Facts) found {
 	case facts.ChangesStorage:
 		state.doubt = "a change of spec.stateStorage was under way, so the new storage may have a newer one"
 		return state
+	case f.mayHaveNewerStateElsewhere(sign, state):
+		return f.doubtOfElsewhere(sign)
 	case f.Wish.From != "" && !sameSnapshot(sign.Origin, f.Wish.From):
 		state.doubt = "it is not known whether the restart " + fromWords(f.Wish.From) + " was carried out"
 		return state
@@ -257,7 +259,8 @@ func (f *failover) candidates(have flink.Inventory, likeliest string) string {
 	})
 	slices.SortFunc(all, func(a, b flink.Stored) int { return placeOf(b).compare(placeOf(a)) })
 	var paths []string
-	if likeliest != "" && !sameSnapshot(likeliest, f.Snapshot) && have.DamageOf(likeliest).IsZero() {
+	mayBeMissing := sameSnapshot(likeliest, f.Snapshot) && !sameSnapshot(likeliest, have.Sign.NewestElsewhere)
+	if likeliest != "" && !mayBeMissing && have.DamageOf(likeliest).IsZero() {
 		paths = append(paths, likeliest)
 	}
 	for _, s := range all {

@@ -377,7 +377,7 @@ const historyWord = 40
 
 // trimFence cuts texts only: package wire has cut the lists.
 func trimFence(f *flink.Fence, s *flink.LifeSign) {
-	shorten(&s.Request, &s.State, &s.Storage, &s.Origin, &s.Progress.Tasks)
+	shorten(&s.Request, &s.State, &s.Storage, &s.Origin, &s.NewestElsewhere, &s.Progress.Tasks)
 	for i := range f.Limits {
 		shorten((*string)(&f.Limits[i]))
 	}

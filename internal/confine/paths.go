@@ -41,7 +41,7 @@ func (f *Filter) Paths(o flink.Order, st flink.Status) flink.Status {
 	}
 
 	have := &st.Inventory
-	have.Sign.Origin = path(have.Sign.Origin)
+	have.Sign.Origin, have.Sign.NewestElsewhere = path(have.Sign.Origin), path(have.Sign.NewestElsewhere)
 	have.Scrub.Snapshot, have.Scrub.Whole = path(have.Scrub.Snapshot), path(have.Scrub.Whole)
 	have.Stored = slices.DeleteFunc(slices.Clone(have.Stored), func(s flink.Stored) bool { return isForeignPart(s.Name) })
 	for i := range have.Stored {

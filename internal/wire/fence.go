@@ -44,7 +44,7 @@ func signToProto(s flink.LifeSign) *flinkv1.Sign {
 	return flinkv1.Sign_builder{
 		Request: s.Request, State: s.State, Every: durationpb.New(s.Every), Age: durationpb.New(s.Age), Watched: durationpb.New(s.Watched), Interrupted: s.Interrupted,
 		Storage: s.Storage, Marked: s.Marked, Stopping: s.Stopping, Run: s.Run, Origin: s.Origin, SamePrefix: s.SamePrefix,
-		Progress: progressToProto(s.Progress), Limited: s.Limited,
+		Progress: progressToProto(s.Progress), Limited: s.Limited, SavedElsewhere: s.SavedElsewhere, NewestElsewhere: s.NewestElsewhere,
 	}.Build()
 }
 
@@ -54,6 +54,7 @@ func signFromProto(p *flinkv1.Sign) flink.LifeSign {
 		Watched: p.GetWatched().AsDuration(), Interrupted: p.GetInterrupted(), Storage: p.GetStorage(), Marked: p.GetMarked(),
 		Stopping: p.GetStopping(), Run: p.GetRun(), Origin: p.GetOrigin(), SamePrefix: p.GetSamePrefix(),
 		Progress: progressFromProto(p.GetProgress()), Limited: p.GetLimited(),
+		SavedElsewhere: p.GetSavedElsewhere(), NewestElsewhere: p.GetNewestElsewhere(),
 	}
 }
 

@@ -8742,23 +8742,25 @@ func (b0 Damage_builder) Build() *Damage {
 
 // Sign is what a run that stands by has seen of another term in the state storage.
 type Sign struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Request     string                 `protobuf:"bytes,1,opt,name=request"`
-	xxx_hidden_State       string                 `protobuf:"bytes,2,opt,name=state"`
-	xxx_hidden_Every       *durationpb.Duration   `protobuf:"bytes,3,opt,name=every"`
-	xxx_hidden_Age         *durationpb.Duration   `protobuf:"bytes,4,opt,name=age"`
-	xxx_hidden_Watched     *durationpb.Duration   `protobuf:"bytes,5,opt,name=watched"`
-	xxx_hidden_Interrupted bool                   `protobuf:"varint,6,opt,name=interrupted"`
-	xxx_hidden_Storage     string                 `protobuf:"bytes,7,opt,name=storage"`
-	xxx_hidden_Marked      bool                   `protobuf:"varint,8,opt,name=marked"`
-	xxx_hidden_Stopping    bool                   `protobuf:"varint,9,opt,name=stopping"`
-	xxx_hidden_Run         int32                  `protobuf:"varint,10,opt,name=run"`
-	xxx_hidden_Origin      string                 `protobuf:"bytes,11,opt,name=origin"`
-	xxx_hidden_SamePrefix  bool                   `protobuf:"varint,12,opt,name=same_prefix,json=samePrefix"`
-	xxx_hidden_Progress    *JobProgress           `protobuf:"bytes,13,opt,name=progress"`
-	xxx_hidden_Limited     bool                   `protobuf:"varint,14,opt,name=limited"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                      protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Request         string                 `protobuf:"bytes,1,opt,name=request"`
+	xxx_hidden_State           string                 `protobuf:"bytes,2,opt,name=state"`
+	xxx_hidden_Every           *durationpb.Duration   `protobuf:"bytes,3,opt,name=every"`
+	xxx_hidden_Age             *durationpb.Duration   `protobuf:"bytes,4,opt,name=age"`
+	xxx_hidden_Watched         *durationpb.Duration   `protobuf:"bytes,5,opt,name=watched"`
+	xxx_hidden_Interrupted     bool                   `protobuf:"varint,6,opt,name=interrupted"`
+	xxx_hidden_Storage         string                 `protobuf:"bytes,7,opt,name=storage"`
+	xxx_hidden_Marked          bool                   `protobuf:"varint,8,opt,name=marked"`
+	xxx_hidden_Stopping        bool                   `protobuf:"varint,9,opt,name=stopping"`
+	xxx_hidden_Run             int32                  `protobuf:"varint,10,opt,name=run"`
+	xxx_hidden_Origin          string                 `protobuf:"bytes,11,opt,name=origin"`
+	xxx_hidden_SamePrefix      bool                   `protobuf:"varint,12,opt,name=same_prefix,json=samePrefix"`
+	xxx_hidden_Progress        *JobProgress           `protobuf:"bytes,13,opt,name=progress"`
+	xxx_hidden_Limited         bool                   `protobuf:"varint,14,opt,name=limited"`
+	xxx_hidden_SavedElsewhere  bool                   `protobuf:"varint,15,opt,name=saved_elsewhere,json=savedElsewhere"`
+	xxx_hidden_NewestElsewhere string                 `protobuf:"bytes,16,opt,name=newest_elsewhere,json=newestElsewhere"`
+	unknownFields              protoimpl.UnknownFields
+	sizeCache                  protoimpl.SizeCache
 }
 
 func (x *Sign) Reset() {
@@ -8884,6 +8886,20 @@ func (x *Sign) GetLimited() bool {
 	return false
 }
 
+func (x *Sign) GetSavedElsewhere() bool {
+	if x != nil {
+		return x.xxx_hidden_SavedElsewhere
+	}
+	return false
+}
+
+func (x *Sign) GetNewestElsewhere() string {
+	if x != nil {
+		return x.xxx_hidden_NewestElsewhere
+	}
+	return ""
+}
+
 func (x *Sign) SetRequest(v string) {
 	x.xxx_hidden_Request = v
 }
@@ -8938,6 +8954,14 @@ func (x *Sign) SetProgress(v *JobProgress) {
 
 func (x *Sign) SetLimited(v bool) {
 	x.xxx_hidden_Limited = v
+}
+
+func (x *Sign) SetSavedElsewhere(v bool) {
+	x.xxx_hidden_SavedElsewhere = v
+}
+
+func (x *Sign) SetNewestElsewhere(v string) {
+	x.xxx_hidden_NewestElsewhere = v
 }
 
 func (x *Sign) HasEvery() bool {
@@ -9014,6 +9038,10 @@ type Sign_builder struct {
 	Progress *JobProgress
 	// The run that wrote the last heartbeat has a limit of the fence, or a sink without transactions.
 	Limited bool
+	// The last run wrote checkpoints outside of the job's directory. Only told once the marker is written.
+	SavedElsewhere bool
+	// The newest of those checkpoints. Empty: the run that stands by has found none.
+	NewestElsewhere string
 }
 
 func (b0 Sign_builder) Build() *Sign {
@@ -9034,6 +9062,8 @@ func (b0 Sign_builder) Build() *Sign {
 	x.xxx_hidden_SamePrefix = b.SamePrefix
 	x.xxx_hidden_Progress = b.Progress
 	x.xxx_hidden_Limited = b.Limited
+	x.xxx_hidden_SavedElsewhere = b.SavedElsewhere
+	x.xxx_hidden_NewestElsewhere = b.NewestElsewhere
 	return m0
 }
 
@@ -11035,7 +11065,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06Damage\x12\x12\n" +
 	"\x04file\x18\x01 \x01(\tR\x04file\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
-	"\x05files\x18\x03 \x01(\x05R\x05files\"\xdc\x03\n" +
+	"\x05files\x18\x03 \x01(\x05R\x05files\"\xb0\x04\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
@@ -11052,7 +11082,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vsame_prefix\x18\f \x01(\bR\n" +
 	"samePrefix\x12<\n" +
 	"\bprogress\x18\r \x01(\v2 .waterwheel.flink.v1.JobProgressR\bprogress\x12\x18\n" +
-	"\alimited\x18\x0e \x01(\bR\alimited\"\xe7\x01\n" +
+	"\alimited\x18\x0e \x01(\bR\alimited\x12'\n" +
+	"\x0fsaved_elsewhere\x18\x0f \x01(\bR\x0esavedElsewhere\x12)\n" +
+	"\x10newest_elsewhere\x18\x10 \x01(\tR\x0fnewestElsewhere\"\xe7\x01\n" +
 	"\vJobProgress\x12\x14\n" +
 	"\x05tasks\x18\x01 \x01(\tR\x05tasks\x126\n" +
 	"\ttasks_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\btasksFor\x12D\n" +

@@ -25,6 +25,16 @@ final class Elsewhere {
                 .filter(directory -> !directory.equals(Address.of(expected)));
     }
 
+    /** Empty also after an error: another cluster need not reach a program's directory, and its failover must still ask a person. */
+    static Optional<Address> newestIfReadable(Path expected) {
+        try {
+            return Optional.ofNullable(Snapshots.newestCheckpoint(listBoth(expected, false)))
+                    .map(Address::of);
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
     /** The entries of a job's directory, and those of the directory that its record names. */
     static FileStatus[] listBoth(Path expected, boolean hasStopped) throws IOException {
         Path record = new Path(expected, RECORD);

@@ -17,6 +17,9 @@ final class LastRun {
     /** The snapshot that it started from, or {@link Address#NOTHING}. Empty: that is not known. */
     String origin = "";
 
+    /** The directory that has its record of checkpoints {@link Elsewhere}; null: there is none. */
+    Path recordsElsewhere;
+
     private final Path job;
     private final int term;
     private final List<Path> directories = new ArrayList<>();
@@ -53,6 +56,10 @@ final class LastRun {
             String name = status.getPath().getName();
             if (name.equals(Snapshots.ORIGIN)) {
                 origin = readOrigin(status.getPath());
+            }
+            if (name.equals(Elsewhere.RECORD)) { // a run without gates leaves no other trace
+                recordsElsewhere = directory;
+                number = numberOf(run);
             }
             if (name.equals(Snapshots.ORIGIN) || name.startsWith(Snapshots.STOPPING) || name.startsWith(Snapshots.CHECKPOINT)) {
                 number = numberOf(run);

@@ -50,6 +50,10 @@ public final class Witness {
         }
         answer.put("lastRun", last.number);
         answer.put("origin", last.origin);
+        if (fence && last.recordsElsewhere != null) {
+            answer.put("savedElsewhere", true);
+            Elsewhere.newestIfReadable(last.recordsElsewhere).ifPresent(newest -> answer.put("newestElsewhere", newest.toString()));
+        }
         boolean ended = beat.path("run").asInt() > last.number || beat.path("run").asInt() == last.number && beat.path("state").asText().equals("ended");
         answer.put("stopping", fence && !ended && last.stopping());
         return answer;

@@ -219,6 +219,28 @@ class StorageContractTest {
     }
 
     @Test
+    void aWitnessFollowsTheRecordOfCheckpointsElsewhere() throws Exception {
+        assertFalse(witness("fence").has("savedElsewhere"));
+
+        Path newest = putSnapshot("chosen/" + id + "/chk-10", 10);
+        putSnapshot("chosen/" + id + "/chk-9", 9);
+        Path record = at("t2/r3/checkpoints/" + id + "/" + Elsewhere.RECORD);
+        put(record, newest.getParent().toString());
+        JsonNode look = witness("fence");
+        assertEquals(3, look.path("lastRun").asInt());
+        assertTrue(look.path("savedElsewhere").asBoolean());
+        assertEquals(newest, new Path(look.path("newestElsewhere").asText()));
+
+        for (String unreadable :
+                List.of("", "nowhere://bucket/" + id, at("missing/" + id).toString())) {
+            put(record, unreadable);
+            look = witness("fence");
+            assertTrue(look.path("savedElsewhere").asBoolean(), unreadable);
+            assertFalse(look.has("newestElsewhere"), unreadable);
+        }
+    }
+
+    @Test
     void aWitnessReadsAnEmptyStart() throws Exception {
         Fence.register(id, setupOfRun(), true);
         Fence.of(id).nextNumber = () -> 1;
