@@ -144,12 +144,20 @@ func (f *failover) awaitFence(facts Facts) {
 	case sign.Request != "" && have.Trouble != "":
 		f.askAgain(facts.Now, have.Trouble+". A start from a named snapshot does not wait for the fence")
 	case sign.Stopping:
-		last := f.newestState(facts).path
-		f.askAgain(facts.Now, fmt.Sprintf("the lost cluster had begun to stop the job, and its savepoint can still come and commit output. "+
-			"If that cluster is down for good, continue from %s", cmp.Or(last, "no state")))
+		f.askAgain(facts.Now, "the lost cluster had begun to stop the job, and its savepoint can still come and commit output. "+
+			"If that cluster is down for good, "+f.wayWithoutTheStop(facts))
 	case f.late(facts.Now, PrepareWithin):
 		f.askAgain(facts.Now, fmt.Sprintf("the other cluster has not fenced the job within %s: %s", PrepareWithin, lastMessage(facts.Target)))
 	}
+}
+
+// wayWithoutTheStop advises a state only if the search would take it too.
+func (f *failover) wayWithoutTheStop(facts Facts) string {
+	state := f.newestState(facts)
+	if state.doubt != "" {
+		return "choose a snapshot. Its newest state is not certain: " + state.doubt + f.candidates(facts.Target.Inventory, state.path)
+	}
+	return "continue from " + cmp.Or(state.path, "no state")
 }
 
 // askAgain has the target told anew what it is asked for, after a while: what stands against it may pass or be mended.

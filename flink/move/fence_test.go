@@ -76,9 +76,12 @@ func TestAFailoverWaitsForItsFence(t *testing.T) {
 		starts bool
 		why    string
 	}{
-		"no marker yet":          {edit: func(i *flink.Inventory) { i.Sign = flink.LifeSign{} }},
-		"nor for a named start":  {edit: func(i *flink.Inventory) { i.Sign = flink.LifeSign{} }, chosen: newest.Path},
-		"a stop is announced":    {edit: func(i *flink.Inventory) { i.Sign.Stopping = true }, why: "down for good, continue from " + newest.Path},
+		"no marker yet":         {edit: func(i *flink.Inventory) { i.Sign = flink.LifeSign{} }},
+		"nor for a named start": {edit: func(i *flink.Inventory) { i.Sign = flink.LifeSign{} }, chosen: newest.Path},
+		"a stop is announced":   {edit: func(i *flink.Inventory) { i.Sign.Stopping = true }, why: "down for good, continue from " + newest.Path},
+		"its state is in doubt": {
+			edit: func(i *flink.Inventory) { i.Sign.Stopping, i.Sign.SavedElsewhere = true, true }, why: "down for good, choose a snapshot. Its newest state is not certain",
+		},
 		"a person ends the wait": {edit: func(i *flink.Inventory) { i.Sign.Stopping = true }, chosen: newest.Path, starts: true},
 		"the storage fails":      {edit: func(i *flink.Inventory) { i.Trouble = "Denied" }, why: "Denied. A start from a named snapshot"},
 		"a person goes on":       {edit: func(i *flink.Inventory) { i.Trouble = "Denied" }, chosen: "s3://other/sp", starts: true},
