@@ -193,9 +193,9 @@ soak: need-flink-tests-maven-kafka ## two hours of drawn events on two jobs with
 	@$(SUITE) -tags e2e -run '^TestSoak$$' -timeout 0 $(FLAGS)
 
 .PHONY: qualify
-qualify: ## the gate of a release: each part that has no result yet; FOR=3h; again: PART='host-*' MENDED='what was wrong'
+qualify: ## the gate of a release: each part that has no result yet; FOR=3h; again: PART='host-*' MENDED='what was wrong'; later: PART=… DUE='what changed'
 	@set -f; go build -o bin/qualify ./internal/tools/qualify
-	exec bin/qualify -long '$(PARTS)' -flinks '$(FLINKS)' -for '$(or $(FOR),0)' -mended "$${MENDED:-}" $(if $(filter file,$(origin PART)),,$(PART))
+	exec bin/qualify -long '$(PARTS)' -flinks '$(FLINKS)' -for '$(or $(FOR),0)' -mended "$${MENDED:-}" -due "$${DUE:-}" $(if $(filter file,$(origin PART)),,$(PART))
 
 # Each test takes the Flink in FLINK_HOME for the pinned one of its version.
 .PHONY: test-patches test-patch

@@ -35,6 +35,42 @@ func (g gate) run(ctx context.Context, patterns []string) error {
 	if err != nil {
 		return err
 	}
+	return g.withRecord(ctx, func(r record) error {
+		todo := asked
+		if len(patterns) == 0 {
+			asked, todo = g.parts, r.due(g.parts)
+		}
+		if err := g.tryEach(ctx, r, todo); err != nil {
+			return err
+		}
+		if r.count(asked, passed) < len(asked) {
+			return errNotPassed
+		}
+		return nil
+	})
+}
+
+// outdate records that a change can affect the named parts, and runs none. The next run without patterns has them.
+func (g gate) outdate(ctx context.Context, patterns []string, change string) error {
+	if len(patterns) == 0 {
+		return fmt.Errorf("DUE=%q: also name the parts that it can affect, with PART", change)
+	}
+	affected, err := named(g.parts, patterns)
+	if err != nil {
+		return err
+	}
+	return g.withRecord(ctx, func(r record) error {
+		at, err := g.revision(ctx)
+		if err != nil {
+			return err
+		}
+		r.outdate(affected, change, at, now())
+		return nil
+	})
+}
+
+// withRecord saves the record also when the work on it fails.
+func (g gate) withRecord(ctx context.Context, work func(record) error) error {
 	unlock, err := g.lock(ctx)
 	if err != nil {
 		return err
@@ -44,18 +80,12 @@ func (g gate) run(ctx context.Context, patterns []string) error {
 	if err != nil {
 		return err
 	}
-	todo := asked
-	if len(patterns) == 0 {
-		asked, todo = g.parts, r.due(g.parts)
-	}
-	if err := errors.Join(g.tryEach(ctx, r, todo), g.save(r)); err != nil {
-		return err
+	workErr := work(r)
+	if err := g.save(r); err != nil {
+		return errors.Join(workErr, err)
 	}
 	fmt.Fprintf(g.out, "%s See %s.\n", verdict(r, g.parts), pageFile)
-	if r.count(asked, passed) < len(asked) {
-		return errNotPassed
-	}
-	return nil
+	return workErr
 }
 
 func (g gate) lock(ctx context.Context) (unlock func(), err error) {
@@ -92,7 +122,7 @@ func (g gate) try(ctx context.Context, r record, p part) error {
 		return err
 	}
 	earlier := r.Parts[p.name]
-	a := attempt{revision: tested, Began: time.Now().UTC().Truncate(time.Second), Hardware: hardware(), Result: interrupted}
+	a := attempt{revision: tested, Began: now(), Hardware: hardware(), Result: interrupted}
 	if a.Seed, err = earlier.nextSeed(p, tested.Commit); err != nil {
 		return err
 	}
@@ -120,6 +150,8 @@ func (g gate) try(ctx context.Context, r record, p part) error {
 	}
 	return g.save(r)
 }
+
+func now() time.Time { return time.Now().UTC().Truncate(time.Second) }
 
 // hardware names processors and memory.
 func hardware() string {

@@ -132,6 +132,36 @@ func TestOnlyANamedMendEndsAFailure(t *testing.T) {
 	}
 }
 
+func TestAPartThatAChangeCanAffectIsDueAgain(t *testing.T) {
+	c := newCheckout(t, "steady", "unsteady")
+	if err := errors.Join(c.qualify(), c.outdate(t.Context(), []string{"unsteady"}, "a move | waits")); err != nil {
+		t.Fatal(err)
+	}
+	c.wantOnPage("Of 2 parts: 1 passed, 1 due again.", "`unsteady` | due again |", `: due again (a move \| waits) |`)
+	if err := c.qualify(); err != nil || len(c.attemptsOf("steady")) != 1 {
+		t.Fatalf("got %v and %+v, want that only the affected part runs", err, c.attemptsOf("steady"))
+	}
+	c.wantOnPage("All 2 parts have passed")
+
+	if err := c.outdate(t.Context(), nil, "a move waits"); err == nil || !strings.Contains(err.Error(), "with PART") {
+		t.Errorf("got %v, want a refusal of a change without parts", err)
+	}
+}
+
+func TestAChangeHidesNoFailure(t *testing.T) {
+	c := newCheckout(t, "unsteady")
+	c.write("artifacts/broken", "")
+	if err := c.qualify(); !errors.Is(err, errNotPassed) {
+		t.Fatalf("got %v, want a failure", err)
+	}
+	if err := c.outdate(t.Context(), []string{"unsteady"}, "a move waits"); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.qualify(); !errors.Is(err, errNotPassed) || len(c.attemptsOf("unsteady")) != 1 {
+		t.Errorf("got %v and %+v, want the failure and no further attempt", err, c.attemptsOf("unsteady"))
+	}
+}
+
 func TestEachAttemptRunsAllOfItsTests(t *testing.T) {
 	t.Setenv("GOFLAGS", "-run=Nothing") // it must not reach a part
 	c := newCheckout(t, "tests")

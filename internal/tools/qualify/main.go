@@ -1,6 +1,6 @@
 // Command qualify runs the gate of a release, and writes its page. `make qualify` starts it; see docs/testing.md.
 //
-// Without arguments it runs each part that has no result. Arguments are patterns of parts to run again. It exits with 1 if
+// Without arguments it runs each part that has no result or is due again. Arguments are patterns of parts to run again. It exits with 1 if
 // one of the parts that it was asked for has not passed.
 package main
 
@@ -20,6 +20,7 @@ func main() {
 	g := gate{root: ".", release: build.Release, out: os.Stdout}
 	flag.StringVar(&g.mend, "mended", "", "what was mended since the named parts failed")
 	flag.DurationVar(&g.startWithin, "for", 0, "start no further part after this time; 0: no limit")
+	change := flag.String("due", "", "run nothing, and record that this change can affect the named parts")
 	long := flag.String("long", "", "the parts of `make test-long`")
 	flinks := flag.String("flinks", "", "the supported versions of Flink, the oldest first")
 	flag.Parse()
@@ -31,7 +32,13 @@ func main() {
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	if err := g.run(ctx, flag.Args()); err != nil {
+	var err error
+	if *change != "" {
+		err = g.outdate(ctx, flag.Args(), *change)
+	} else {
+		err = g.run(ctx, flag.Args())
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "qualify:", err)
 		os.Exit(1)
 	}

@@ -48,7 +48,7 @@ func verdict(r record, parts []part) string {
 		return fmt.Sprintf("All %d parts have passed.", len(parts))
 	}
 	var counts []string
-	for _, each := range []result{passed, failed, secondTry, notRun} {
+	for _, each := range []result{passed, failed, secondTry, dueAgain, notRun} {
 		if n := r.count(parts, each); n > 0 {
 			counts = append(counts, fmt.Sprintf("%d %s", n, each))
 		}
@@ -59,7 +59,9 @@ func verdict(r record, parts []part) string {
 func hardwareOf(r record, parts []part) (all []string) {
 	for _, p := range parts {
 		for _, a := range r.Parts[p.name] {
-			all = append(all, a.Hardware)
+			if a.Result != dueAgain {
+				all = append(all, a.Hardware)
+			}
 		}
 	}
 	slices.Sort(all)
@@ -79,6 +81,9 @@ func (a attempt) describe() string {
 
 func (a attempt) outcome() string {
 	text := string(a.Result)
+	if a.Result == dueAgain {
+		return text + " (" + a.Change + ")"
+	}
 	if a.Result != interrupted {
 		text += " after " + (time.Duration(a.Seconds) * time.Second).String()
 	}

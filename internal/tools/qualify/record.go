@@ -12,6 +12,7 @@ type result string
 const (
 	passed      result = "passed"
 	failed      result = "failed"
+	dueAgain    result = "due again"                   // a later change can affect what has passed
 	interrupted result = "interrupted"                 // only of an attempt
 	notRun      result = "not run"                     // only of a part
 	secondTry   result = "passed only at a second try" // only of a part; it is a fault to find
@@ -34,11 +35,12 @@ type attempt struct {
 
 	Began    time.Time `json:"began"`
 	Seconds  int       `json:"seconds"`
-	Hardware string    `json:"hardware"`
+	Hardware string    `json:"hardware,omitempty"`
 	Seed     uint64    `json:"seed,omitempty"`
 	Result   result    `json:"result"`
 	Faults   []string  `json:"faults,omitempty"`
-	Mend     string    `json:"mend,omitempty"` // what a person has mended since the failure before it
+	Mend     string    `json:"mend,omitempty"`   // what a person has mended since the failure before it
+	Change   string    `json:"change,omitempty"` // why the part is due again; such an entry has run nothing
 }
 
 // attempts are those of one part, the oldest first.
@@ -74,15 +76,26 @@ func (all attempts) result() result {
 		return secondTry
 	case hasFailed:
 		return failed
-	case last == passed:
-		return passed
+	case last == passed, last == dueAgain:
+		return last
 	default:
 		return notRun
 	}
 }
 
-// isDue reports whether the part has no attempt, or its last one did not end.
-func (all attempts) isDue() bool { return len(all) == 0 || all[len(all)-1].Result == interrupted }
+// isDue reports whether the part has no attempt, its last one did not end, or a change has outdated it.
+func (all attempts) isDue() bool {
+	return len(all) == 0 || all[len(all)-1].Result == interrupted || all[len(all)-1].Result == dueAgain
+}
+
+// outdate takes back the passes of the parts. Each other result stays, so that it can hide no failure.
+func (r record) outdate(parts []part, change string, at revision, now time.Time) {
+	for _, p := range parts {
+		if r.Parts[p.name].result() == passed {
+			r.Parts[p.name] = append(r.Parts[p.name], attempt{revision: at, Began: now, Result: dueAgain, Change: change})
+		}
+	}
+}
 
 // nextSeed follows from the commit. A part that has failed keeps its seed, or each mend would draw other cases.
 func (all attempts) nextSeed(p part, commit string) (uint64, error) {
