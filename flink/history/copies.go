@@ -67,6 +67,11 @@ func Forgotten(newest *flink.History, before ...*flink.History) *flink.History {
 	return &all
 }
 
+// IsAtRest reports whether an agent has read all that the job's last run left. One that reports no history does not say so.
+func IsAtRest(reported *flink.History) bool {
+	return reported != nil && reported.Head.Kind == flink.HeadKnown && reported.Head.Number == AtItsEnd
+}
+
 // Unconfirmed is the head of an order, to an agent that has no run of the job. Only an arrival gives it a state to start from.
 func Unconfirmed(told flink.Head) flink.Head {
 	if told.Kind == flink.HeadKnown {

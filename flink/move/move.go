@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 )
@@ -62,8 +63,9 @@ func (m *plannedMove) advance(f Facts) {
 
 func (m *plannedMove) awaitStop(f Facts) {
 	s := f.Source
-	// Only processes without a job are left of its run.
-	saved := s.State == flink.Suspending && s.Situation == string(plan.OldRunNotEnded) && (m.isNewSavepoint(s.Snapshot) || s.Files.Final)
+	// Only processes without a job are left of its run. A new savepoint alone proves nothing: an edit can have started a run from it.
+	isLast := s.Files.Final || m.isNewSavepoint(s.Snapshot) && history.IsAtRest(s.History)
+	saved := s.State == flink.Suspending && s.Situation == string(plan.OldRunNotEnded) && isLast
 	knowsOrder := s.Term == m.Term && s.RecordedRestart >= m.SourceRestart
 	stopped := knowsOrder && (s.State == flink.Suspended || saved)
 	lostState := f.Stateful && s.Snapshot.IsZero() && s.Run > 0

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 )
 
@@ -21,6 +22,11 @@ func TestWhatEndsAPhase(t *testing.T) {
 		edit(&s)
 		return s
 	}
+	ending := func(told *flink.History) move.Facts {
+		return move.Facts{Source: with(saved, func(s *flink.Status) {
+			s.State, s.Situation, s.Snapshot.Kind, s.History = flink.Suspending, "OldRunNotEnded", flink.KindSavepoint, told
+		})}
+	}
 	for name, c := range map[string]struct {
 		phase    move.Phase
 		facts    move.Facts
@@ -29,16 +35,17 @@ func TestWhatEndsAPhase(t *testing.T) {
 		want     move.Phase
 		why      string
 	}{
-		"nothing is known":              {phase: move.Preparing, want: move.Preparing},
-		"the target is ready":           {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: ready}}, want: move.Releasing},
-		"an answer to another question": {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: flink.Check{ID: "0", Done: true}}}, want: move.Preparing},
-		"the target cannot":             {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: flink.Check{ID: "1", Done: true, Message: "no image"}}}, want: move.Undoing, why: "no image"},
-		"the target says nothing":       {phase: move.Preparing, after: time.Hour, want: move.Undoing, why: "not ready within"},
-		"somebody has enough":           {phase: move.Preparing, canceled: true, want: move.Undoing, why: "canceled"},
-		"the source has stopped":        {phase: move.Releasing, facts: move.Facts{Source: saved}, want: move.Starting},
-		"only its processes are left": {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) {
-			s.State, s.Situation, s.Snapshot.Kind = flink.Suspending, "OldRunNotEnded", flink.KindSavepoint
-		})}, want: move.Starting},
+		"nothing is known":                       {phase: move.Preparing, want: move.Preparing},
+		"the target is ready":                    {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: ready}}, want: move.Releasing},
+		"an answer to another question":          {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: flink.Check{ID: "0", Done: true}}}, want: move.Preparing},
+		"the target cannot":                      {phase: move.Preparing, facts: move.Facts{Target: flink.Status{Check: flink.Check{ID: "1", Done: true, Message: "no image"}}}, want: move.Undoing, why: "no image"},
+		"the target says nothing":                {phase: move.Preparing, after: time.Hour, want: move.Undoing, why: "not ready within"},
+		"somebody has enough":                    {phase: move.Preparing, canceled: true, want: move.Undoing, why: "canceled"},
+		"the source has stopped":                 {phase: move.Releasing, facts: move.Facts{Source: saved}, want: move.Starting},
+		"only its processes are left":            {phase: move.Releasing, facts: ending(&flink.History{Head: flink.Head{Kind: flink.HeadKnown, Number: history.AtItsEnd}}), want: move.Starting},
+		"a later run may have saved":             {phase: move.Releasing, facts: ending(&flink.History{Head: flink.Head{Kind: flink.HeadMayBeOlder}}), want: move.Releasing},
+		"its run can still save":                 {phase: move.Releasing, facts: ending(&flink.History{Head: flink.Head{Kind: flink.HeadKnown, Number: 7}}), want: move.Releasing},
+		"its agent does not say what a run left": {phase: move.Releasing, facts: ending(nil), want: move.Releasing},
 		"its processes are left, and no savepoint is": {phase: move.Releasing, facts: move.Facts{Source: with(saved, func(s *flink.Status) {
 			s.State, s.Situation, s.Snapshot.Kind = flink.Suspending, "OldRunNotEnded", flink.KindCheckpoint
 		})}, want: move.Releasing},
