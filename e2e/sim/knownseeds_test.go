@@ -92,6 +92,10 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(411827386),
 		// A request ends between the advice to withdraw it and the withdrawal.
 		seekMix(4203953396),
+		// A stateless version is rolled back before its first checkpoint.
+		seekMix(1013544220),
+		// A move stops a run that a restart has just begun.
+		seekMix(1013544263),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

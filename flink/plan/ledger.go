@@ -148,5 +148,6 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	p.noteReads(r)
 	p.noteWrittenBy(r)
 	p.keepPredecessor(r)
+	r.Forgoes = p.forgone()
 	p.beginIntents(r)
 }

@@ -202,6 +202,7 @@ func (p *ledger) proven(c *RunRecord) {
 	switch {
 	case p.m.Snapshot.Run == c.Run && !p.m.Snapshot.IsZero():
 	case c.Intended == "":
+		p.forgo(c)
 		p.startedEmpty()
 	case !flink.SamePath(p.m.Snapshot.Path, c.Intended):
 		p.startedFrom(c.Intended)

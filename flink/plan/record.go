@@ -60,6 +60,8 @@ type Origin struct {
 	Restored     string // Flink's own word, read at the first RUNNING
 	RestoredID   int64  // number of the snapshot it came from
 
+	// Forgoes is the state that the job had before a stateless version started, until the job has saved or settled.
+	Forgoes flink.Snapshot `json:",omitzero"`
 	// Unsaved is the restart that has replaced Instead, until the job has saved or settled.
 	Unsaved flink.IntentID  `json:",omitzero"`
 	Intents Intents         `json:",omitzero"`

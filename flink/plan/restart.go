@@ -46,7 +46,7 @@ func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
 		r.Instead = snapshotAt(p.open().ArrivalPath())
 		p.closeIntent(arrival, flink.IntentOvertaken)
 	}
-	p.m.History.Head, r.Emptied = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == ""
+	p.m.History.Head, r.Emptied, r.Forgoes = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == "", flink.Snapshot{}
 	if p.m.Snapshot, p.m.HadSnapshot = (flink.Snapshot{}), false; !r.Emptied {
 		p.startedFrom(r.Intended)
 	}
@@ -71,7 +71,7 @@ func (p *ledger) takenBack(c *RunRecord) {
 func (p *ledger) hasSaved() {
 	p.noteSavedSeek(p.m.Current)
 	p.hasStarted()
-	p.m.Current.Unsaved, p.m.Predecessor = flink.IntentID{}, nil
+	p.m.Current.Unsaved, p.m.Current.Forgoes, p.m.Predecessor = flink.IntentID{}, flink.Snapshot{}, nil
 }
 
 // endRestart ends the open restart by a refusal, and returns its id. A snapshot stays named for a job that has no other state, which

@@ -83,6 +83,7 @@ var unmade = []step{
 // The run is over, and its end is on record.
 var over = []step{
 	keepStableSnapshot,
+	takeBackForgone,
 	tidyUp,
 	handOverAtOnce, // its successor is warm: what is left of the old run is ended later
 	endRemains,     // nobody may write any more when its directory is read

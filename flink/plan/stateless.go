@@ -1,0 +1,33 @@
+package plan
+
+import "github.com/waterwheel-io/waterwheel/flink"
+
+// A stateless version gives up the job's state only once it has saved or settled. Before that it has committed nothing, so a
+// version that keeps state continues where the job was.
+
+// forgo remembers the state that a run has started without.
+func (p *ledger) forgo(c *RunRecord) {
+	if !p.m.Snapshot.IsZero() {
+		c.Forgoes = p.m.Snapshot
+	}
+}
+
+// forgone is the state that the job can still go back to; zero: there is none. It may have run elsewhere since an earlier term.
+func (p *facts) forgone() flink.Snapshot {
+	if c := p.m.Current; c != nil && c.Run.Term == p.order.Term && p.head().Kind == flink.HeadFinished {
+		return c.Forgoes
+	}
+	return flink.Snapshot{}
+}
+
+// takeBackForgone gives a version that keeps state what the job had before its stateless run.
+func takeBackForgone(p *pass, c *RunRecord) *Plan {
+	if state := p.forgone(); !state.IsZero() && c.End.Kind != EndFinished && p.wanted().Spec.Stateful() {
+		p.continueFrom(state)
+	}
+	return nil
+}
+
+func (p *ledger) continueFrom(state flink.Snapshot) {
+	p.m.Snapshot, p.m.Current.Forgoes = state, flink.Snapshot{}
+}
