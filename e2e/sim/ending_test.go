@@ -125,7 +125,17 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast())
+		!s.takesState(s.settledLast()) || s.failedOverWithoutState()
+}
+
+// failedOverWithoutState reports whether a stateless edit came with the job's failover, which therefore has looked for no state.
+// The version before it needs one, and nothing has saved since.
+func (s *scenario) failedOverWithoutState() bool {
+	var state sim.File
+	term := s.shownRun().Term
+	s.oracle.with(func() { state = s.oracle.newest(term) })
+	wasLeftBehind := state.Path != "" && state.Run.Term < term
+	return s.job.GetStatus().GetMove().GetFailover() && !s.spec().Stateful() && s.good[0].Stateful() && wasLeftBehind
 }
 
 // settledLast is the last good version as its agent knows it. The user may not have looked at the job while it ran.

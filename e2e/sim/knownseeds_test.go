@@ -96,6 +96,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1013544220),
 		// A move stops a run that a restart has just begun.
 		seekMix(1013544263),
+		// A stateless edit comes with the failover of a replaced cluster, and crashes.
+		seekMix(1344139528),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
