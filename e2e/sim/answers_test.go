@@ -68,6 +68,7 @@ func (s *scenario) deliverEnds() {
 // interruptDelivery is called when a cluster loses its connection.
 func (s *scenario) interruptDelivery(cluster string) {
 	s.oracle.with(func() {
+		s.oracle.leftAt[cluster] = time.Now()
 		for _, r := range s.oracle.requests {
 			if r.end != nil {
 				maps.DeleteFunc(r.end.knownAt, func(c string, at time.Time) bool { return c == cluster && at.After(time.Now()) })

@@ -98,6 +98,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1013544263),
 		// A stateless edit comes with the failover of a replaced cluster, and crashes.
 		seekMix(1344139528),
+		// A cut-off cluster gives up a version with a consent, and the job fails over.
+		seekMix(3654986688),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

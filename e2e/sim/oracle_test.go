@@ -50,6 +50,7 @@ type oracle struct {
 	lasted    sim.Event            // the end of the last run that its agent can have taken for settled
 	terms     map[int32]*sim.Place // where a job of each has started
 	lostAt    map[int32]time.Time  // terms that a failover gave up: what they write later does not count
+	leftAt    map[string]time.Time // when each cluster last lost its connection
 	destroyed map[*sim.Place]bool  // their jobs fail over when a new cluster takes the name
 	given     map[string]bool      // parts that the user wants deleted
 	pinned    map[string][]string  // the startFrom of another job, and the clusters that cannot know of it
@@ -69,6 +70,7 @@ func newOracle() *oracle {
 		began: time.Now(), clusters: map[*sim.Place]string{}, working: map[flink.Run]sim.Event{}, settled: map[flink.Run]sim.Event{},
 		terms: map[int32]*sim.Place{}, lostAt: map[int32]time.Time{}, given: map[string]bool{}, pinned: map[string][]string{},
 		refused: map[string]flink.Spec{}, started: map[string]flink.Spec{}, destroyed: map[*sim.Place]bool{},
+		leftAt: map[string]time.Time{},
 	}
 }
 

@@ -37,8 +37,9 @@ type request struct {
 	lastTerm  int32     // of the job while the setting was in force
 	startedBy flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
 	isUsed    bool
-	from      string // the snapshot of that start
-	usedIn    int32  // the term that has saved
+	from      string    // the snapshot of that start
+	usedIn    int32     // the term that has saved
+	givenUpAt time.Time // another run saved in place of its own, so its loss never came about; zero: it did
 	end       *requestEnd
 }
 
@@ -141,7 +142,7 @@ func (o *oracle) counts(r *request, start sim.Event) bool {
 	arrivedStateless := r.allows == emptyStart && o.newest(start.Launch.Run.Term).Run.Term < r.lastTerm
 	switch {
 	case r.isUsed:
-		return o.cannotKnowOfUse(r, start)
+		return o.cannotKnowOfUse(r, start) || o.cannotKnowOfRefusal(r, start)
 	case !r.startedBy.IsZero(), arrivedStateless:
 		return true
 	case r.setting != nil && !r.setting(start.Launch.Spec):
@@ -157,6 +158,15 @@ func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 	_, isLost := o.lostAt[min(term, r.usedIn)]
 	isLost = isLost || o.destroyed[o.terms[r.usedIn]]
 	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
+}
+
+// cannotKnowOfRefusal reports whether a start after a failover takes a consent that has lost nothing yet: its version was given up
+// in a cluster that could not report that any more.
+func (o *oracle) cannotKnowOfRefusal(r *request, start sim.Event) bool {
+	_, isLost := o.lostAt[r.usedIn]
+	leftAt, hasLeft := o.leftAt[o.clusters[o.terms[r.usedIn]]]
+	isUnreported := isLost && hasLeft && leftAt.Before(r.givenUpAt)
+	return isUnreported && !r.isRestart() && start.Launch.Run.Term > r.usedIn
 }
 
 func (o *oracle) forbid(l loss, start sim.Event) {
@@ -178,6 +188,9 @@ func (o *oracle) useUp(saved flink.Run) {
 	for _, r := range o.requests {
 		if r.startedBy.IsZero() || saved.Term < r.startedBy.Term {
 			continue
+		}
+		if r.givenUpAt = (time.Time{}); saved != r.startedBy {
+			r.givenUpAt = time.Now()
 		}
 		if r.startedBy = (flink.Run{}); r.setting == nil {
 			r.isUsed, r.usedIn, r.end = true, saved.Term, &requestEnd{why: "is used up"}
