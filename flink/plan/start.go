@@ -98,7 +98,7 @@ func ofNoState(head flink.Head, open history.Open) flink.Explanation {
 	case open.AwaitsPerson():
 		return ownWords(newestUnknown)
 	}
-	return ownWords(noSnapshotLeft)
+	return ownWords(noSnapshotKnown)
 }
 
 // impossible says why nothing runs and what would change that.

@@ -83,7 +83,7 @@ const (
 	startedEmpty      = "started without state"
 	findingSnapshot   = "Looking for the snapshot of %s %s"
 	noSnapshotThere   = "%s %s: there is no complete snapshot at that path"
-	noSnapshotLeft    = "the job had state, and no snapshot of it is left"
+	noSnapshotKnown   = "the job had state, and no snapshot of it is known"
 	restartFromOwn    = "A restart without --from continues from the job's own newest snapshot, %s"
 	savepointStays    = ", and the savepoint is kept"
 	nextStartsNamed   = "; the next one starts %s%s"
