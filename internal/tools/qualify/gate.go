@@ -55,6 +55,9 @@ func (g gate) outdate(ctx context.Context, patterns []string, change string) err
 	if len(patterns) == 0 {
 		return fmt.Errorf("DUE=%q: also name the parts that it can affect, with PART", change)
 	}
+	if g.mend != "" || g.startWithin != 0 {
+		return fmt.Errorf("DUE=%q runs nothing: give MENDED and FOR to a call without DUE", change)
+	}
 	affected, err := named(g.parts, patterns)
 	if err != nil {
 		return err

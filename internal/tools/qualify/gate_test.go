@@ -146,6 +146,10 @@ func TestAPartThatAChangeCanAffectIsDueAgain(t *testing.T) {
 	if err := c.outdate(t.Context(), nil, "a move waits"); err == nil || !strings.Contains(err.Error(), "with PART") {
 		t.Errorf("got %v, want a refusal of a change without parts", err)
 	}
+	c.mend = "a move waits"
+	if err := c.outdate(t.Context(), []string{"steady"}, "a move waits"); err == nil || !strings.Contains(err.Error(), "runs nothing") {
+		t.Errorf("got %v, want a refusal of a mend that would not be recorded", err)
+	}
 }
 
 func TestAChangeHidesNoFailure(t *testing.T) {
