@@ -162,7 +162,11 @@ func (m *plannedMove) carryOut(d *draft) {
 			m.stayAtSource(d)
 			return
 		}
+		wasStateless := !j.RunningSpec().Stateful()
 		m.switchSpec(d, m.From)
+		if wasStateless && !j.RunningSpec().Stateful() {
+			m.Snapshot = "" // of its stop, if the hub did not know yet that it is stateless; the target has run without it
+		}
 		term := d.nextTerm()
 		d.bringState(term, m.TargetRestart+1, m.Snapshot, stateIsOwn)
 		d.assign(m.From, term, "came back")

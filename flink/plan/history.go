@@ -71,20 +71,10 @@ func (p *facts) nextStart() history.Start {
 	h, v := p.history(), p.wanted()
 	if p.goesOn() {
 		h.Head.Generation = v.Generation // a return is no edit, so a stateless job keeps what it has
-		if !v.Spec.Stateful() && p.savedBeforeItLeft() {
-			h.Head.Kind = flink.HeadMayBeOlder
-		}
 	} else if c := p.m.Current; c != nil && h.Head.Generation == 0 {
 		h.Head.Generation = c.Generation
 	}
 	return history.Next(h, flink.Order{Generation: v.Generation, Restart: v.Restart, Spec: v.Spec})
-}
-
-// savedBeforeItLeft reports whether the job's snapshot is from its earlier time here. A stateless job brings none back from a move
-// that is called off, although it may have run at the target.
-func (p *facts) savedBeforeItLeft() bool {
-	writer := p.m.Snapshot.Run
-	return !writer.IsZero() && writer.Term < p.order.Term
 }
 
 // onlyStandsBy reports whether the job is not here yet. What comes of that is no part of its history.

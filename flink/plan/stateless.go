@@ -31,3 +31,14 @@ func takeBackForgone(p *pass, c *RunRecord) *Plan {
 func (p *ledger) continueFrom(state flink.Snapshot) {
 	p.m.Snapshot, p.m.Current.Forgoes = state, flink.Snapshot{}
 }
+
+// forgetLeftBehind drops what a stateless job had saved before it left. It brings no state back from a move that is called off,
+// although it may have run at the target.
+func forgetLeftBehind(p *pass, c *RunRecord) *Plan {
+	if isBack := c.Run.Term < p.order.Term; isBack && !c.Spec.Stateful() && !p.open().Arrival.IsOpen() {
+		p.forgetSnapshot()
+	}
+	return nil
+}
+
+func (p *ledger) forgetSnapshot() { p.m.Snapshot = flink.Snapshot{} }

@@ -90,6 +90,7 @@ var over = []step{
 	restFenced,
 	readStorage,
 	findNewest,
+	forgetLeftBehind,
 	restFinished,
 	restSuspended,
 	countTheFailure, // it may show that the order cannot start
