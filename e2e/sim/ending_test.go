@@ -134,7 +134,7 @@ func (s *scenario) failedOverWithoutState() bool {
 	var state sim.File
 	term := s.shownRun().Term
 	s.oracle.with(func() { state = s.oracle.newest(term) })
-	wasLeftBehind := state.Path != "" && state.Run.Term < term
+	wasLeftBehind := state.Path != "" && (state.Run.Term < term || s.isLost())
 	return s.job.GetStatus().GetMove().GetFailover() && !s.spec().Stateful() && s.good[0].Stateful() && wasLeftBehind
 }
 

@@ -100,6 +100,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1344139528),
 		// A cut-off cluster gives up a version with a consent, and the job fails over.
 		seekMix(3654986688),
+		// The last good version is stateful, and a stateless edit that throws blocks the failover.
+		seekMix(2232151048),
+		// A stateless job runs at the target of its move, and the move is canceled.
+		seekMix(462631809),
+		// A cluster with a stopped agent uses a consent, and the job fails over to a snapshot that a person has named.
+		seekMix(1424736539),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -33,14 +33,15 @@ type request struct {
 	// setting is the field of the spec that allows the loss again and again; nil: the request counts once.
 	setting func(flink.Spec) bool
 
-	wasInSpec bool      // the hub has shown the consent in the job's spec
-	lastTerm  int32     // of the job while the setting was in force
-	startedBy flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
-	isUsed    bool
-	from      string    // the snapshot of that start
-	usedIn    int32     // the term that has saved
-	givenUpAt time.Time // another run saved in place of its own, so its loss never came about; zero: it did
-	end       *requestEnd
+	wasInSpec  bool      // the hub has shown the consent in the job's spec
+	lastTerm   int32     // of the job while the setting was in force
+	startedBy  flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
+	isUsed     bool
+	from       string // the snapshot of that start
+	usedIn     int32  // the term that has saved
+	usedAt     time.Time
+	wasGivenUp bool // another run saved in place of its own, so its loss never came about
+	end        *requestEnd
 }
 
 // requestEnd is the end of a request as the user has learned it. A cluster is bound by it once it can know of it.
@@ -142,7 +143,7 @@ func (o *oracle) counts(r *request, start sim.Event) bool {
 	arrivedStateless := r.allows == emptyStart && o.newest(start.Launch.Run.Term).Run.Term < r.lastTerm
 	switch {
 	case r.isUsed:
-		return o.cannotKnowOfUse(r, start) || o.cannotKnowOfRefusal(r, start)
+		return o.cannotKnowOfUse(r, start) || o.isConsentStillShown(r, start)
 	case !r.startedBy.IsZero(), arrivedStateless:
 		return true
 	case r.setting != nil && !r.setting(start.Launch.Spec):
@@ -160,13 +161,14 @@ func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
 }
 
-// cannotKnowOfRefusal reports whether a start after a failover takes a consent that has lost nothing yet: its version was given up
-// in a cluster that could not report that any more.
-func (o *oracle) cannotKnowOfRefusal(r *request, start sim.Event) bool {
+// isConsentStillShown reports whether a start after a failover takes a consent whose end the lost cluster could not report. That
+// is right only if the first loss is void: its version was given up, or a person has named the state to go back to.
+func (o *oracle) isConsentStillShown(r *request, start sim.Event) bool {
 	_, isLost := o.lostAt[r.usedIn]
 	leftAt, hasLeft := o.leftAt[o.clusters[o.terms[r.usedIn]]]
-	isUnreported := isLost && hasLeft && leftAt.Before(r.givenUpAt)
-	return isUnreported && !r.isRestart() && start.Launch.Run.Term > r.usedIn
+	isUnreported := isLost && hasLeft && leftAt.Before(r.usedAt)
+	isNamed := slices.ContainsFunc(o.requests, func(named *request) bool { return o.names(named, otherSnapshot, start) && !named.isUsed })
+	return isUnreported && (r.wasGivenUp || isNamed) && !r.isRestart() && start.Launch.Run.Term > r.usedIn
 }
 
 func (o *oracle) forbid(l loss, start sim.Event) {
@@ -189,11 +191,9 @@ func (o *oracle) useUp(saved flink.Run) {
 		if r.startedBy.IsZero() || saved.Term < r.startedBy.Term {
 			continue
 		}
-		if r.givenUpAt = (time.Time{}); saved != r.startedBy {
-			r.givenUpAt = time.Now()
-		}
+		r.wasGivenUp = saved != r.startedBy
 		if r.startedBy = (flink.Run{}); r.setting == nil {
-			r.isUsed, r.usedIn, r.end = true, saved.Term, &requestEnd{why: "is used up"}
+			r.isUsed, r.usedIn, r.usedAt, r.end = true, saved.Term, time.Now(), &requestEnd{why: "is used up"}
 		}
 	}
 }
