@@ -306,10 +306,11 @@ func recordSize(p *pass, c *RunRecord) *Plan {
 		}
 	}
 	isRecorded := has.Parallelism == c.Spec.Parallelism && has.TaskManagers() == c.sized().TaskManagers()
-	if isRecorded || c.LastErr != "" || c.Eviction.underWay() {
+	backsOff := c.LastErr != "" && p.now.Before(replacedAt(c, seen))
+	if isRecorded || backsOff || c.Eviction.underWay() {
 		return nil
 	}
-	return p.say(Rescaling, p.goingOn(), fmt.Sprintf(rescaleRecords, c.Run, c.sized().TaskManagers()),
+	return p.say(Rescaling, p.goingOn(), fmt.Sprintf(rescaleRecords, c.Run, c.sized().TaskManagers())+lastTry(c),
 		said{action: EnsureRun{Launch: p.launchOf(c)}, about: ownWords(rescaleRecordsWhy)})
 }
 
