@@ -125,7 +125,23 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast()) || s.failedOverWithoutState()
+		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.failoverFindsStateLeftBehind() || s.wasNeverReported()
+}
+
+// wasNeverReported reports whether a failover waits because the lost cluster went silent before its first word about the job.
+func (s *scenario) wasNeverReported() bool {
+	st := s.job.GetStatus()
+	return s.isLost() && st.GetRecordedGeneration() == 0 && strings.Contains(st.GetMessage(), "never reported where it keeps")
+}
+
+// failoverFindsStateLeftBehind reports whether a failover asks about a snapshot that the job did not take along when it moved with
+// a stateless spec.
+func (s *scenario) failoverFindsStateLeftBehind() bool {
+	var state sim.File
+	term := s.shownRun().Term
+	s.oracle.with(func() { state = s.oracle.newest(term) })
+	left := s.requests(func(r *request) bool { return r.allows == emptyStart && r.setting != nil && state.Run.Term < r.lastTerm })
+	return s.isLost() && state.Path != "" && len(left) > 0 && strings.Contains(s.job.GetStatus().GetMessage(), "newest state is not certain")
 }
 
 // failedOverWithoutState reports whether a stateless edit came with the job's failover, which therefore has looked for no state.
@@ -161,6 +177,11 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 	isDiscarded := state.Run.Term < term && len(s.storage.Files(state.Path)) == 0 // by a lost cluster without a fence
 	if isDiscarded && s.hasOpen(func(r *request) bool { return r.isRestart() && r.hasActed() }) {
 		return false // the restart that had replaced it is taken back
+	}
+	for _, r := range s.requests(func(r *request) bool { return r.isOpen() && r.path != "" }) {
+		if named := s.storage.Files(r.path); s.isLost() && len(named) > 0 {
+			state = named[0] // a failover does not arrive before the job can start from what a person has chosen
+		}
 	}
 	isNewest := version(spec) == version(s.spec()) // a return to an earlier version brings no consent along
 	spec.AllowNonRestoredState = isNewest && s.spec().AllowNonRestoredState

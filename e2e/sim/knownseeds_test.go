@@ -106,6 +106,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(462631809),
 		// A cluster with a stopped agent uses a consent, and the job fails over to a snapshot that a person has named.
 		seekMix(1424736539),
+		// A restart during a failover names a snapshot that needs a consent.
+		seekMix(6588646720171),
+		// A suspended job moves with a stateless spec, gets its earlier one back, and fails over.
+		seekMix(3900761086076),
+		// A job is undeleted into a cluster whose agent has just stopped, and fails over.
+		seekMix(7329313972088),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
