@@ -35,6 +35,16 @@ var combinations = []struct {
 		s.repair("north")
 		s.repair("south")
 	}},
+	{"a lost cluster is back after its restart was withdrawn", func(s *scenario) {
+		s.cutOff("north")
+		s.run("restart clicks --empty")
+		s.wait(35 * time.Second)
+		s.cutOff("south")
+		s.run("failover north --to south --confirm-it-is-down")
+		s.run("withdraw clicks")
+		s.undisturbed(func() { s.repair("north") })
+		s.repair("south")
+	}},
 	{"a prune meets the list of a failover", func(s *scenario) {
 		s.run("snapshot create clicks")
 		s.cutOff("north")

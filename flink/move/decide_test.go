@@ -2,10 +2,12 @@ package move_test
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 )
 
@@ -44,6 +46,28 @@ func TestAnUndeletedJobThatHasNotRunLeavesWithItsSnapshot(t *testing.T) {
 		w.Job.Move, w.Job.Holder.Term = nil, 1
 		if writes, _ := move.Decide(w, e); writes.Job.Move.Snapshot != savepoint {
 			t.Errorf("%T: it leaves with %q", e, writes.Job.Move.Snapshot)
+		}
+	}
+}
+
+func TestALostClusterIsToldThatItsRestartHasEnded(t *testing.T) {
+	newest, named := "", below+"/savepoints/t1-r1-0/sp"
+	for name, e := range map[string]move.Correct{"withdraw": {}, "restart": {From: &newest}, "restart --from": {From: &named}} {
+		w := starting("", flink.Status{})
+		empty := history.NewStart(w.Job.Restart, flink.FromNothing, flink.IntentByPerson)
+		w.Job.Move, w.Job.RestartFrom, w.Job.History = nil, empty.From, history.With(flink.History{}, empty)
+		begun, _ := move.Decide(w, move.FailOver{To: "a"})
+		if w.Job = begun.Job; e.From == nil {
+			w.Job.History = history.Close(w.Job.History, empty, flink.IntentWithdrawn, now)
+		}
+		writes, _ := move.Decide(w, e)
+		i := slices.IndexFunc(writes.Orders, func(o move.Order) bool { return o.To.ClusterUID == "b" })
+		if i < 0 {
+			t.Errorf("after a %s, the lost cluster still has the order to start without state", name)
+			continue
+		}
+		if o := writes.Orders[i].Job; o.RestartFrom != "" || history.OpenIn(o.History).Restart.IsOpen() || !history.Find(o.History, empty.ID).HasEnded() {
+			t.Errorf("after a %s, the lost cluster is told to start from %q, with %+v", name, o.RestartFrom, o.History.Intents)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // failover is a handover without the source. There is nothing to go back to, so it waits until the target can start the job.
@@ -88,6 +89,20 @@ func (e Correct) decide(d *draft) {
 		}
 	}
 	d.carryOutMove(f)
+	f.tellOfEndedRequests(d)
+}
+
+// tellOfEndedRequests writes the order of the lost cluster again if one of its requests has just ended. That cluster can be back
+// before the job has left: it would carry the request out, and the search would take what came of it for the job's state.
+func (f *failover) tellOfEndedRequests(d *draft) {
+	j, source := d.job.Job, d.clusters[f.From]
+	isStillAtSource := f.From != f.To && d.job.Holder.ClusterUID == f.From && source.HasOrder && !source.HasTombstone && !source.Lost()
+	isForTarget := func(i flink.Intent) bool { return i.IsRestart() && i.ID.Restart > j.Restart }
+	j.History.Intents = slices.DeleteFunc(slices.Clone(j.History.Intents), isForTarget)
+	hasJustEnded := func(i flink.Intent) bool { return i.HasEnded() && i.ClosedAt.Equal(d.now) }
+	if isStillAtSource && slices.ContainsFunc(j.History.Intents, hasJustEnded) {
+		d.order(history.Released(j, d.holderSaid().Status), f.From, d.job.Holder.Term)
+	}
 }
 
 // retry has the target asked at once. Its earlier answers do not count.
