@@ -264,6 +264,7 @@ func (k *Keeper) decide(ctx context.Context, j *job, o flink.Order, m plan.Memor
 		Order: o, Run: c.Run, Runs: remembered(m), Since: c.PhaseSince, Own: j.when.own, Stored: j.stored, More: j.more,
 		Scattered: c.Entropy != "", Now: now, Released: j.size.released, SweptAt: j.sweep.at,
 		Shares: j.health.newest.Shares, Damaged: j.health.newest.Covers(m.Snapshot.Path), RetryAt: j.renewal.retryAt,
+		OnTrial: m.LacksStableSnapshot(),
 	}
 	if facts.Names, err = names(m, o); err != nil {
 		return s, err

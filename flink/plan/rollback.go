@@ -33,6 +33,12 @@ type StableRecord struct {
 	Failing  flink.Run      `json:",omitzero"` // of a later version, which fails more often than once in each settle time
 }
 
+// LacksStableSnapshot reports whether a version is on trial, and the snapshot from before it is not on record. So it is after a move.
+func (m Memory) LacksStableSnapshot() bool {
+	s, c := m.Stable, m.Current
+	return s != nil && c != nil && s.Snapshot.IsZero() && s.Spec.Stateful() && s.precedes(c) && flink.NeedsNewRun(s.Spec, c.Spec)
+}
+
 // settleVersion records that the version which runs has settled, also while a newer one is checked or refused.
 func settleVersion(p *pass, c *RunRecord) *Plan {
 	lasts := c.Spec.SettleTime()

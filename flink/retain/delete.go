@@ -63,7 +63,7 @@ func (f Facts) knowsAllPins() bool { return f.CutOff.IsZero() }
 // kept is how many snapshots stay by the spec and by the prunes that are asked for.
 func (f Facts) kept() (keep int, all bool) {
 	keep, all = f.Order.Spec.Snapshots.Kept()
-	all = all || f.Damaged // an old one may be the only way back
+	all = all || f.Damaged || f.OnTrial // an old one may be the only way back
 	for _, r := range f.Order.Requests {
 		if p, ok := r.Prune(); ok && !p.DryRun && f.Now.Before(r.NotAfter) && (all || int(p.Keep) < keep) {
 			keep, all = int(p.Keep), false

@@ -33,6 +33,7 @@ type Facts struct {
 	SweptAt   time.Time // when those that none names were last deleted; zero: not since a person asked
 	Shares    bool      // its checkpoints need files outside their own directories
 	Damaged   bool      // its newest checkpoint is
+	OnTrial   bool      // its version is, and it is not known which snapshot the last good one left
 	RetryAt   time.Time // of an independent savepoint that has failed
 }
 
