@@ -67,8 +67,12 @@ func (s *scenario) deliverEnds() {
 
 // interruptDelivery is called when a cluster loses its connection.
 func (s *scenario) interruptDelivery(cluster string) {
+	leftAt := time.Now()
+	if isBeforeItsReturn := time.Since(s.hubStartedAt) < 90*time.Second && !s.connected(cluster); isBeforeItsReturn {
+		leftAt = s.hubStoppedAt
+	}
 	s.oracle.with(func() {
-		s.oracle.leftAt[cluster] = time.Now()
+		s.oracle.leftAt[cluster] = leftAt
 		for _, r := range s.oracle.requests {
 			if r.end != nil {
 				maps.DeleteFunc(r.end.knownAt, func(c string, at time.Time) bool { return c == cluster && at.After(time.Now()) })

@@ -140,7 +140,9 @@ func (s *scenario) failoverFindsStateLeftBehind() bool {
 	var state sim.File
 	term := s.shownRun().Term
 	s.oracle.with(func() { state = s.oracle.newest(term) })
-	left := s.requests(func(r *request) bool { return r.allows == emptyStart && r.setting != nil && state.Run.Term < r.lastTerm })
+	left := s.requests(func(r *request) bool {
+		return r.allows == emptyStart && r.setting != nil && state.Run.Term < r.lastTerm
+	})
 	return s.isLost() && state.Path != "" && len(left) > 0 && strings.Contains(s.job.GetStatus().GetMessage(), "newest state is not certain")
 }
 

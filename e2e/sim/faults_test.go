@@ -72,6 +72,7 @@ func (s *scenario) restartHub(down time.Duration) {
 	s.must(s.world.StopHub())
 	sleep(down + 2*time.Second - time.Since(began)%(2*time.Second)) // net/http ends at a random moment
 	s.must(s.world.StartHub(s.t.Context()))
+	s.hubStoppedAt, s.hubStartedAt = began, time.Now()
 }
 
 func (s *scenario) needMemory(mebibytes int64) {

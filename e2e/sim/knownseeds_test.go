@@ -112,6 +112,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3900761086076),
 		// A job is undeleted into a cluster whose agent has just stopped, and fails over.
 		seekMix(7329313972088),
+		// A restart during a failover overtakes one without state, and the lost cluster is back before the job has left.
+		seekMix(5088812676214),
+		// A job moves with a version that has not settled, and whose state the last good one cannot take.
+		seekMix(1063291058),
+		// A cluster uses a consent while the hub is down, and is lost before it has connected again.
+		seekMix(783611564),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

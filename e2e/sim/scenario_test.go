@@ -48,6 +48,8 @@ type scenario struct {
 
 	cut, stopped map[string]bool      // by cluster
 	awaySince    map[string]time.Time // the last time
+	hubStoppedAt time.Time
+	hubStartedAt time.Time // an agent needs up to 90 s to connect again
 
 	clusters clusters
 	password password
