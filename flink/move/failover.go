@@ -96,11 +96,12 @@ func (e Correct) decide(d *draft) {
 // before the job has left: it would carry the request out, and the search would take what came of it for the job's state.
 func (f *failover) tellOfEndedRequests(d *draft) {
 	j, source := d.job.Job, d.clusters[f.From]
-	isStillAtSource := f.From != f.To && d.job.Holder.ClusterUID == f.From && source.HasOrder && !source.HasTombstone && !source.Lost()
+	hasYetToLeave := f.From != f.To && d.job.Holder.ClusterUID == f.From
+	sourceKeepsOrder := source.HasOrder && !source.HasTombstone && !source.Lost()
 	isForTarget := func(i flink.Intent) bool { return i.IsRestart() && i.ID.Restart > j.Restart }
 	j.History.Intents = slices.DeleteFunc(slices.Clone(j.History.Intents), isForTarget)
 	hasJustEnded := func(i flink.Intent) bool { return i.HasEnded() && i.ClosedAt.Equal(d.now) }
-	if isStillAtSource && slices.ContainsFunc(j.History.Intents, hasJustEnded) {
+	if hasYetToLeave && sourceKeepsOrder && slices.ContainsFunc(j.History.Intents, hasJustEnded) {
 		d.order(history.Released(j, d.holderSaid().Status), f.From, d.job.Holder.Term)
 	}
 }

@@ -36,7 +36,11 @@ type StableRecord struct {
 // LacksStableSnapshot reports whether a version is on trial, and the snapshot from before it is not on record. So it is after a move.
 func (m Memory) LacksStableSnapshot() bool {
 	s, c := m.Stable, m.Current
-	return s != nil && c != nil && s.Snapshot.IsZero() && s.Spec.Stateful() && s.precedes(c) && flink.NeedsNewRun(s.Spec, c.Spec)
+	if s == nil || c == nil {
+		return false
+	}
+	isOnTrial := s.precedes(c) && flink.NeedsNewRun(s.Spec, c.Spec)
+	return isOnTrial && s.Spec.Stateful() && s.Snapshot.IsZero()
 }
 
 // settleVersion records that the version which runs has settled, also while a newer one is checked or refused.
