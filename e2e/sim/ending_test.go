@@ -209,6 +209,13 @@ func (s *scenario) choiceIsOpen() bool {
 
 func (s *scenario) takesEdit() bool {
 	runs, _ := s.running()
+	// The end of the faults can bring a new image, with which the agent tries a refused version again.
+	if isBetweenRuns := runs.FlinkVersion == ""; isBetweenRuns {
+		if !s.recovers() {
+			return false
+		}
+		runs, _ = s.running()
+	}
 	want := s.spec()
 	s.setProgram(&want, sim.Works)
 	if runs.Jar.EntryClass == sim.OtherMeaning {

@@ -118,6 +118,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(1063291058),
 		// A cluster uses a consent while the hub is down, and is lost before it has connected again.
 		seekMix(783611564),
+		// A refused version is tried again with a new image, just as the job is seen to run.
+		seekMix(3335586325),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
