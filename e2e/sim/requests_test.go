@@ -120,9 +120,9 @@ func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
 	return isAllowed
 }
 
-// mayHaveCaused is false for a run that an earlier, equal restart has caused.
+// mayHaveCaused is false for a run of an order that came before the restart, also if it starts from the same snapshot.
 func (r *request) mayHaveCaused(start sim.Event) bool {
-	return !r.isRestart() || start.Launch.Restart == 0 || start.Launch.Restart > r.restartsBefore
+	return !r.isRestart() || start.Launch.Restart > r.restartsBefore
 }
 
 // names reports whether a request is about this very loss.
