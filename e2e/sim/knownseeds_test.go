@@ -120,6 +120,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(783611564),
 		// A refused version is tried again with a new image, just as the job is seen to run.
 		seekMix(3335586325),
+		// The target of a failover starts the job without state, as asked, saves unseen, and is replaced.
+		seekMix(2165384346),
+		// An undeleted job is to start from another snapshot than it came with, and its cluster is replaced.
+		seekMix(3486103742), seekMix(3265809499),
+		// A cut-off cluster resumes from the very snapshot that a restart names, of which it has not heard. The job then moves.
+		seekMix(3487456053),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -109,6 +109,42 @@ func TestAChoiceThatWasCarriedOutUnseenIsNotRepeated(t *testing.T) {
 	})
 }
 
+func TestAChoiceIsRepeatedOnlyIfTheReplacedTargetSavedNothing(t *testing.T) {
+	for name, worksFor := range map[string]time.Duration{"it saved": 3 * time.Minute, "it saved nothing": 0} {
+		t.Run(name, func(t *testing.T) {
+			withFences(t, func(f *fences) {
+				f.mayRunTwice()
+				uid := f.start("j", "north", manual)
+				want := f.savepoint("j", uid)
+				f.powerOff("north")
+				sleep(time.Minute)
+				f.run("restart j --from " + want)
+				f.run("failover north --to south --confirm-it-is-down --wait=false")
+				f.until("the start in south", func() bool { return len(f.starts("j")) > 1 })
+				f.link("south").Cut()
+				sleep(worksFor)
+				f.powerOff("south")
+				f.rest()
+				if phase := f.job("j").GetStatus().GetMove().GetPhase(); phase != "Starting" {
+					f.t.Fatalf("the failover is %s, so the hub has heard of the start", phase)
+				}
+				if worksFor > 0 {
+					want = f.storage.Files("file:/state/default/" + uid)[0].Path
+				}
+				f.must(f.member("south").Wipe())
+				f.must(f.Invite(f.t.Context(), f.member("south"), true))
+				f.link("south").Heal()
+				f.powerOn("south")
+				f.rest()
+				f.runsIn("j", "south")
+				if from := f.lastStart("j").File.Path; from != want {
+					f.t.Errorf("it starts from %q, want %q", from, want)
+				}
+			})
+		})
+	}
+}
+
 func TestAFailoverAsksWhetherAChoiceStillStands(t *testing.T) {
 	withFences(t, func(f *fences) {
 		uid := f.start("j", "north")

@@ -72,6 +72,7 @@ func (e Correct) decide(d *draft) {
 	j, f := &d.job, d.job.Move.asFailover()
 	f.By, f.Spec = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec)
 	if f.retry(d.now); e.From != nil {
+		f.ChoiceGivenIn = 0
 		f.choose(d, *e.From, e.Who)
 	}
 	if e.To != "" && e.To != f.To {
@@ -130,7 +131,8 @@ func (f *failover) awaitState(facts Facts) {
 	have := facts.Target.Inventory
 	passed, failed := f.answer(facts.Target)
 	listed := slices.Contains(have.Copied, f.request())
-	needsList := f.Chosen == "" && facts.Stateful
+	choiceMayBeUsed := f.ChoiceGivenIn > 0 && f.Below != ""
+	needsList := (f.Chosen == "" || choiceMayBeUsed) && facts.Stateful
 	triedFence := f.sign(facts.Target).Request != ""
 	listMayCome := f.Below != "" && have.Trouble == "" && !f.late(facts.Now, AskAgainAfter)
 	fenceIsOpen := f.Fences && !listed && (needsList || !triedFence)
@@ -198,6 +200,9 @@ func (f *failover) awaitStart(facts Facts) {
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
 		if lostItsRecord(t) {
 			f.TargetRestart++ // nothing speaks against the snapshot, but such an agent takes the last restart for carried out
+			if f.Below == "" {
+				f.Chosen = "" // no list can show whether the job has saved since
+			}
 		} else {
 			f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
 		}
@@ -230,11 +235,14 @@ func (f *failover) carryOut(d *draft) {
 		} else if facts := d.facts(f.stored()); f.leavesChoiceOpen(facts) {
 			how = f.takeOwnState(facts)
 		}
-		if arrival := d.open().Arrival; arrival.Kind == flink.IntentStateNotKnown {
+		if arrival := d.pendingArrival(); arrival.Kind == flink.IntentStateNotKnown {
 			f.Doubted = cmp.Or(f.Doubted, arrival.From)
 		}
 		if f.Doubted != "" && sameSnapshot(f.Doubted, f.Snapshot) {
 			how = stateIsNotKnown
+		}
+		if f.Chosen != "" {
+			f.ChoiceGivenIn = cmp.Or(f.ChoiceGivenIn, f.Arrival)
 		}
 		f.arrive(d, how)
 		f.Spec = nil // the job cannot go back, and may arrive again from another snapshot

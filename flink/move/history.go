@@ -58,15 +58,24 @@ func (d *draft) open() history.Open { return history.OpenIn(d.job.History) }
 
 // unusedArrival is the snapshot that the job came with, if no run is known to have started since.
 func (d *draft) unusedArrival() string {
+	if from := d.pendingArrival().From; !flink.IsNothing(from) {
+		return from
+	}
+	return ""
+}
+
+// pendingArrival is the last arrival, if no run is known to have started since; otherwise zero. An agent that has lost its record
+// ends it, but what it says of the job's state still holds.
+func (d *draft) pendingArrival() flink.Intent {
 	h := d.job.History
 	i := history.Last(h, flink.Intent.IsArrival)
 	done := history.Last(h, func(i flink.Intent) bool { return i.IsRestart() && i.Outcome == flink.IntentDone })
 	isReplaced := done.ID.Restart > i.ID.Restart || history.HasSavedIn(h, i.Term) || !d.holderSaid().LastWords.Snapshot.IsZero()
 	isForgotten := i.Outcome == flink.IntentNotKnown && !isReplaced
-	if isUnused := i.IsOpen() || isForgotten; !isUnused || flink.IsNothing(i.From) {
-		return ""
+	if i.IsOpen() || isForgotten {
+		return i
 	}
-	return i.From
+	return flink.Intent{}
 }
 
 // wish is the open restart, for a search in the state storage; zero: there is none.
@@ -125,20 +134,20 @@ const (
 
 // bringState records the state that a term begins with; empty: none.
 func (d *draft) bringState(term, restart int32, from string, how certainty) {
-	j, open := &d.job, d.open()
+	j, open, before := &d.job, d.open(), d.pendingArrival()
 	if d.close(open.Arrival, flink.IntentOvertaken); flink.IsNothing(open.Arrival.From) {
 		from = cmp.Or(from, flink.FromNothing)
 	}
 	i := history.NewStart(restart, from, flink.IntentByMove)
 	i.Term, i.At = term, d.now
-	switch isPassedOn := open.Arrival.IsOpen() && flink.SamePath(open.Arrival.From, from); {
+	switch isPassedOn := before.IsArrival() && flink.SamePath(before.From, from); {
 	case how == stateIsChosen:
 		i.By, i.Who = flink.IntentByPerson, open.Restart.Who
 		d.close(open.Restart, flink.IntentDone)
 	case how == stateIsNotKnown:
 		i.Kind = flink.IntentStateNotKnown
 	case isPassedOn:
-		i.Kind, i.By, i.Who = open.Arrival.Kind, open.Arrival.By, open.Arrival.Who
+		i.Kind, i.By, i.Who = before.Kind, before.By, before.Who
 	}
 	j.Restart, j.History = restart, history.Arrived(j.History, i)
 }

@@ -40,7 +40,7 @@ func (Restarted) decide(d *draft) {
 	j.Wish = d.wish() // for a released hub
 	if j.FailsOver() {
 		f := j.Move.asFailover()
-		f.Chosen, f.TargetRestart = j.Wish.From, j.Restart
+		f.Chosen, f.ChoiceGivenIn, f.TargetRestart = j.Wish.From, f.Arrival, j.Restart
 		j.Move = new(f.stored())
 	} else if IsFenced(st) {
 		d.assign(j.Holder.ClusterUID, d.nextTerm(), "its term was fenced")

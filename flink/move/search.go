@@ -21,6 +21,8 @@ type search struct {
 	SnapshotAt  time.Time // what the job did since is done again
 	Final       bool      // the snapshot was chosen behind the fence, and no other one of the source may replace it
 	Doubted     string    // the job came with this snapshot, and only a person may choose it
+	// ChoiceGivenIn is the first term that was told to start from a person's choice; 0: none was.
+	ChoiceGivenIn int32
 	// Unusable is the last snapshot that the job could not start from. Missing: it could not be read.
 	Unusable, UnusableWhy string
 	Missing               bool
@@ -67,6 +69,9 @@ func (f *failover) chooseState(facts Facts) {
 	state := found{path: f.Snapshot, at: f.SnapshotAt}
 	if f.wishStands(have, sign) && !f.LostTerms { // a restored hub may have lost its refusal
 		f.Chosen = f.Wish.From
+	}
+	if f.choiceWasCarriedOut(have) {
+		f.Chosen = ""
 	}
 	if f.Chosen == "" {
 		state = f.newestState(facts)
@@ -127,6 +132,12 @@ func (f *failover) wishStands(have flink.Inventory, sign flink.LifeSign) bool {
 		}
 	}
 	return f.Wish.From != "" && f.Chosen == "" && sign.Run < nextRun.run
+}
+
+// choiceWasCarriedOut reports whether the job has saved since it got a person's choice. A second start from it would lose that state.
+func (f *failover) choiceWasCarriedOut(have flink.Inventory) bool {
+	savedTerms := slices.Collect(maps.Keys(retain.Newest(have.Stored)))
+	return f.ChoiceGivenIn > 0 && slices.ContainsFunc(savedTerms, func(term int32) bool { return term >= f.ChoiceGivenIn })
 }
 
 func (f *failover) newestState(facts Facts) found {

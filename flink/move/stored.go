@@ -64,6 +64,7 @@ type Move struct {
 	Fences                       bool        `json:",omitzero"`  // the target is asked to watch the source's term in Below, and in a Rescue to fence it
 	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
 	Doubted                      string      `json:",omitzero"`  // of a Rescue: the job came with this snapshot, and only a person may choose it
+	ChoiceGivenIn                int32       `json:",omitzero"`  // of a Rescue: the first term that was told to start from Chosen
 	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read
 	LostTerms                    bool        `json:",omitzero"`  // of a Rescue: the job may have had terms that the hub does not know
 	Watched                      int32       `json:",omitzero"`  // of a Rescue: such a term, whose traces the target reads
@@ -137,7 +138,7 @@ func (m Move) asFailover() *failover {
 	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
-		Refused: m.Refused,
+		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn,
 	}}
 }
 
@@ -146,7 +147,7 @@ func (f *failover) stored() Move {
 	m.Kind, m.Fences, m.Storage = Rescue, f.Fences, f.Storage
 	m.Below, m.EarlierTerm, m.LostTerms, m.Watched = f.Below, f.EarlierTerm, f.LostTerms, f.Watched
 	m.SnapshotAt, m.Final, m.Unusable, m.UnusableWhy, m.Missing = f.SnapshotAt, f.Final, f.Unusable, f.UnusableWhy, f.Missing
-	m.Doubted = f.Doubted
+	m.Doubted, m.ChoiceGivenIn = f.Doubted, f.ChoiceGivenIn
 	m.Refused = f.Refused
 	return m
 }
