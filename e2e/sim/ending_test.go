@@ -105,7 +105,7 @@ func (s *scenario) recovers() bool {
 		s.breaks(lastGoodRuns, "%s could run", version(s.good[0]))
 	}
 	for try := 0; !runs; try++ {
-		if try == triesInTurn+2 || s.hasBroken(wayOut) || !s.followRemedy(try) {
+		if try == triesInTurn+triesForTwoRefusals || s.hasBroken(wayOut) || !s.followRemedy(try) {
 			s.breaks(wayOut, "the printed remedies do not make the job run")
 			return false
 		}

@@ -126,6 +126,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3486103742), seekMix(3265809499),
 		// A cut-off cluster resumes from the very snapshot that a restart names, of which it has not heard. The job then moves.
 		seekMix(3487456053),
+		// The last good version needs both a consent and spec.allowNonRestoredState, and a rollback removes the latter.
+		seekMix(1007191643),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

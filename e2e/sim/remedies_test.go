@@ -124,6 +124,9 @@ func (s *scenario) askWhy() {
 // another refusal must be given again.
 const triesInTurn = 6
 
+// triesForTwoRefusals are that consent, the remedy for the other refusal, and the consent again.
+const triesForTwoRefusals = 3
+
 // followRemedy does what `why` advises, at each try its next command. It reports whether there is any advice.
 func (s *scenario) followRemedy(try int) bool {
 	why, _ := s.run("why clicks")
