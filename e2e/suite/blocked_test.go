@@ -12,7 +12,9 @@ import (
 func TestFailoverThatIsBlocked(t *testing.T) {
 	env := setup(t)
 	lost, target := env.Clusters[0], env.Clusters[1]
-	job := env.NewJob("blocked").Start(t)
+	job := env.NewJob("blocked")
+	job.Spec.Settle = "1h" // the target would start a version that has settled in place of the bad spec
+	job.Start(t)
 	job.WaitCheckpoint(t)
 	job.Suspend(t)
 	savepoint, class := job.Status.Snapshot.Path, job.Spec.Class
