@@ -1,5 +1,5 @@
 import { render } from "preact";
-import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
 import { api, awaySince, hubWarning, may, messageOf, session, signIn, signOut } from "./api";
 import { caller } from "./format";
 import type { WhoAmIResponse } from "./gen/waterwheel/admin/v1/access_pb";
@@ -72,7 +72,8 @@ function Shell({ me }: { me: WhoAmIResponse }) {
   const warning = useStore(hubWarning);
   const dark = useStore(theme) === "dark";
   const [moreShown, setMoreShown] = useState(false); // on a phone
-  useEffect(() => {
+  // Before the first paint, so that no key is lost on a page that can be seen.
+  useLayoutEffect(() => {
     const key = (event: KeyboardEvent) => {
       const target = event.composedPath()[0];
       const typing = target instanceof HTMLElement && (target.isContentEditable || target.matches("input:not([type=checkbox]), select"));

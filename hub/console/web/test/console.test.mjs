@@ -41,8 +41,8 @@ function scenario(name, run, config = async () => undefined) {
       await run(page, link);
       assert.deepEqual(faults, []);
     } catch (error) {
-      error.message += `\n${faults.join("\n")}\nThe page shows:\n${await page.locator("body").innerText()}`;
-      throw error;
+      // A new error, since the report prints the stack, which keeps its first message.
+      throw new Error(`${faults.join("\n")}\nThe page shows:\n${await page.locator("body").innerText()}`, { cause: error });
     } finally {
       await context.close();
     }
@@ -206,6 +206,7 @@ spec:
   jar: {uri: "local:///opt/flink/usrlib/job.jar", entryClass: com.example.${entryClass}}
 ${more}`;
   await world.cli("wait job/payments --for condition=Ready");
+  await world.cli("snapshot create payments"); // which the check compares
   await page.goto("/jobs/default/payments/change");
   await type(page, "Manifest", manifest("  paralelism: 2\n"));
   await see(page, "Manifest, line 9");
@@ -217,6 +218,12 @@ ${more}`;
   await click(page, "button", "Check in the cluster");
   await see(page, "Check not passed");
   await accessible(page, "change-check");
+  await page.route("**/PreviewManifest", () => {}); // the answer stays out
+  await type(page, "Manifest", manifest("# a remark\n", "DropsState"));
+  await page.locator(".outdated ins").waitFor();
+  await accessible(page, "change-outdated");
+  await page.unroute("**/PreviewManifest");
+  await type(page, "Manifest", manifest("", "DropsState"));
   await click(page, "button", "Apply");
   await page.locator(".verdict.warn").waitFor();
   await accessible(page, "job-refused");
@@ -368,6 +375,26 @@ scenario("a jar goes from a file to a running job", async (page) => {
   await click(page, "button", "Create job");
   await page.locator(".head .badge.good").waitFor();
   await world.cli("delete job own --policy cancel --wait");
+});
+
+scenario("a key counts as soon as the page or the menu is drawn", async (page) => {
+  await page.addInitScript(() => {
+    const pressWhenDrawn = (selector, key) => {
+      const observer = new MutationObserver(() => {
+        if (!document.querySelector(selector)) return;
+        observer.disconnect();
+        document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+      });
+      observer.observe(document, { childList: true, subtree: true });
+    };
+    pressWhenDrawn(".shell", "/");
+    pressWhenDrawn(".menu .card", "Escape");
+  });
+  await page.goto("/jobs/default/clicks");
+  await page.getByRole("dialog", { name: "Jump to" }).waitFor();
+  await page.keyboard.press("Escape");
+  await click(page, "button", "Actions");
+  assert.equal(await page.getByRole("button", { name: "Actions" }).getAttribute("aria-expanded"), "false");
 });
 
 scenario("a move is followed live", async (page) => {

@@ -1,7 +1,7 @@
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { Code, ConnectError } from "@connectrpc/connect";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api";
 import { secondsOf, span, unknown, withLocalTimes } from "../format";
 import type { Loaded } from "../live";
@@ -147,7 +147,7 @@ export function Button({ kind, onClick, disabled, children }: Parent & { kind?: 
 export function Menu({ title, children }: Parent & { title: string }) {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!isOpen) return;
     const abort = new AbortController();
     const close = (event: Event) => {
