@@ -66,9 +66,11 @@ func (d *draft) facts(m Move) Facts {
 		source = Report{} // the next order depends on the target's release: wait until it has reconnected
 	}
 	becomesStateful := m.Spec != nil && m.Spec.Stateful() && m.Phase != Returning
+	// The next order takes the last report into account, and that can tell of a return to a version with state.
+	runsWithState := j.RunningSpec().Stateful() || d.reported().RunningSpec().Stateful()
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
-		Stateful: j.RunningSpec().Stateful() || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
+		Stateful: runsWithState || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
 		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
 		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
 		CalledOff:           calledOff(j.History),
