@@ -87,6 +87,36 @@ func TestAJobThatIsNotProvenToContinueComesBackSuspended(t *testing.T) {
 	}
 }
 
+func TestAJobThatMayHaveSavedUnseenComesBackWaitingForItsState(t *testing.T) {
+	for name, steps := range map[string][]string{
+		"at once":                 nil,
+		"after a move":            {"move clicks --to south"},
+		"after a plain restart":   {"restart clicks"},
+		"after a withdrawal":      {"restart clicks --empty", "withdraw clicks"},
+		"after a second deletion": {"delete job clicks --wait", "undelete clicks"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withTenants(t, func(f *fleet) {
+				f.join("north")
+				f.join("south")
+				f.answers(sized(f, "default/clicks", "north"), "apply -f - --wait", cli.ExitOK)
+				f.shows("delete job clicks --wait --policy cancel")
+				f.shows("undelete clicks", "knows no snapshot", "`waterwheel restart clicks --from PATH`", "`waterwheel restart clicks --empty`")
+				for _, step := range steps {
+					f.rest()
+					f.shows(step)
+				}
+				f.rest()
+				f.shows("resume clicks")
+				f.rest()
+				f.shows("why clicks", "Stopped", "not known for certain", "restart clicks --empty")
+				f.shows("restart clicks --empty --wait")
+				f.shows("get job clicks", "Running")
+			})
+		})
+	}
+}
+
 func TestTheOlderOfTwoDeletedJobsComesBackInAnotherCluster(t *testing.T) {
 	withClicks(t, func(f *fleet) {
 		older := f.deleteClicks()

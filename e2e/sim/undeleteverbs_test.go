@@ -50,10 +50,13 @@ func (s *scenario) undelete(flags ...string) {
 	s.endRequests("has ended with its job", func(r *request) bool { return r.allows == changedState })
 	warns := doubtedSnapshot.MatchString(out)
 	warnsAgain := warns && s.doubted == s.newestPath()
-	if strings.Contains(out, "not known whether the deleted job still runs") || s.warnsOfMissingSnapshot(out) || warnsAgain {
+	asksForState := strings.Contains(out, "First choose its state")
+	mayStillRun := strings.Contains(out, "not known whether the deleted job still runs")
+	doubtsItsSnapshot := s.warnsOfMissingSnapshot(out) || warnsAgain
+	if asksForState || mayStillRun || doubtsItsSnapshot {
 		s.findLastState()
 	}
-	if warns {
+	if warns || asksForState {
 		s.doubted = s.newestPath()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -83,13 +84,23 @@ func (s *service) UndeleteJob(ctx context.Context, req *adminv1.UndeleteJobReque
 	}
 	resp := adminv1.UndeleteJobResponse_builder{Job: s.show(ctx, job), Deleted: showDeleted(all[i]), Notes: s.obstacles(job)}
 	if all[i].Doubt != "" {
-		resp.Notes = append(resp.Notes, fmt.Sprintf("The job is suspended. %s To run it: `waterwheel resume %s`", doubtWords(all[i]), job.Name))
+		resp.Notes = append(resp.Notes, fmt.Sprintf("The job is suspended. %s %s", doubtWords(all[i]), wayToRun(job.Job)))
 	}
 	if len(all) > 1 && req.GetUid() == "" {
 		resp.Notes = append(resp.Notes, "This is the newest deleted job of that name. `waterwheel get jobs --deleted` lists the others.")
 	}
 
 	return resp.Build(), nil
+}
+
+// wayToRun is the advice for a job that has come back suspended.
+func wayToRun(j flink.Job) string {
+	resume := fmt.Sprintf("To run it: `waterwheel resume %s`", j.Name)
+	if !history.OpenIn(j.History).AwaitsPerson() {
+		return resume
+	}
+
+	return fmt.Sprintf("First choose its state: `waterwheel restart %s --from PATH`, or `waterwheel restart %[1]s --empty`. %s", j.Name, resume)
 }
 
 // jobToUndelete is the manifest of a deleted job, if the caller may apply it.
@@ -117,7 +128,7 @@ func showDeleted(d store.DeletedJob) *adminv1.DeletedJob {
 func doubtWords(d store.DeletedJob) string {
 	start := "It is not known whether its last snapshot is the newest, or still exists, so output can repeat."
 	if d.Snapshot == "" {
-		start = "The hub knows no snapshot of it, so it would start without state."
+		start = "The hub knows no snapshot of it."
 	}
 	switch d.Doubt {
 	case store.DoubtMayRun:

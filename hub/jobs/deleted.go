@@ -153,11 +153,8 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 		}
 		j := newJob(t, uid, c.want)
 		j.KeptJars, j.History = remains.KeptJars, history.Undeleted(remains.Job.History)
-		if deleted.Snapshot != "" && want.Spec.Stateful() {
-			i := history.NewStart(1, deleted.Snapshot, flink.IntentByUndelete)
-			if i.Term, i.Who, i.At = 1, who, t.Now(); deleted.Doubt != "" {
-				i.By = flink.IntentByUndeleteInDoubt
-			}
+		if i, mayHaveState := arrivalOf(deleted); mayHaveState && want.Spec.Stateful() {
+			i.Term, i.Who, i.At = 1, who, t.Now()
 			j.Restart, j.History = 1, history.Arrived(j.History, i)
 		}
 		t.ForgetDeletedJob(deleted.UID)
@@ -169,6 +166,20 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 		return store.Job{}, fmt.Errorf("undelete job %s: %w", object(want.Tenant, want.Name), err)
 	}
 	return job, nil
+}
+
+// arrivalOf is the state that a deleted job comes back with. A job can have saved after its last report, so in doubt the lack of a
+// snapshot is no proof that it has none.
+func arrivalOf(deleted store.DeletedJob) (arrival flink.Intent, mayHaveState bool) {
+	arrival = history.NewStart(1, deleted.Snapshot, flink.IntentByUndelete)
+	if deleted.Doubt != "" {
+		arrival.By = flink.IntentByUndeleteInDoubt
+	}
+	if deleted.Snapshot != "" {
+		return arrival, true
+	}
+	arrival.Kind = flink.IntentStateNotKnown
+	return arrival, deleted.Doubt == store.DoubtMayRun || deleted.Doubt == store.DoubtUnsaved
 }
 
 func nameTaken(have store.Job, deleted store.DeletedJob) *Conflict {
