@@ -128,6 +128,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3487456053),
 		// The last good version needs both a consent and spec.allowNonRestoredState, and a rollback removes the latter.
 		seekMix(1007191643),
+		// A failover needs a consent, and meanwhile the lost cluster discards the checkpoint that the user has chosen.
+		seekMix(4140055223),
+		// A job is undeleted before it has reported a snapshot. The restart that names one is overtaken, and the next is withdrawn.
+		seekMix(4140056970),
+		// A cut-off cluster gives up a stateless edit, and reports that during the failover.
+		seekMix(4140057258),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -120,12 +120,18 @@ func (s *scenario) askWhy() {
 	}
 }
 
-// triesInTurn is how often a user takes the remedies in their order. Afterwards a consent comes first: one that has ended with
-// another refusal must be given again.
+// triesInTurn is how often a user takes the remedies in their order. Afterwards the one that answers the cause comes first.
 const triesInTurn = 6
 
-// triesForTwoRefusals are that consent, the remedy for the other refusal, and the consent again.
+// triesForTwoRefusals are a consent, the remedy for the other refusal, and the consent again.
 const triesForTwoRefusals = 3
+
+// answersCause reports whether a remedy is a consent, which must be given again after another refusal, or has a failover search
+// anew when the lost cluster has discarded the chosen snapshot.
+func answersCause(remedy, why string) bool {
+	choiceIsGone := strings.Contains(why, "the snapshot to start from is not there") && likeliest.MatchString(why)
+	return strings.HasPrefix(remedy, "allow-change") || choiceIsGone && remedy == "restart "+jobName
+}
 
 // followRemedy does what `why` advises, at each try its next command. It reports whether there is any advice.
 func (s *scenario) followRemedy(try int) bool {
@@ -137,7 +143,7 @@ func (s *scenario) followRemedy(try int) bool {
 	}
 	if len(lines) > 0 {
 		line := lines[try%len(lines)]
-		if i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "allow-change") }); i >= 0 && try >= triesInTurn {
+		if i := slices.IndexFunc(lines, func(l string) bool { return answersCause(l, why) }); i >= 0 && try >= triesInTurn {
 			line = lines[i]
 		}
 		answersRefusal := line == "rollback "+jobName || strings.HasPrefix(line, "allow-change")
