@@ -17,6 +17,7 @@ import (
 // gate runs parts one after another in a checkout.
 type gate struct {
 	root        string
+	turnFile    string // the lock that all checkouts of a user share
 	release     string
 	parts       []part
 	mend        string
@@ -120,6 +121,11 @@ func (g gate) tryEach(ctx context.Context, r record, todo []part) error {
 
 // try saves the attempt before it begins, so the page also shows one that is killed.
 func (g gate) try(ctx context.Context, r record, p part) error {
+	endTurn, err := g.awaitTurn(ctx, p)
+	if err != nil {
+		return err
+	}
+	defer endTurn()
 	tested, err := g.revision(ctx)
 	if err != nil {
 		return err

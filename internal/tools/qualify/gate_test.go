@@ -13,7 +13,7 @@ import (
 
 // In this Makefile, a part fails while artifacts/broken exists. That is no change of the commit.
 const makefile = `
-steady:
+steady seeds:
 	@test -z "$(SHARD)"
 unsteady:
 	@if test -e artifacts/broken; then echo '--- FAIL: TestMove (1s)'; exit 1; fi
@@ -34,7 +34,7 @@ type checkout struct {
 }
 
 func newCheckout(t *testing.T, targets ...string) *checkout {
-	c := &checkout{t: t, gate: gate{root: t.TempDir(), release: "1.0.0-rc.1", out: t.Output()}}
+	c := &checkout{t: t, gate: gate{root: t.TempDir(), turnFile: filepath.Join(t.TempDir(), "turn"), release: "1.0.0-rc.1", out: t.Output()}}
 	for _, target := range targets {
 		c.parts = append(c.parts, divide(target, target+" SEED="+seedMark, division{})...)
 	}
@@ -213,6 +213,25 @@ func TestAnInterruptedPartIsNotRunAndALateOneFails(t *testing.T) {
 	c.parts[0].limit = 50 * time.Millisecond
 	c.qualify()
 	c.wantOnPage("`endless` | failed |", "interrupted<br>", "not done within 50ms")
+}
+
+func TestOnlyASimulatedPartRunsBesideThatOfAnotherCheckout(t *testing.T) {
+	c, other := newCheckout(t, "steady", "seeds"), newCheckout(t, "steady")
+	other.turnFile = c.turnFile
+	endTurn, err := other.awaitTurn(t.Context(), other.parts[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.qualify("seeds")
+	impatient, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+	if err := c.run(impatient, []string{"steady"}); err == nil || len(c.attemptsOf("steady")) > 0 {
+		t.Errorf("got %v and the attempts %v, want no attempt out of turn", err, c.attemptsOf("steady"))
+	}
+
+	endTurn()
+	c.qualify("steady")
+	c.wantOnPage("`steady` | passed |", "`seeds` | passed |")
 }
 
 func TestOnlyACommitCanPass(t *testing.T) {

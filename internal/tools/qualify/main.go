@@ -10,10 +10,12 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"syscall"
 
 	"github.com/waterwheel-io/waterwheel/internal/build"
+	"github.com/waterwheel-io/waterwheel/internal/filecache"
 )
 
 func main() {
@@ -29,10 +31,15 @@ func main() {
 		os.Exit(2)
 	}
 	g.parts = allParts(strings.Fields(*long), strings.Fields(*flinks))
+	shared, err := filecache.Dir("gate")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "qualify:", err)
+		os.Exit(1)
+	}
+	g.turnFile = filepath.Join(shared, "turn")
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	var err error
 	if *change != "" {
 		err = g.outdate(ctx, flag.Args(), *change)
 	} else {
