@@ -81,6 +81,12 @@ func advisingSnapshot(e flink.Explanation, path string) flink.Explanation {
 	return e
 }
 
+// withoutEarlierSnapshot is for a job that has found its state after all. That snapshot would repeat output, and may be gone by now.
+func withoutEarlierSnapshot(e flink.Explanation) flink.Explanation {
+	e.Remedies = slices.DeleteFunc(slices.Clone(e.Remedies), func(r flink.Remedy) bool { return r.Kind == flink.RemedyRestartFromSnapshot })
+	return e
+}
+
 func joinWords(a, separator, b string) string {
 	if a == "" || b == "" {
 		return a + b

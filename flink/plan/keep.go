@@ -144,7 +144,7 @@ func tellRefused(p *pass, c *RunRecord) *Plan {
 		return nil
 	}
 	f := p.m.Refused
-	about := f.explained(p.order)
+	about := withoutEarlierSnapshot(f.explained(p.order))
 	msg := fmt.Sprintf(editRefused, f.Generation, about.Detail, c.Generation)
 	if f.Generation == c.Generation {
 		what := restartRefused
