@@ -46,7 +46,7 @@ func (r Resume) candidates(o flink.Order) []flink.Version {
 	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() && !lacksItsState {
 		all = append(all, *f.Good, all[0]) // only the first may be able to read its state, and what kept it from starting may pass
 	}
-	return all[min(r.Failed, len(all)-1):]
+	return all[min(max(r.Failed, 0), len(all)-1):]
 }
 
 // inForce is an order with the version that is to start now.
