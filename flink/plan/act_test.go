@@ -280,7 +280,7 @@ func (w *world) startJob(r *run, s flink.Submission) {
 	switch {
 	case from != s.SnapshotPath:
 	case snap.run.IsZero(), from == flink.NormalizePath(w.order.RestartFrom):
-		w.rewindTo = &snap.pos
+		w.rewindTo = append(w.rewindTo, snap.pos)
 	case snap.wrong && w.kubernetes:
 		w.sin("%s is handed in from %s, written by a job that came from elsewhere than told", r.launch.Run, from)
 	}

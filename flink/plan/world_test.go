@@ -51,8 +51,9 @@ type world struct {
 	emptied bool // since the last hand-in a person asked for a start without state
 
 	high int64 // committed output below this position, of the output that counts
-	// rewindTo is the position of a named snapshot, or of another job's. The output goes back there once a run commits from it.
-	rewindTo *int64
+	// rewindTo has the positions of the named snapshots, and of other jobs', that were handed in since the last commit. The output
+	// goes back to the one that a run commits from.
+	rewindTo []int64
 	sins     []string
 	shown    map[string]bool // ids of jobs that the planner was told of
 	told     map[string]bool // paths of snapshots that the planner was told of
@@ -421,7 +422,7 @@ func (w *world) commit(r *run, j *job) {
 	if j.fresh {
 		w.high, j.fresh = 0, false
 	}
-	if w.rewindTo != nil && *w.rewindTo == j.from {
+	if slices.Contains(w.rewindTo, j.from) {
 		w.high = j.from
 	}
 	if w.rewindTo = nil; j.from != w.high {
