@@ -24,7 +24,8 @@ func partEnvironment(environment []string) []string {
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains(narrowing, name)
 	})
-	return append(kept, "GOFLAGS=-count=1")
+	const savesNoFailedCase = "RAPID_NOFAILFILE=true" // later parts would replay it, and fail for what is not theirs
+	return append(kept, "GOFLAGS=-count=1", savesNoFailedCase)
 }
 
 // cleanUpLimit is how long the tests of a stopped part may remove their clusters. The next part could not begin beside them.
