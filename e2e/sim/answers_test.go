@@ -212,11 +212,33 @@ func (s *scenario) readStatus() {
 	}
 	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }
 	failoverStarts := s.isLost() && st.GetMove().GetPhase() == "Starting" // the status names its snapshot
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			r.metFailover = r.metFailover || r.isRestart() && s.isLost()
+		}
+	})
 	if s.hasOpen(isPending) && !failoverStarts {
+		s.noteChoiceOfFailover()
 		why, _ := s.world.Command(s.t.Context(), "", "why", jobName)
 		s.endRequests("is not shown as open", func(r *request) bool { return isPending(r) && !r.isIn(why, stillOpen) })
 	}
 	s.deliverEnds()
+}
+
+// noteChoiceOfFailover follows a failover whose target has made a run from the user's choice. The user reads that the request is done,
+// so that is the job's state, also if the run could not restore it, or was lost before Flink ran it.
+func (s *scenario) noteChoiceOfFailover() {
+	run, outcomes := s.shownRun(), map[string]string{}
+	for _, shown := range s.job.GetStatus().GetRequests() {
+		outcomes[shown.GetAsks()] = shown.GetOutcome() // the newest is last
+	}
+	s.oracle.with(func() {
+		for _, r := range s.oracle.requests {
+			if r.metFailover && r.isOpen() && !r.hasActed() && outcomes[r.name()] == "Done" {
+				r.startedBy, r.from = run, r.path
+			}
+		}
+	})
 }
 
 func (r *request) name() string {

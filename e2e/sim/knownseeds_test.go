@@ -134,6 +134,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(4140056970),
 		// A cut-off cluster gives up a stateless edit, and reports that during the failover.
 		seekMix(4140057258),
+		// The target of a failover takes the user's choice as the job's state, and is lost before Flink has run it.
+		seekMix(2653423342),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {
