@@ -16,6 +16,7 @@ var (
 	command     = regexp.MustCompile("`waterwheel ([^`]+)`")
 	advisesEdit = regexp.MustCompile(`(?i)(change|set) (the spec|flinkVersion)|allowNonRestoredState`)
 	likeliest   = regexp.MustCompile(`(?:for good, continue from|likeliest first:) (\S+:/\S+)`)
+	lastSeen    = regexp.MustCompile(`the last one seen is (\S+:/\S+)`)
 	// Giving up the job, a request or all state is no way out, and nor is a command with a blank that the user cannot fill.
 	noRemedy = regexp.MustCompile(`^delete |^withdraw |--empty|PATH|CLUSTER`)
 )
@@ -23,6 +24,9 @@ var (
 // remedies are the commands that a text advises, filled in as a user would.
 func (s *scenario) remedies(text string) (lines []string) {
 	path := "PATH"
+	if named := lastSeen.FindStringSubmatch(text); named != nil { // for want of one that the good version can take as it is
+		path = strings.TrimRight(named[1], ".,")
+	}
 	for _, f := range slices.Backward(s.filesOfAllUIDs()) {
 		if sim.RestoreError(s.good[0], f) == nil {
 			path = f.Path
