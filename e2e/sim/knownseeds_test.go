@@ -134,8 +134,12 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(4140056970),
 		// A cut-off cluster gives up a stateless edit, and reports that during the failover.
 		seekMix(4140057258),
-		// The target of a failover takes the user's choice as the job's state, and is lost before Flink has run it.
-		seekMix(2653423342),
+		// The target of a failover takes the user's choice as the job's state, and is lost before Flink has run it, or cannot restore it.
+		seekMix(2653423342), seekMix(3772429135),
+		// After a failover an edit fails, and only the version before it needs a secret that the new cluster cannot open.
+		seekMix(375112823),
+		// An undeleted job needs a person's choice, and the last good version can take none of its snapshots without a consent.
+		seekMix(3772428992),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -115,6 +116,26 @@ func TestAClusterThatLostItsKeyIsGivenTheValueAgain(t *testing.T) {
 		f.shows("why clicks", "waterwheel secret set kafka")
 		f.setsPassword("second")
 		f.clicksHasPassword("north", "second")
+	})
+}
+
+func TestTheWayBackFromAnEditNamesTheSecretThatItLacks(t *testing.T) {
+	stateless := func(s *flink.Spec) { s.UpgradeMode = flink.UpgradeStateless }
+	crashes := func(s *flink.Spec) { s.Jar.EntryClass = sim.Crashes }
+	withSealedClicks(t, func(f *fences) {
+		f.applies(sized(f.fleet, "default/clicks", "north", withPassword, manual, stateless), cli.ExitOK)
+		f.rest()
+		f.join("south", "default")
+		f.applies(sized(f.fleet, "default/clicks", "north", crashes, manual, stateless), cli.ExitOK)
+		sleep(4 * time.Second) // the edit runs, and has not failed yet
+		f.powerOff("north")
+		f.rest()
+		f.shows("failover north --to south --confirm-it-is-down --wait=false")
+		sleep(10 * time.Minute)
+		f.shows("why clicks", "the version before it does not start", "waterwheel secret set kafka", "waterwheel edit clicks")
+		f.setsPassword("second")
+		f.rest()
+		f.clicksHasPassword("south", "second")
 	})
 }
 

@@ -25,6 +25,12 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 	if slices.Contains([]string{Failed, Failing, NotApplied}, found.reason) {
 		found.remedies = withChangesOfSpec(f, found.remedies)
 	}
+	if wayBackIsStalled(f.reported, e) { // the explanation has the cause of the edit, which is not what keeps the job down
+		found.quote = flink.Quote{Text: e.Detail}
+		if f.isChangeable() {
+			found.remedies = append(found.remedies, flink.Remedy{Kind: flink.RemedyEdit})
+		}
+	}
 	found.remedies = append(waysOfChange(f), found.remedies...)
 	if f.isDownForDamage() {
 		found = blamingDamage(f, found)
@@ -72,6 +78,12 @@ func reasonOfReport(f *Facts, e *flink.Explanation) (reason string, since time.T
 		return NotApplied, e.FailingSince
 	}
 	return "", time.Time{}
+}
+
+// wayBackIsStalled reports whether an edit has failed, and the starts of the version before it keep failing too.
+func wayBackIsStalled(s flink.Status, e *flink.Explanation) bool {
+	stalled := s.Condition(flink.ConditionStalled)
+	return e.AfterEdit && e.Failures == 0 && s.State == flink.Starting && stalled.Status == flink.True && stalled.Reason == "StartFailed"
 }
 
 // withChangesOfSpec adds the remedies that go without saying for a version that does not work.
@@ -145,6 +157,8 @@ func headline(s flink.Status, e *flink.Explanation) string {
 	switch {
 	case editIsRefused:
 		why = refusedEditWords(s, e.Why)
+	case wayBackIsStalled(s, e):
+		why = "The last edit has failed, and the version before it does not start"
 	case e.AfterEdit && e.Failures == 0:
 		why = sentences(strings.TrimSuffix("The last edit has failed: "+e.Why, ": "), "The version before it takes its place")
 	case e.Why == "" && e.Failures > 0 && isStep(s.Situation):
