@@ -125,7 +125,17 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.failoverFindsStateLeftBehind() || s.wasNeverReported()
+		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.failoverFindsStateLeftBehind() || s.wasNeverReported() ||
+		s.emptyStartIsInDoubt()
+}
+
+// emptyStartIsInDoubt reports whether a failover finds only the state that a restart has given up. That restart has ended, and the
+// lost cluster could not tell whether its run had saved.
+func (s *scenario) emptyStartIsInDoubt() bool {
+	emptied := s.requests(func(r *request) bool {
+		return r.isRestart() && r.allows == emptyStart && r.hasActed() && !r.isUsed && r.end != nil
+	})
+	return s.isLost() && len(emptied) > 0 && strings.Contains(s.job.GetStatus().GetMessage(), "earlier terms have saved some")
 }
 
 // wasNeverReported reports whether a failover waits because the lost cluster went silent before its first word about the job.

@@ -140,6 +140,10 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(375112823),
 		// An undeleted job needs a person's choice, and the last good version can take none of its snapshots without a consent.
 		seekMix(3772428992),
+		// A job has given up its state and saved nothing since. It gets another restart, and its cluster is lost.
+		seekMix(2554011942),
+		// A job is suspended while its failover starts from a path without a snapshot.
+		seekMix(2554012115),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -130,11 +130,15 @@ const triesInTurn = 6
 // triesForTwoRefusals are a consent, the remedy for the other refusal, and the consent again.
 const triesForTwoRefusals = 3
 
-// answersCause reports whether a remedy is a consent, which must be given again after another refusal, or has a failover search
-// anew when the lost cluster has discarded the chosen snapshot.
+// answersCause reports whether a remedy is a consent, which must be given again after another refusal, or replaces a snapshot that is
+// not there. A failover that waits searches anew at a plain restart.
 func answersCause(remedy, why string) bool {
-	choiceIsGone := strings.Contains(why, "the snapshot to start from is not there") && likeliest.MatchString(why)
-	return strings.HasPrefix(remedy, "allow-change") || choiceIsGone && remedy == "restart "+jobName
+	isGone := strings.Contains(strings.ToLower(why), "the snapshot to start from is not there")
+	findsAnother := strings.HasPrefix(remedy, "restart "+jobName+" --from")
+	if likeliest.MatchString(why) {
+		findsAnother = remedy == "restart "+jobName
+	}
+	return strings.HasPrefix(remedy, "allow-change") || isGone && findsAnother
 }
 
 // followRemedy does what `why` advises, at each try its next command. It reports whether there is any advice.
