@@ -144,6 +144,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(2554011942),
 		// A job is suspended while its failover starts from a path without a snapshot.
 		seekMix(2554012115),
+		// A job with state is deleted while a stateless version runs in place of its refused edit.
+		seekMix(2805502532),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
 )
@@ -53,6 +54,18 @@ func TestADeletedJobComesBackWithItsState(t *testing.T) {
 		f.clicksContinuesFrom(savepoint)
 		f.shows("get jobs --deleted", "!clicks")
 		f.shows("why clicks", "!deleted")
+	})
+}
+
+func TestAnUndeleteKeepsTheStateThatAStatelessVersionHasInPlaceOfARefusedEdit(t *testing.T) {
+	withClicks(t, func(f *fleet) {
+		f.applies(sized(f, "default/clicks", "north", func(s *flink.Spec) { s.UpgradeMode, s.Parallelism = flink.UpgradeStateless, 2 }), cli.ExitOK)
+		f.rest()
+		f.applies(sized(f, "default/clicks", "north", func(s *flink.Spec) { s.Jar.EntryClass = sim.Throws }), cli.ExitOK)
+		f.rest()
+		savepoint := f.deleteClicks()
+		f.shows("undelete clicks", "it continues from "+savepoint)
+		f.clicksContinuesFrom(savepoint)
 	})
 }
 

@@ -82,7 +82,7 @@ func (s *Service) specThatRan(j store.Job, holderUID string) flink.Spec {
 	if !known || !flink.NeedsNewRun(ran, j.Spec) {
 		return j.Spec
 	}
-	return ran.RolledBackFrom(j.Spec, true)
+	return ran.RolledBackFrom(j.Spec, true).GivingUpNoMoreThan(j.Spec) // an undelete starts it anew
 }
 
 func doubtOf(j store.Job, hasEnded, hasRun bool, last flink.Snapshot) store.Doubt {
