@@ -30,7 +30,7 @@ func (s *script) tellOwner(st flink.Status) {
 	}
 }
 
-var runName = regexp.MustCompile(`\bt\d+/r\d+([^/]|$)`)
+var runName = regexp.MustCompile(`\bt\d+/r\d+([^/\d]|$)`)
 
 // judgeExplanation holds each status of each world against the manual's list of situations.
 func (w *world) judgeExplanation(st flink.Status) {
