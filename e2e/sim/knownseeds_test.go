@@ -146,6 +146,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(2554012115),
 		// A job with state is deleted while a stateless version runs in place of its refused edit.
 		seekMix(2805502532),
+		// A restart from a snapshot tries a refused stateless edit again, and fails.
+		seekMix(3093485321),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

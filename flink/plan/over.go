@@ -49,7 +49,7 @@ func endRemains(p *pass, c *RunRecord) *Plan {
 
 // findNewest waits for the dead run's newest checkpoint, or says why it cannot be told.
 func findNewest(p *pass, c *RunRecord) *Plan {
-	if hasRunElsewhere := p.open().Arrival.IsOpen() && p.namesStart(); c.End.Listed || p.fresh() || hasRunElsewhere {
+	if hasRunElsewhere := p.open().Arrival.IsOpen() && p.namesStart(); c.End.Listed || p.needsNoStateOf(c) || hasRunElsewhere {
 		return nil
 	}
 	n := p.seen.Newest
@@ -271,7 +271,14 @@ func (p *facts) settled(c *RunRecord) bool {
 		return c.End.Listed
 	}
 	j := p.look(c).REST.Job
-	return (c.End.Listed || p.fresh()) && j != nil && flink.JobTerminal(j.State)
+	return (c.End.Listed || p.needsNoStateOf(c)) && j != nil && flink.JobTerminal(j.State)
+}
+
+// needsNoStateOf reports whether a stateless order leaves the state of a run behind. The job returns to that state if a restart that
+// names another one fails.
+func (p *facts) needsNoStateOf(c *RunRecord) bool {
+	mayReturn := c.Spec.Stateful() && p.namesStart()
+	return p.fresh() && !mayReturn
 }
 
 // endState is what a person should see between a run's end and what follows.
