@@ -70,7 +70,8 @@ func (j *largeJob) moveAtCheckpoint(t *testing.T) {
 
 func (j *largeJob) twiceTheTasks(t *testing.T) {
 	rescaleInPlace(t, j.job, 2)
-	j.checkNotCopied(t)
+	// RocksDB can compact some files by itself once a task has dropped the keys of the other. A task that copies uploads half or more.
+	j.checkCopiedAtMost(t, 30)
 }
 
 func (j *largeJob) halfTheTasks(t *testing.T) {
