@@ -234,7 +234,7 @@ func (s *scenario) noteChoiceOfFailover() {
 	}
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
-			if r.metFailover && r.isOpen() && !r.hasActed() && outcomes[r.name()] == "Done" {
+			if isPendingChoice := r.metFailover && r.isOpen() && !r.hasActed(); isPendingChoice && outcomes[r.name()] == "Done" {
 				r.startedBy, r.from = run, r.path
 			}
 		}

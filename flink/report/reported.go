@@ -83,7 +83,8 @@ func reasonOfReport(f *Facts, e *flink.Explanation) (reason string, since time.T
 // wayBackIsStalled reports whether an edit has failed, and the starts of the version before it keep failing too.
 func wayBackIsStalled(s flink.Status, e *flink.Explanation) bool {
 	stalled := s.Condition(flink.ConditionStalled)
-	return e.AfterEdit && e.Failures == 0 && s.State == flink.Starting && stalled.Status == flink.True && stalled.Reason == "StartFailed"
+	isOnWayBack := e.AfterEdit && e.Failures == 0 && s.State == flink.Starting
+	return isOnWayBack && stalled.Status == flink.True && stalled.Reason == "StartFailed"
 }
 
 // withChangesOfSpec adds the remedies that go without saying for a version that does not work.
