@@ -39,10 +39,11 @@ func (j *largeJob) applyEdit(t *testing.T) {
 	j.job.Apply(t)
 }
 
-// checkNotCopied checks that the job started from a checkpoint, and has not uploaded its state again.
+// checkNotCopied checks that the job started from a checkpoint, and has not uploaded its state again. RocksDB can write its
+// first level anew at any checkpoint, which is up to a third of this state. A task that copies uploads half or more.
 func (j *largeJob) checkNotCopied(t *testing.T) {
 	t.Helper()
-	j.checkCopiedAtMost(t, 10)
+	j.checkCopiedAtMost(t, 35)
 }
 
 func (j *largeJob) checkCopiedAtMost(t *testing.T, percent int64) {
@@ -70,8 +71,7 @@ func (j *largeJob) moveAtCheckpoint(t *testing.T) {
 
 func (j *largeJob) twiceTheTasks(t *testing.T) {
 	rescaleInPlace(t, j.job, 2)
-	// RocksDB can compact some files by itself once a task has dropped the keys of the other. A task that copies uploads half or more.
-	j.checkCopiedAtMost(t, 30)
+	j.checkNotCopied(t)
 }
 
 func (j *largeJob) halfTheTasks(t *testing.T) {
