@@ -148,6 +148,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(2805502532),
 		// A restart from a snapshot tries a refused stateless edit again, and fails.
 		seekMix(3093485321),
+		// Neither the version that wrote the state nor the last good one can take it.
+		seekMix(42390903),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

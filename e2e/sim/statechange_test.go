@@ -137,6 +137,21 @@ var refusedChanges = map[string]func(*scenario){
 		s.succeeds("allow-change clicks --state keep --id " + s.offers("rollback", "empty", "keep"))
 		s.runsClass(sim.OtherMeaning)
 	},
+	"neither of the two versions before it can take the state": func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.DropsState); spec.AllowNonRestoredState = true })
+		s.wait(2 * settle)
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.ChangesType); spec.AllowNonRestoredState = false })
+		s.succeeds("restart clicks --empty --wait")
+		s.wait(2 * time.Second)
+		s.deploy(sim.OtherMeaning)
+		s.wait(2 * settle)
+		if st := s.job.GetStatus(); st.GetState() != string(flink.Failed) {
+			s.t.Errorf("the job is %s, want that it waits for a person: %s", st.GetState(), st.GetMessage())
+		}
+		s.says("Generation 3 cannot take the state that it wrote. Generation 2 cannot take the state that it wrote. To continue")
+		s.succeeds("restart clicks --empty --wait")
+		s.runsClass(sim.OtherMeaning)
+	},
 	"the way back does not use its consent a second time": func(s *scenario) {
 		s.deploy(sim.OtherMeaning)
 		s.succeeds("allow-change clicks --state empty --id " + s.offers("rollback", "empty", "keep"))

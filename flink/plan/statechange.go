@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -97,9 +98,11 @@ func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChan
 		without = returnWithoutState
 	}
 	e, lost := p.m.Refused.explained(p.order), fmt.Sprintf(returnLosesState, r.Generation)
+	ways := ownWords(returnWays, without)
+	e.Why, e.Detail = strings.TrimSuffix(e.Why, ". "+ways.Why), strings.TrimSuffix(e.Detail, ". "+ways.Detail) // of a return before this one
 	e.Remedies, e.Quote.Text = nil, joinWords(e.Quote.Text, "\n", "The state: "+why)
 	e.Why, e.Detail = joinWords(or(e.Why, "the last edit has failed"), ". ", lost), clipped(e.Detail, failure.MaxMessage)+". "+lost+": "+why
-	e = followedBy(e, ownWords(returnWays, without))
+	e = followedBy(e, ways)
 	if s := p.m.Stable; s != nil && !s.Snapshot.IsZero() {
 		e = advisingSnapshot(e, s.Snapshot.Path)
 	} else {
@@ -121,6 +124,14 @@ func (p *ledger) keepPredecessor(r *RunRecord) {
 	}
 	if isStable := p.m.Stable != nil && !flink.NeedsNewRun(p.m.Stable.Spec, c.Spec); !isStable && flink.NeedsNewRun(c.Spec, r.Spec) {
 		p.m.Predecessor = new(c.version())
+	}
+}
+
+// forgetFailedPredecessor gives up the version that has the job's state once its own run is refused. If the last good version cannot
+// take that state either, the two would take turns for ever.
+func (p *ledger) forgetFailedPredecessor(r *RunRecord) {
+	if v := p.m.Predecessor; v != nil && r == p.m.Current && !flink.NeedsNewRun(v.Spec, r.Spec) {
+		p.m.Predecessor = nil
 	}
 }
 

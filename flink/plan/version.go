@@ -148,6 +148,7 @@ func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 	ended := p.endRestart(flink.IntentRefused)
 	if r != nil {
 		r.Good, told = false, r.Run
+		p.forgetFailedPredecessor(r)
 	}
 	if image := p.newDefaultImage(); image != "" && reason != cannotReturn { // that repeats the refusal before it
 		e = followedBy(e, ownWords(withNewImage, image)) // not known to be the cause
