@@ -150,6 +150,13 @@ var combinations = []struct {
 		s.wait(time.Minute)
 		s.replace("north")
 	}},
+	{"a stateless edit from Git waits for a move whose source is replaced", func(s *scenario) {
+		s.cutOff("north")
+		s.run("move clicks --to west")
+		s.commit(func(spec *flink.Spec) { s.setProgram(spec, sim.Works); spec.UpgradeMode = flink.UpgradeStateless })
+		s.wait(time.Minute)
+		s.replace("north")
+	}},
 	{"a version waits long for its jar, and then cannot take the state", func(s *scenario) {
 		s.edit(func(spec *flink.Spec) {
 			spec.Switch = flink.SwitchCold

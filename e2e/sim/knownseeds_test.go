@@ -150,6 +150,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(3093485321),
 		// Neither the version that wrote the state nor the last good one can take it.
 		seekMix(42390903),
+		// A stateless edit waits for the end of a move, whose source is replaced.
+		seekMix(4076463469),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

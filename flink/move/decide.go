@@ -41,6 +41,7 @@ type Job struct {
 type Cluster struct {
 	Name            string
 	Removed, Banned bool
+	Replaced        bool // its agent has taken the place of a lost one
 	ReadsCopy       bool // of the job's state storage
 	HasOrder        bool
 	HasTombstone    bool // that order is one

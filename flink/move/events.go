@@ -38,6 +38,18 @@ func (e Advance) decide(d *draft) {
 		return
 	}
 	d.carryOutMove(next.read())
+	if d.sourceWasReplaced(next) {
+		d.job.Move = new(next.Abort(d.now, next.Why))
+		FailOver{To: next.From, By: "hub"}.decide(d)
+	}
+}
+
+// sourceWasReplaced reports whether a move is undone in a cluster that has taken the place of a lost one, and never had the job. The
+// job needs a new term there at once: an edit that has waited for the end of the move could start it in that of the lost cluster.
+func (d *draft) sourceWasReplaced(m Move) bool {
+	said := d.said(m.From, m.Term)
+	staysAtSource := !m.IsFailover() && m.Phase == Undoing && d.job.Holder.Term == m.Term
+	return staysAtSource && d.clusters[m.From].Replaced && lostItsRecord(said.Status) && said.LastWords.State != flink.Finished
 }
 
 // targetLostItsRecord reports whether a move has given the job to a cluster that no longer knows what came of that. The job may

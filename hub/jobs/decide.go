@@ -66,7 +66,7 @@ func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
 	order, hasOrder := r.Order(uid, j.UID)
 	row, _ := s.store.StatusOf(uid, j.UID)
 	c := move.Cluster{
-		Name: cluster.Name, Removed: cluster.State == store.ClusterRemoved, Banned: cluster.Banned,
+		Name: cluster.Name, Removed: cluster.State == store.ClusterRemoved, Banned: cluster.Banned, Replaced: cluster.Replaced,
 		ReadsCopy: j.CopyIn(uid), HasOrder: hasOrder, HasTombstone: order.Deleted,
 		Report: row.Report(),
 	}
