@@ -291,6 +291,26 @@ func TestARepeatedFailoverIsNotCanceled(t *testing.T) {
 	}).check(t)
 }
 
+func TestAFailoverWhoseTargetMayHaveCommittedIsNotCanceled(t *testing.T) {
+	t.Parallel()
+	play(t, usePassword, func(s *scenario) {
+		s.cutOff("north")
+		s.wait(35 * time.Second)
+		s.failOver("south")
+		for s.holder() != "south" {
+			s.wait(time.Millisecond)
+		}
+		s.wait(50 * time.Millisecond)
+		s.cutOff("south")
+		s.wait(time.Minute)
+		s.replace("south")
+		s.says("is not sealed for the key of this cluster")
+		if out, code := s.run("move clicks --cancel"); code == 0 || !strings.Contains(out, "says what it waits for") {
+			t.Errorf("exit %d: %s", code, out)
+		}
+	}).check(t)
+}
+
 func TestAChangeIsAllowedForTheNewestSpecIfTheWayBackNeedsItToo(t *testing.T) {
 	t.Parallel()
 	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {

@@ -184,6 +184,12 @@ func (m Move) Replaces() bool { return m.From == m.To }
 // CanBeCanceled is false for a failover that has nowhere to go back to, and has not found the job's state yet.
 func (m Move) CanBeCanceled() bool { return !m.Replaces() || m.Ready }
 
+// LastStartFailed reports whether the target of a failover has said that it could not start from the state that it was given last.
+// Without that word, a run may have saved a newer state unseen, which only the next search finds.
+func (m Move) LastStartFailed() bool {
+	return m.Ready && m.UnusableWhy != "" && sameSnapshot(m.Unusable, m.asFailover().startsFrom())
+}
+
 // PartOf is the part that a cluster has in the move, which has been silent since a time.
 func (m Move) PartOf(cluster string, silentSince time.Time) auto.Move {
 	leaving := m.From == cluster && (m.Phase == Preparing || m.Phase == Releasing)

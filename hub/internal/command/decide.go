@@ -151,7 +151,7 @@ func (w World) MayRedirect(to Target, isDown bool) error {
 // mayCancel refuses to end a failover that has nowhere to go back to.
 func (w World) mayCancel() error {
 	m := w.Job.Move
-	switch searchesAgain := w.Stage == AwaitsTarget && w.Holder.UID == m.To && !m.Ready; {
+	switch searchesAgain := w.Stage == AwaitsTarget && w.Holder.UID == m.To && !m.LastStartFailed(); {
 	case !m.CanBeCanceled(), searchesAgain:
 		return movingConflict(w.Job)
 	case w.Stage == AwaitsTarget && w.Holder.State == store.ClusterRemoved:
