@@ -193,7 +193,7 @@ func (s *scenario) reopenUnreportedConsents() {
 func (s *scenario) forget(match func(*request) bool) {
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
-			if match(r) && r.hasActed() {
+			if match(r) && r.hasActed() && !r.lostNothing {
 				s.oracle.breaks(countsOnce, "%s: the command has not said so", r.allows)
 			}
 		}

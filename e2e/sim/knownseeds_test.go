@@ -152,6 +152,10 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(42390903),
 		// A stateless edit waits for the end of a move, whose source is replaced.
 		seekMix(4076463469),
+		// A failover is canceled whose replaced target has committed unseen.
+		seekMix(1583757649),
+		// A change is allowed after a refused restart from the snapshot that is the job's newest.
+		seekMix(4042735126),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
 	} {

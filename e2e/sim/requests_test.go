@@ -39,6 +39,7 @@ type request struct {
 	startedBy   flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
 	isUsed      bool
 	from        string // the snapshot of that start
+	lostNothing bool   // that was the job's newest anyway
 	usedIn      int32  // the term that has saved
 	usedAt      time.Time
 	wasGivenUp  bool // another run saved in place of its own, so its loss never came about
@@ -116,6 +117,7 @@ func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
 		}
 		if isAllowed = true; restores(start) && !isLost && r.mayHaveCaused(start) {
 			r.startedBy, r.from = run, start.File.Path
+			r.lostNothing = l == otherSnapshot && r.from == o.newest(run.Term).Path
 		}
 	}
 	return isAllowed
