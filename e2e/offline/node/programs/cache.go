@@ -94,7 +94,11 @@ func (c *Cache) Ensure(ctx context.Context, names ...string) (string, error) {
 		return "", err
 	}
 	defer unlock()
-	if err := c.build(ctx, dir, missing(bin, names)); err != nil {
+	toBuild := missing(bin, names)
+	if len(toBuild) == 0 {
+		return bin, nil // built by whoever had the lock
+	}
+	if err := c.build(ctx, dir, toBuild); err != nil {
 		return "", err
 	}
 	return bin, Prune(c.Root, sets, dir)

@@ -48,6 +48,30 @@ func TestAProgramIsBuiltOnceAndKept(t *testing.T) {
 	}
 }
 
+func TestWhoWaitedForAnotherBuildTakesItsProgram(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := &Cache{Root: t.TempDir(), Graph: graph(works)}
+		waiter := *c
+		waiter.Progress = func(line string) { t.Errorf("the one who waited builds too: %s", line) }
+		waited := make(chan error, 1)
+		c.Progress = func(string) { // first told with the lock held, before the program is there
+			c.Progress = nil
+			go func() {
+				_, err := waiter.Ensure(t.Context(), "pause")
+				waited <- err
+			}()
+			synctest.Wait()
+		}
+		if _, err := c.Ensure(t.Context(), "pause"); err != nil {
+			t.Fatal(err)
+		}
+		if err := <-waited; err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 func TestAFailedBuildLeavesNothingThatCountsAsBuilt(t *testing.T) {
 	t.Parallel()
 	c := &Cache{Root: t.TempDir(), Graph: graph("package main\n\nfunc main() { nothing() }\n")}
