@@ -49,7 +49,8 @@ func (e Advance) decide(d *draft) {
 func (d *draft) sourceWasReplaced(m Move) bool {
 	said := d.said(m.From, m.Term)
 	staysAtSource := !m.IsFailover() && m.Phase == Undoing && d.job.Holder.Term == m.Term
-	return staysAtSource && d.clusters[m.From].Replaced && lostItsRecord(said.Status) && said.LastWords.State != flink.Finished
+	neverHadJob := d.clusters[m.From].Replaced && lostItsRecord(said.Status)
+	return staysAtSource && neverHadJob && said.LastWords.State != flink.Finished
 }
 
 // targetLostItsRecord reports whether a move has given the job to a cluster that no longer knows what came of that. The job may
