@@ -97,14 +97,14 @@ func (k *Kubernetes) check(spec flink.Spec, root string) error {
 	return k.Lease.withDefaults().check()
 }
 
-// s3Credentials are where the plugin s3-fs-hadoop looks for credentials, in this order: its own defaults, and before the
-// machine's role the one of an annotated service account. The plugin s3-fs-presto looks there by itself.
+// s3Credentials are where the plugin s3-fs-hadoop looks for credentials: in Flink's options, and then wherever AWS's own chain
+// does, which is the environment, an annotated service account, EKS Pod Identity and the node's role. The chain's members must not
+// be listed one by one: the one for service accounts fails without a role in a way that ends Hadoop's search.
+// The plugin s3-fs-presto uses that chain by itself.
 var s3Credentials = []string{
 	"org.apache.hadoop.fs.s3a.TemporaryAWSCredentialsProvider",
 	"org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider",
-	"com.amazonaws.auth.EnvironmentVariableCredentialsProvider",
-	"com.amazonaws.auth.WebIdentityTokenCredentialsProvider",
-	"org.apache.hadoop.fs.s3a.auth.IAMInstanceCredentialsProvider",
+	"com.amazonaws.auth.DefaultAWSCredentialsProviderChain",
 }
 
 // defaults are settings of a Kubernetes place that a spec may change.

@@ -142,7 +142,7 @@ func TestOnlyObjectStoresOfS3AreToldToFailInTime(t *testing.T) {
 
 // TestTheRoleOfAServiceAccountIsFound: the plugin's own list of providers lacks the one for it.
 func TestTheRoleOfAServiceAccountIsFound(t *testing.T) {
-	const role, key = "com.amazonaws.auth.WebIdentityTokenCredentialsProvider", "aws.credentials.provider"
+	const role, key = "com.amazonaws.auth.DefaultAWSCredentialsProviderChain", "aws.credentials.provider"
 	for _, version := range flink.FlinkVersions() {
 		c, err := config.For(launch(nil), pod(version, nil))
 		if err != nil || !strings.Contains(c.YAML, "fs.s3a."+key) || !strings.Contains(c.YAML, role) {
