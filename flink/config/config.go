@@ -144,14 +144,17 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 	if place.Kubernetes == nil || root != "" {
 		c.Dirs = Dirs(root, l.Tenant, l.Run)
 	}
-	if c.JobManager, err = jobManager(l.Spec, place); err != nil {
+	var jobManagerParts memory.JobManager
+	if c.JobManager, jobManagerParts, err = jobManager(l.Spec, place); err != nil {
 		return c, s, err
 	}
 	var parts memory.TaskManager
 	if c.TaskManager, parts, err = taskManager(l.Spec, place); err != nil {
 		return c, s, err
 	}
-	s = settingsOf(l.Spec, place, names, c.Dirs, parts)
+	s = settingsOf(l.Spec, place, names, c.Dirs, parts, jobManagerParts.Heap)
+	heapOfSlot := (parts.FrameworkHeap + parts.TaskHeap) / int64(max(l.Spec.TaskManager.Slots, 1))
+	c.TaskManager.Args = append(c.TaskManager.Args, bufferArgs(&s, given(l.Spec, place), heapOfSlot)...)
 	if place.Variables != nil {
 		if err := s.replaceVariables(place.Variables); err != nil {
 			return c, s, err
@@ -162,10 +165,11 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 
 // settingsOf puts the settings in the order of who has the last word: the
 // product's defaults, the place's, the spec's, and what nobody may change.
-func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts memory.TaskManager) settings {
+func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts memory.TaskManager, jobManagerHeap int64) settings {
 	var s settings
 	defaults(&s, spec, n, parts)
 	rocksDBDefaults(&s, spec, place)
+	bufferDefaults(&s, jobManagerHeap)
 	free(&s, n, chooseSpeed(spec, place, parts).Options)
 	if place.Kubernetes != nil {
 		place.Kubernetes.defaults(&s, spec, dirs)

@@ -12,20 +12,20 @@ import (
 // mib is the unit of every size that Flink and the JVM are told.
 const mib = int64(1) << 20
 
-func jobManager(spec flink.Spec, place Place) (Process, error) {
+func jobManager(spec flink.Spec, place Place) (Process, memory.JobManager, error) {
 	declared, err := memoryOf("spec.jobManager.memory", spec.JobManager.Memory)
 	if err != nil {
-		return Process{}, err
+		return Process{}, memory.JobManager{}, err
 	}
 	m, faults := memory.DivideJobManager(declared, spec.MainClass(), given(spec, place))
 	if len(faults) > 0 {
-		return Process{}, refused("spec.jobManager.memory", spec.JobManager.Memory, faults[0])
+		return Process{}, m, refused("spec.jobManager.memory", spec.JobManager.Memory, faults[0])
 	}
 	jvm := append(jvmFlags(declared), sizeFlags(m.Heap, m.Direct, m.Metaspace)...)
 	if declared <= tooSmallToOptimize {
 		jvm = append(jvm, "-XX:TieredStopAtLevel=1")
 	}
-	return Process{JVM: withOptions(jvm, spec, place), Main: jobManagerMain}, nil
+	return Process{JVM: withOptions(jvm, spec, place), Main: jobManagerMain}, m, nil
 }
 
 func taskManager(spec flink.Spec, place Place) (Process, memory.TaskManager, error) {

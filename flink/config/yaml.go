@@ -25,21 +25,29 @@ func (s *settings) drop(key string) {
 	s.entries = slices.DeleteFunc(s.entries, func(e Entry) bool { return e.Key == key })
 }
 
-// s3Prefixes begin the same settings of the plugin s3-fs-hadoop. Which of two counts is left to chance.
-var s3Prefixes = []string{"fs.s3a.", "s3a.", "s3."}
+// has reports whether a key has that very value.
+func (s *settings) has(e Entry) bool { return slices.Contains(s.entries, e) }
+
+// twinPrefixes begin the same settings of one plugin. Which of two counts is left to chance.
+var twinPrefixes = [][]string{{"fs.s3a.", "s3a.", "s3."}, {"fs.gs.", "gs."}, {"fs.azure.", "azure."}}
+
+// twinsOf lists the keys that say the same as one under another prefix.
+func twinsOf(key string) (twins []string) {
+	for _, prefixes := range twinPrefixes {
+		i := slices.IndexFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+		for j, other := range prefixes {
+			if i >= 0 && j != i {
+				twins = append(twins, other+strings.TrimPrefix(key, prefixes[i]))
+			}
+		}
+	}
+	return twins
+}
 
 // dropTwins removes entries that say the same as a key under another prefix.
 func (s *settings) dropTwins(key string) {
-	for _, prefix := range s3Prefixes {
-		name, ok := strings.CutPrefix(key, prefix)
-		if !ok {
-			continue
-		}
-		for _, other := range s3Prefixes {
-			if other != prefix {
-				s.drop(other + name)
-			}
-		}
+	for _, twin := range twinsOf(key) {
+		s.drop(twin)
 	}
 }
 

@@ -37,6 +37,12 @@ data:
     state.backend.rocksdb.use-ingest-db-restore-mode: true
     state.backend.rocksdb.rescaling.use-delete-files-in-range: true
     state.backend.rocksdb.incremental-restore-async-compact-after-rescale: true
+    gs.outputstream.buffer.size: 65536
+    fs.azure.readaheadqueue.depth: 0
+    gs.outputstream.upload.chunk.size: 2097152
+    gs.writer.chunk.size: 2097152
+    fs.azure.read.request.size: 524288
+    fs.azure.read.readahead.blocksize: 524288
     state.backend.rocksdb.memory.partitioned-index-filters: true
     state.backend.rocksdb.use-bloom-filter: true
     taskmanager.network.memory.buffer-debloat.enabled: true

@@ -1,0 +1,66 @@
+package config
+
+import (
+	"math/bits"
+	"strconv"
+)
+
+// The plugins for GCS and Azure size their buffers for heaps of several GiB: one open file on GCS takes 73 MiB. Each run gets the
+// settings of this file, because a program can open an address that its spec does not show.
+
+// chunksInHeap is how many chunks fit into a heap. A checkpoint of RocksDB writes four files at once for each operator.
+const chunksInHeap = 64
+
+// chunkFor is how many bytes of an open file a plugin keeps in a heap of so many MiB. A larger chunk needs fewer requests.
+// GCS wants a multiple of 8 MiB above that size, so the result is a power of two.
+func chunkFor(heap int64) int64 {
+	const least, most = 1, 64
+	share := min(max(heap/chunksInHeap, least), most)
+	return mib << (bits.Len64(uint64(share)) - 1)
+}
+
+// buffersFor sizes the buffers of the file systems for a heap of so many MiB.
+func buffersFor(heap int64) []Entry {
+	chunk := chunkFor(heap)
+	azureRead := strconv.FormatInt(min(max(chunk/4, mib/2), 4*mib), 10)
+	return []Entry{
+		{"gs.outputstream.upload.chunk.size", strconv.FormatInt(chunk, 10)},
+		{"gs.writer.chunk.size", strconv.FormatInt(chunk, 10)}, // A file sink has another client than a checkpoint.
+		{"fs.azure.read.request.size", azureRead},
+		// The first read takes 16 such blocks for good, also without read-ahead.
+		{"fs.azure.read.readahead.blocksize", azureRead},
+	}
+}
+
+// bufferDefaults are settings that a place and a spec may change. The sizes are those of the JobManager.
+func bufferDefaults(s *settings, jobManagerHeap int64) {
+	s.set("gs.outputstream.buffer.size", "65536")
+	// A stream that is closed early gives away buffers that its read-ahead still fills. The next stream then returns bytes of
+	// the wrong file (HADOOP-18521).
+	s.set("fs.azure.readaheadqueue.depth", "0")
+	for _, e := range buffersFor(jobManagerHeap) {
+		s.set(e.Key, e.Value)
+	}
+}
+
+// bufferArgs give a TaskManager the sizes for its own heap, since it reads the JobManager's file. Sizes that a place or a spec
+// has chosen count for both.
+func bufferArgs(s *settings, given map[string]string, heapOfSlot int64) []string {
+	var args []string
+	for _, e := range buffersFor(heapOfSlot) {
+		if !isGiven(given, e.Key) && !s.has(e) {
+			args = append(args, "-D", e.Key+"="+e.Value)
+		}
+	}
+	return args
+}
+
+// isGiven reports whether some settings have a key in one of its spellings.
+func isGiven(given map[string]string, key string) bool {
+	for _, spelling := range append(twinsOf(key), key) {
+		if _, has := given[spelling]; has {
+			return true
+		}
+	}
+	return false
+}
