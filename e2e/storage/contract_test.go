@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/waterwheel-io/waterwheel/e2e/internal/adls"
+	"github.com/waterwheel-io/waterwheel/e2e/internal/emulator"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/run"
@@ -20,16 +22,23 @@ var flinkVersion = flag.String("flink", "2.3.0", "the version of Flink")
 
 // fileSystem is a plugin of Flink, and the server that it talks to.
 type fileSystem struct {
-	plugin string
-	start  func(*testing.T) server
+	name, plugin string
+	start        func(*testing.T) emulator.Server
 }
 
 var fileSystems = []fileSystem{
-	{"flink-s3-fs-hadoop", func(t *testing.T) server { return startS3(t, "s3a") }},
-	{"flink-s3-fs-presto", func(t *testing.T) server { return startS3(t, "s3p") }},
-	{"flink-s3-fs-native", func(t *testing.T) server { return startS3(t, "s3") }},
-	{"flink-azure-fs-hadoop", startAzure},
-	{"flink-gs-fs-hadoop", startGCS},
+	{"s3a", "flink-s3-fs-hadoop", onGateway("s3a")},
+	{"s3p", "flink-s3-fs-presto", onGateway("s3p")},
+	{"s3-native", "flink-s3-fs-native", onGateway("s3")},
+	{"wasb", "flink-azure-fs-hadoop", func(t *testing.T) emulator.Server { return emulator.StartBlobs(t, refuseByWord) }},
+	{"abfs", "flink-azure-fs-hadoop", func(t *testing.T) emulator.Server {
+		return emulator.StartDataLake(t, new(adls.Server), refuseWholeTrees)
+	}},
+	{"gs", "flink-gs-fs-hadoop", func(t *testing.T) emulator.Server { return emulator.StartGCS(t, refuseByWord) }},
+}
+
+func onGateway(scheme string) func(*testing.T) emulator.Server {
+	return func(t *testing.T) emulator.Server { return emulator.StartS3(t, scheme, refuseByWord) }
 }
 
 // morePlugins are tested beside those that flink/version has for each Flink.
@@ -47,7 +56,7 @@ func TestContract(t *testing.T) {
 	jars := fetchPlugins(t, dist.Version)
 	for _, fs := range fileSystems {
 		if i := slices.IndexFunc(jars, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), fs.plugin) }); i >= 0 {
-			t.Run(fs.plugin, func(t *testing.T) { runOnServer(t, dist, jars[i], fs.start(t)) })
+			t.Run(fs.name, func(t *testing.T) { runOnServer(t, dist, jars[i], fs.start(t)) })
 		}
 	}
 }
@@ -65,21 +74,16 @@ func fetchPlugins(t *testing.T, version string) []string {
 	return jars
 }
 
-func runOnServer(t *testing.T, dist flinkdist.Dist, jar string, s server) {
+func runOnServer(t *testing.T, dist flinkdist.Dist, jar string, s emulator.Server) {
 	t.Helper()
 	dir := t.TempDir()
 	var config strings.Builder
-	for key, value := range s.settings {
+	for key, value := range s.Settings {
 		fmt.Fprintf(&config, "%s: %q\n", key, value)
 	}
 	writeFile(t, filepath.Join(dir, "config.yaml"), config.String())
-	// Java then resolves no other name, so a client that ignores its endpoint fails.
-	host, err := os.Hostname()
-	check(t, err)
-	hosts := writeFile(t, filepath.Join(dir, "hosts"), "127.0.0.1 localhost "+azureHost+" "+host+"\n")
-
-	env := append(slices.Clip(s.env), plugins.EnvDir+"="+enablePlugin(t, dist, jar))
-	runContract(t, dist, env, "-Dstorage.root="+s.root, "-Dstorage.config="+dir, "-DexcludedGroups=file", "-Dtest.jvm=-Djdk.net.hosts.file="+hosts)
+	env := append(slices.Clip(s.Env), plugins.EnvDir+"="+enablePlugin(t, dist, jar))
+	runContract(t, dist, env, "-Dstorage.root="+s.Root, "-Dstorage.config="+dir, "-DexcludedGroups=file", "-Dtest.jvm="+emulator.HostsFlag(t))
 }
 
 // enablePlugin returns a directory of plugins, filled as that of a run.

@@ -6,30 +6,22 @@ import (
 	"bytes"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
+	"slices"
 	"strings"
-	"testing"
+	"sync"
 )
 
-// startProxy returns the address of a proxy for a server. As a policy would, it refuses calls by a word in their path.
-func startProxy(t *testing.T, server string) string {
-	t.Helper()
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: server})
-	forward.Transport = &http.Transport{DisableCompression: true, DisableKeepAlives: true}
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+// refuseByWord refuses calls by a word in their path, as a policy would.
+func refuseByWord(server http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
-		if err != nil || strings.Contains(r.RequestURI+string(body), refusingWord(r, body)) {
+		if word := refusingWord(r, body); err != nil || strings.Contains(r.RequestURI, word) || bytes.Contains(body, []byte(word)) {
 			http.Error(w, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", http.StatusForbidden)
 			return
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body))
-		lowerMetadata(r.Header)
-		forward.ServeHTTP(metadataWriter{w}, r)
-	}))
-	t.Cleanup(proxy.Close)
-	return proxy.Listener.Addr().String()
+		server.ServeHTTP(w, r)
+	})
 }
 
 // refusingWord is the word that refuses calls of this kind. S3 and GCS also delete by a POST with a list.
@@ -43,19 +35,23 @@ func refusingWord(r *http.Request, body []byte) string {
 	return "unwritable"
 }
 
-// lowerMetadata undoes the capitals that Go gives to names of headers: Azure's client finds metadata only without them.
-func lowerMetadata(header http.Header) {
-	for name, values := range header {
-		if strings.HasPrefix(name, "X-Ms-Meta-") {
-			delete(header, name)
-			header[strings.ToLower(name)] = values
+// refuseWholeTrees is refuseByWord for a storage that deletes a directory by one call. A path within it refuses that call too.
+func refuseWholeTrees(server http.Handler) http.Handler {
+	var (
+		mu   sync.Mutex
+		kept []string
+	)
+	return refuseByWord(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		if strings.Contains(r.URL.Path, "undeletable") {
+			kept = append(kept, r.URL.Path)
 		}
-	}
-}
-
-type metadataWriter struct{ http.ResponseWriter }
-
-func (w metadataWriter) WriteHeader(status int) {
-	lowerMetadata(w.Header())
-	w.ResponseWriter.WriteHeader(status)
+		hasKept := slices.ContainsFunc(kept, func(path string) bool { return strings.HasPrefix(path, r.URL.Path+"/") })
+		mu.Unlock()
+		if r.Method == http.MethodDelete && hasKept {
+			http.Error(w, `{"error":{"code":"AuthorizationPermissionMismatch","message":"Access Denied"}}`, http.StatusForbidden)
+			return
+		}
+		server.ServeHTTP(w, r)
+	}))
 }
