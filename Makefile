@@ -154,6 +154,7 @@ FENCE := Fence
 NODES := Nodes
 FLEET := Fleet
 STRICT := Strict
+MEMORY := FullCache
 scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|FlinkVersion|Tutorials|Blind|ReplayOracle|Soak|FromLastRelease)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
@@ -168,7 +169,7 @@ scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.
 scenarios.host-upgrade := -tags e2e -run '^TestFromLastRelease$$'
 scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQL|SQLEditsOfEachKindOfQuery|SQLCases|SQLCasesHaveAFixedClock|ConnectorsLoad|Kafka|FenceWithKafka)$$'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(ThroughFaults|Tutorial|Try)?$$'
-scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT))'
+scenarios.kind-jobs := -tags e2e,kind -skip '^Test($(KAFKA)|$(FAULTS)|$(STATE)|$(CLUSTER)|$(INSTALL)|$(REPLICAS)|$(FENCE)|$(NODES)|$(FLEET)|$(STRICT)|$(MEMORY))'
 scenarios.kind-state := -tags e2e,kind -run '^Test($(STATE))'
 scenarios.kind-faults := -tags e2e,kind -run '^Test($(FAULTS))' -skip '^Test($(MOVES))'
 scenarios.kind-moves := -tags e2e,kind -run '^Test($(MOVES))'
@@ -179,7 +180,8 @@ scenarios.kind-fence := -tags e2e,kind -short -run '^Test($(FENCE))'
 scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
-PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict
+scenarios.kind-memory := -tags e2e,kind -run '^Test($(MEMORY))' $(FLAGS)
+PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-nodes kind-fleet kind-strict kind-memory
 PART ?= $(PARTS)
 
 .PHONY: test-long

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -32,13 +33,15 @@ type division struct {
 	shards int
 	// each is the share of a shard that draws its cases. Without it, the shards divide the part's scenarios.
 	each string
+	// limit is for a part that cannot be cut. Without it, the part has partLimit.
+	limit time.Duration
 }
 
 var divisions = map[string]division{
-	"explore":      {4, "COUNT=500"},
-	"oracle":       {3, "COUNT=100"},
-	"host-blind":   {4, "COUNT=15"},
-	"host-replays": {4, "COUNT=250"},
+	"explore":      {shards: 4, each: "COUNT=500"},
+	"oracle":       {shards: 3, each: "COUNT=100"},
+	"host-blind":   {shards: 4, each: "COUNT=15"},
+	"host-replays": {shards: 4, each: "COUNT=250"},
 	"versions":     {shards: 2},
 	"host-jobs":    {shards: 3},
 	"host-state":   {shards: 4},
@@ -59,6 +62,8 @@ var divisions = map[string]division{
 	"kind-fence":   {shards: 2},
 	// A scenario with Kafka takes three times as long.
 	"kind-kafka": {shards: 4},
+	// It fills its state, and then reads it for 20 minutes.
+	"kind-memory": {limit: 45 * time.Minute},
 }
 
 // allParts is the whole gate. It takes the long parts from the Makefile, so that none can be forgotten.
@@ -72,7 +77,7 @@ func allParts(long, flinks []string) []part {
 		divide("package/amd64", "package test-package SYSTEMS=linux ARCH=amd64", division{}),
 		divide("package/linux", "package SYSTEMS=linux", division{}),
 		divide("package/all", "package test-package", division{}),
-		divide("seeds", "seeds SEED="+seedMark, division{10, "COUNT=500"}),
+		divide("seeds", "seeds SEED="+seedMark, division{shards: 10, each: "COUNT=500"}),
 	)
 	for _, name := range long {
 		parts = append(parts, longParts(name, flinks)...)
@@ -106,7 +111,7 @@ func flinksOf(name string, flinks []string) []string {
 
 func divide(name, args string, d division) (parts []part) {
 	if d.shards == 0 {
-		return []part{{name: name, args: args, limit: partLimit}}
+		return []part{{name: name, args: args, limit: cmp.Or(d.limit, partLimit)}}
 	}
 	for i := range d.shards {
 		share := d.each
