@@ -16,7 +16,7 @@ var collector = regexp.MustCompile(`^-XX:\+Use\w+GC$`)
 
 // withOptions adds the options of the spec to those of a JVM. The last of two that contradict each other counts.
 func withOptions(flags []string, s flink.Spec, place Place) []string {
-	if slices.ContainsFunc(s.JavaOptions, collector.MatchString) {
+	if slices.ContainsFunc(s.JVMFlags(), collector.MatchString) {
 		flags = slices.DeleteFunc(flags, collector.MatchString)
 	}
 	flags = slices.Clone(flags)

@@ -15,7 +15,7 @@ const (
 
 // rows is the failure table, the more telling rows first: a row further down is
 // often what a row further up looks like from outside.
-var rows = withConnectors(slices.Concat(podRows, []Row{
+var rows = withConnectors(slices.Concat(podRows, jvmRows, []Row{
 	// What the machine lacks: any other failure around it follows from that.
 	{
 		ID:       "storage-full",

@@ -26,9 +26,7 @@ func Allowable() []string {
 }
 
 // JavaVariables are the variables that Java reads as options.
-func JavaVariables() []string {
-	return []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"}
-}
+func JavaVariables() []string { return flink.JavaVariables() }
 
 var ownSecret = regexp.MustCompile(`^(j.*-t[0-9]+-r[0-9]+-rest|waterwheel-agent-.*)$`)
 
