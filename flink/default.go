@@ -36,7 +36,9 @@ func Default(s Spec) Spec {
 	fill(&s.JobManager.CPU, defaultCPU)
 	fill(&s.JobManager.Memory, s.defaultMemory(memory.DefaultJobManager))
 	fill(&s.TaskManager.CPU, defaultCPU)
-	fill(&s.TaskManager.Memory, s.defaultMemory(memory.DefaultTaskManager))
+	if s.TaskManager.Memory == "" {
+		s.TaskManager.Memory = s.defaultTaskManagerMemory()
+	}
 	fill(&s.TaskManager.Slots, 1)
 	return s
 }

@@ -168,6 +168,7 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts memory.TaskManager, jobManagerHeap int64) settings {
 	var s settings
 	defaults(&s, spec, n, parts)
+	autoscaleDefaults(&s, spec, place)
 	rocksDBDefaults(&s, spec, place)
 	bufferDefaults(&s, jobManagerHeap)
 	free(&s, n, chooseSpeed(spec, place, parts).Options)
@@ -238,10 +239,6 @@ func defaults(s *settings, spec flink.Spec, n names, parts memory.TaskManager) {
 		s.set(n.stabilizationWhileRunning, "1 s")
 	}
 	s.set(n.cooldown, "2 s")
-	if spec.Autoscale.Does() != flink.TuningOff {
-		// Such a job gets more tasks while records wait in its buffers. A savepoint waits for all that stand before it.
-		s.set("taskmanager.network.memory.buffer-debloat.enabled", "true")
-	}
 }
 
 // bounds are defaults above which another setting may not go: with one that does Flink starts neither the job nor itself.

@@ -33,7 +33,7 @@ func taskManager(spec flink.Spec, place Place) (Process, memory.TaskManager, err
 	if err != nil {
 		return Process{}, memory.TaskManager{}, err
 	}
-	m, faults := memory.DivideTaskManager(declared, spec.MainClass(), given(spec, place))
+	m, faults := spec.MemoryJob(place.Settings).DivideTaskManager(declared)
 	if len(faults) > 0 {
 		return Process{}, m, refused("spec.taskManager.memory", spec.TaskManager.Memory, faults[0])
 	}

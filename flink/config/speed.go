@@ -14,8 +14,16 @@ func chooseSpeed(spec flink.Spec, place Place, parts memory.TaskManager) speed.C
 	_, mayUse := usesRocksDB(spec, place)
 	return speed.Choose(speed.Facts{
 		Spec: spec, Given: givenWithScript(spec, place), MayUseRocksDB: mayUse,
-		DeclaredMiB: parts.Sum(), HeapMiB: parts.FrameworkHeap + parts.TaskHeap,
+		DeclaredMiB: parts.Sum(), HeapMiB: parts.FrameworkHeap + parts.TaskHeap, OverheadMiB: parts.Overhead,
 	})
+}
+
+// autoscaleDefaults keep the buffers of an autoscaled job small, also without the rules for speed. Such a job gets more tasks while
+// records wait in its buffers, and a savepoint waits for all that stand before it.
+func autoscaleDefaults(s *settings, spec flink.Spec, place Place) {
+	if spec.Autoscale.Does() != flink.TuningOff && !speed.IsBatch(givenWithScript(spec, place)) {
+		s.set("taskmanager.network.memory.buffer-debloat.enabled", "true")
+	}
 }
 
 // givenWithScript has the SETs of a job's SQL above what given has.

@@ -34,6 +34,31 @@ func TestATaskManagerGetsOneCollectorAndOneFirstHeap(t *testing.T) {
 	}
 }
 
+func TestACollectorInAVariableIsTheOnlyOne(t *testing.T) {
+	for _, name := range flink.JavaVariables() {
+		c := runOf(t, flink.Spec{Env: []flink.Variable{{Name: name, Value: `-Da=b "-XX:+UseG1GC"`}}}, nil)
+		if flags := slices.Concat(c.JobManager.JVM, c.TaskManager.JVM); slices.ContainsFunc(flags, func(f string) bool { return strings.HasSuffix(f, "GC") }) {
+			t.Errorf("beside G1 in %s, the flags are %q", name, flags)
+		}
+	}
+}
+
+func TestABatchJobIsNotDebloated(t *testing.T) {
+	spec := flink.Spec{SQL: "SET 'execution.runtime-mode' = 'batch';", Autoscale: flink.Autoscale{MaxParallelism: 4}}
+	if c := runOf(t, spec, nil); strings.Contains(c.YAML, "debloat") {
+		t.Errorf("the run has:\n%s", c.YAML)
+	}
+}
+
+func TestRocksDBOfAClusterLeavesTheJVMItsMargin(t *testing.T) {
+	spec := flink.Default(flink.Spec{SQL: "INSERT INTO a SELECT 1", TaskManager: flink.TaskManager{Resources: flink.Resources{Memory: "1Gi"}}})
+	launch := flink.Launch{Run: flink.Run{UID: "abc", Term: 1, Run: 1}, Tenant: "default", Spec: spec}
+	c, err := config.For(launch, config.Place{FlinkVersion: "2.3.0", StateRoot: "/state", Settings: map[string]string{"state.backend.type": "rocksdb"}})
+	if err != nil || !slices.Contains(c.TaskManager.Args, "taskmanager.memory.jvm-overhead.min=192m") || !slices.Contains(c.TaskManager.JVM, "-Xms224m") {
+		t.Errorf("the TaskManager is %+v, %v", c.TaskManager, err)
+	}
+}
+
 func TestClusterSpecAndScriptWinOverTheRulesForSpeed(t *testing.T) {
 	const onDisk, bloom = "SET 'state.backend.type' = 'rocksdb';", "state.backend.rocksdb.use-bloom-filter"
 	off := map[string]string{bloom: "false"}

@@ -52,7 +52,7 @@ var taskManagers = process{
 	},
 	divide: func(s flink.Spec) (map[part]int64, bool) {
 		declared, err := flink.ParseMemory(s.TaskManager.Memory)
-		m, faults := memory.DivideTaskManager(declared, s.MainClass(), s.FlinkConfiguration)
+		m, faults := s.MemoryJob(nil).DivideTaskManager(declared)
 		return map[part]int64{
 			heapOf: m.TaskHeap, metaspace: m.Metaspace, direct: m.TaskOffHeap, overhead: m.Overhead, network: m.Network, managed: m.Managed,
 		}, err == nil && len(faults) == 0

@@ -40,6 +40,8 @@ type Job struct {
 	LeftState string
 	// PlainPassword is a variable whose value stands in the spec, and that is used as a password; empty: none.
 	PlainPassword string
+	// MemoryForCache is the size that its TaskManagers need for a full cache of the state backend; empty: they have it.
+	MemoryForCache string
 	// ClosedSecret is a secret of the job that is not sealed for the key of the cluster of its next run; empty: none.
 	ClosedSecret string
 	// RolloutWaitsUntil is when the window of its cluster opens, if a rollout waits for that; zero: none does.

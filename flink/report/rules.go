@@ -58,6 +58,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	rolloutWaits,
 	secretIsClosed,
 	passwordIsPlain,
+	memoryIsTooSmall,
 }
 
 // finding is what one rule adds to a report.

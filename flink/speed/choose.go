@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/memory"
 )
 
 // Option tells the launcher which rules apply, and begins the keys of its other options. Without it, a plan gets no rule.
@@ -22,6 +23,8 @@ type Facts struct {
 	MayUseRocksDB bool
 	// Of a TaskManager.
 	DeclaredMiB, HeapMiB int64
+	// OverheadMiB is what a TaskManager leaves to the JVM itself.
+	OverheadMiB int64
 }
 
 // Choice is what the rules add to a run.
@@ -57,13 +60,13 @@ func Choose(f Facts) Choice {
 	if !f.Spec.Optimizes() {
 		return c
 	}
-	if !f.gives(keyDebloat) {
+	if !f.gives(keyDebloat) && !IsBatch(f.Given) {
 		c.switchOn(smallBuffers, keyDebloat)
 	}
-	if f.DeclaredMiB >= roomyMiB && !f.givesFlag(setsPages) {
+	if f.canSpareMemory() && !f.givesFlag(setsPages) {
 		c.addFlags(hugePages, "-XX:+UseTransparentHugePages")
 	}
-	if f.DeclaredMiB >= roomyMiB && !f.givesFlag(setsHeap) {
+	if f.canSpareMemory() && !f.givesFlag(setsHeap) {
 		c.addFlags(fullHeap, fmt.Sprintf("-Xms%dm", f.HeapMiB))
 	}
 	if f.gainsFromParallelCollector() {
@@ -83,6 +86,18 @@ func Choose(f Facts) Choice {
 	return c
 }
 
+// IsBatch reports whether a job's options let it run in batch mode. Such a job gets no buffer debloating: it takes no checkpoints, and
+// a hybrid shuffle of Flink 1.20 fails when the size of a buffer changes.
+func IsBatch(given map[string]string) bool {
+	return strings.EqualFold(strings.TrimSpace(given["execution.runtime-mode"]), "BATCH") ||
+		strings.Contains(strings.ToUpper(given["execution.batch-shuffle-mode"]), "HYBRID")
+}
+
+// canSpareMemory reports whether the JVM may use all that it was given. Without its margin, it lives beside RocksDB on the unused heap.
+func (f Facts) canSpareMemory() bool {
+	return f.DeclaredMiB >= roomyMiB && (!f.MayUseRocksDB || f.OverheadMiB >= memory.JVMMargin)
+}
+
 // gainsFromParallelCollector leaves out programs, whose need for short pauses is not known, and small TaskManagers, which have the
 // serial collector.
 func (f Facts) gainsFromParallelCollector() bool {
@@ -96,7 +111,7 @@ func (f Facts) gives(keys ...string) bool {
 }
 
 func (f Facts) givesFlag(like *regexp.Regexp) bool {
-	return slices.ContainsFunc(f.Spec.JavaOptions, like.MatchString)
+	return slices.ContainsFunc(f.Spec.JVMFlags(), like.MatchString)
 }
 
 func (c *Choice) switchOn(rule string, keys ...string) {

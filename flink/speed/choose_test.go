@@ -12,7 +12,7 @@ import (
 )
 
 func sqlOnRocksDB() speed.Facts {
-	return speed.Facts{Spec: flink.Spec{SQL: "INSERT INTO a SELECT 1"}, Given: map[string]string{}, MayUseRocksDB: true, DeclaredMiB: 2048, HeapMiB: 600}
+	return speed.Facts{Spec: flink.Spec{SQL: "INSERT INTO a SELECT 1"}, Given: map[string]string{}, MayUseRocksDB: true, DeclaredMiB: 2048, HeapMiB: 600, OverheadMiB: 204}
 }
 
 func TestEachRuleAppliesOnlyWhereItsReasonHolds(t *testing.T) {
@@ -20,23 +20,34 @@ func TestEachRuleAppliesOnlyWhereItsReasonHolds(t *testing.T) {
 	flag := func(text string) func(*speed.Facts) {
 		return func(f *speed.Facts) { f.Spec.JavaOptions = []string{text} }
 	}
+	variable := func(name, value string) func(*speed.Facts) {
+		return func(f *speed.Facts) { f.Spec.Env = []flink.Variable{{Name: name, Value: value}} }
+	}
 	given := func(key string) func(*speed.Facts) { return func(f *speed.Facts) { f.Given[key] = "false" } }
 	for name, c := range map[string]struct {
 		change func(*speed.Facts)
 		want   string
 	}{
-		"SQL on RocksDB":      {flag("-Dname=value"), all},
-		"state on the heap":   {func(f *speed.Facts) { f.MayUseRocksDB = false }, "small-buffers huge-pages full-heap collector"},
-		"a jar":               {func(f *speed.Facts) { f.Spec.SQL = "" }, "small-buffers huge-pages full-heap bloom-filters"},
-		"a shared Flink":      {func(f *speed.Facts) { f.Spec.ShareWith = "small" }, "small-buffers huge-pages full-heap bloom-filters"},
-		"a large heap":        {func(f *speed.Facts) { f.HeapMiB = 2049 }, "small-buffers huge-pages full-heap bloom-filters"},
-		"a small TaskManager": {func(f *speed.Facts) { f.DeclaredMiB = 512 }, "small-buffers bloom-filters"},
-		"G1 is tuned":         {flag("-XX:MaxGCPauseMillis=50"), "small-buffers huge-pages full-heap bloom-filters"},
-		"a first heap":        {flag("-Xms64m"), "small-buffers huge-pages collector bloom-filters"},
-		"no huge pages":       {flag("-XX:-UseTransparentHugePages"), "small-buffers full-heap collector bloom-filters"},
-		"no debloating":       {given("taskmanager.network.memory.buffer-debloat.enabled"), "huge-pages full-heap collector bloom-filters"},
-		"no bloom filters":    {given("state.backend.rocksdb.use-bloom-filter"), "small-buffers huge-pages full-heap collector"},
-		"a profile":           {given("state.backend.rocksdb.predefined-options"), "small-buffers huge-pages full-heap collector"},
+		"SQL on RocksDB":       {flag("-Dname=value"), all},
+		"state on the heap":    {func(f *speed.Facts) { f.MayUseRocksDB = false }, "small-buffers huge-pages full-heap collector"},
+		"a jar":                {func(f *speed.Facts) { f.Spec.SQL = "" }, "small-buffers huge-pages full-heap bloom-filters"},
+		"a shared Flink":       {func(f *speed.Facts) { f.Spec.ShareWith = "small" }, "small-buffers huge-pages full-heap bloom-filters"},
+		"a large heap":         {func(f *speed.Facts) { f.HeapMiB = 2049 }, "small-buffers huge-pages full-heap bloom-filters"},
+		"a small TaskManager":  {func(f *speed.Facts) { f.DeclaredMiB = 512 }, "small-buffers bloom-filters"},
+		"no margin":            {func(f *speed.Facts) { f.OverheadMiB = 191 }, "small-buffers collector bloom-filters"},
+		"no need of a margin":  {func(f *speed.Facts) { f.OverheadMiB, f.MayUseRocksDB = 102, false }, "small-buffers huge-pages full-heap collector"},
+		"a batch job":          {func(f *speed.Facts) { f.Given["execution.runtime-mode"] = "batch" }, "huge-pages full-heap collector bloom-filters"},
+		"a hybrid shuffle":     {func(f *speed.Facts) { f.Given["execution.batch-shuffle-mode"] = "ALL_EXCHANGES_HYBRID_FULL" }, "huge-pages full-heap collector bloom-filters"},
+		"G1 in a variable":     {variable("JAVA_TOOL_OPTIONS", "-Da=b -XX:+UseG1GC"), "small-buffers huge-pages full-heap bloom-filters"},
+		"a heap in a variable": {variable("_JAVA_OPTIONS", "-Xmx300m"), "small-buffers huge-pages collector bloom-filters"},
+		"pages in a variable":  {variable("JDK_JAVA_OPTIONS", "-XX:+UseLargePages"), "small-buffers full-heap collector bloom-filters"},
+		"another variable":     {variable("OTHER", "-XX:+UseG1GC"), all},
+		"G1 is tuned":          {flag("-XX:MaxGCPauseMillis=50"), "small-buffers huge-pages full-heap bloom-filters"},
+		"a first heap":         {flag("-Xms64m"), "small-buffers huge-pages collector bloom-filters"},
+		"no huge pages":        {flag("-XX:-UseTransparentHugePages"), "small-buffers full-heap collector bloom-filters"},
+		"no debloating":        {given("taskmanager.network.memory.buffer-debloat.enabled"), "huge-pages full-heap collector bloom-filters"},
+		"no bloom filters":     {given("state.backend.rocksdb.use-bloom-filter"), "small-buffers huge-pages full-heap collector"},
+		"a profile":            {given("state.backend.rocksdb.predefined-options"), "small-buffers huge-pages full-heap collector"},
 	} {
 		facts := sqlOnRocksDB()
 		c.change(&facts)

@@ -64,6 +64,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL
 		known.Status = fallback.Shown(job.Job, st)
 	}
+	known.Job.MemoryForCache = job.Spec.MemoryForCache(known.Status)
 	if known.Status.RefusedChange.ID != "" { // only its remedies read the history, and a list gathers thousands of jobs
 		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
 	}

@@ -57,6 +57,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
 		resp.Notes = append(resp.Notes, preview.SourcesAtEdit(reported, before.Spec, job.Spec, time.Now())...)
 	}
+	resp.Notes = append(resp.Notes, job.Spec.MemoryWarnings(reported)...)
 
 	return resp.Build(), nil
 }

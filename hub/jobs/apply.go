@@ -19,7 +19,7 @@ import (
 // change, whatever is expected. A job that belongs to another cluster then moves there, and has its new spec once it starts there.
 // Refusals are *Invalid, *Conflict, or the store's.
 func (s *Service) Apply(ctx context.Context, who string, want flink.Job, expect *int32) (store.Job, Result, error) {
-	want.Spec = flink.Default(want.Spec)
+	want.Spec = s.withDefaults(want)
 	uid, err := s.newUID()
 	if err != nil {
 		return store.Job{}, "", err

@@ -70,7 +70,7 @@ func (c change) trial(before flink.Spec) *flink.Request {
 
 // Preview says what Apply would do with the same arguments. It is refused for the same reasons, and changes nothing.
 func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect *int32) (Preview, error) {
-	want.Spec = flink.Default(want.Spec)
+	want.Spec = s.withDefaults(want)
 	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	var p Preview
 	var before flink.Spec
@@ -105,6 +105,7 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 	if p.Result != Unchanged {
 		p.Outcome.Effects = append(p.Outcome.Effects, flink.Notes(want.Spec)...)
 	}
+	p.Outcome.Warnings = append(p.Outcome.Warnings, want.Spec.MemoryWarnings(c.heard)...)
 	p.Effects = slices.Concat(p.Outcome.Warnings, p.Outcome.Effects)
 	return p, nil
 }

@@ -29,7 +29,7 @@ func orSoon(notAfter, now time.Time) time.Time {
 // Check asks a job's cluster to try what Apply would set, beside the run that works. It is given up at notAfter; zero: after 15
 // minutes. The job's status has the answer by the id; an empty one: nothing would restart, so there is nothing to try.
 func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfter time.Time) (id string, err error) {
-	want.Spec = flink.Default(want.Spec)
+	want.Spec = s.withDefaults(want)
 	c := change{want: want, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want), needsJars: true}
 	audit := store.Audit{Who: who, Verb: "job.check", Object: object(want.Tenant, want.Name)}
 	err = s.ask(ctx, audit, want.Tenant, want.Name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {

@@ -28,7 +28,7 @@ func (e CannotCheck) Error() string { return string(e) }
 // StartCheck is Check that also checks a job which is new or does not run. Preview has the result. A separate check is given up
 // after 15 minutes at the latest.
 func (s *Service) StartCheck(ctx context.Context, who string, want flink.Job, notAfter time.Time) (id string, err error) {
-	want.Spec = flink.Default(want.Spec)
+	want.Spec = s.withDefaults(want)
 	uid, err := s.newUID()
 	if err != nil {
 		return "", err

@@ -42,7 +42,8 @@ func (s *Service) OrderTry(ctx context.Context, who string, want flink.Job, r tr
 	if err != nil {
 		return f, nil, err
 	}
-	want.Spec = flink.Default(r.Whole(want.Spec))
+	want.Spec = r.Whole(want.Spec)
+	want.Spec = s.withDefaults(want)
 	c := change{want: want, faults: r.Faults()}
 	if len(c.faults) == 0 {
 		c.faults = s.faultsOf(want)

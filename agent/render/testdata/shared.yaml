@@ -46,7 +46,7 @@ data:
     state.backend.rocksdb.memory.partitioned-index-filters: true
     state.backend.rocksdb.use-bloom-filter: true
     taskmanager.network.memory.buffer-debloat.enabled: true
-    waterwheel.speed: "small-buffers huge-pages full-heap bloom-filters"
+    waterwheel.speed: "small-buffers bloom-filters"
     cluster.registration.refused-registration-delay: "1 s"
     fs.s3a.aws.credentials.provider: "org.apache.hadoop.fs.s3a.TemporaryAWSCredentialsProvider,org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider,com.amazonaws.auth.DefaultAWSCredentialsProviderChain"
     metrics.reporter.prom.factory.class: org.apache.flink.metrics.prometheus.PrometheusReporterFactory
@@ -766,11 +766,10 @@ spec:
         - -XX:Tier4CompileThreshold=150000
         - -XX:Tier4BackEdgeThreshold=400000
         - -Xmx376m
+        - -Xms128m
         - -XX:MaxDirectMemorySize=187m
         - -XX:MetaspaceSize=204m
         - -XX:MaxMetaspaceSize=204m
-        - -XX:+UseTransparentHugePages
-        - -Xms376m
         - -Djava.io.tmpdir=/tmp
         - -Dlog4j.configurationFile=file:/opt/flink/conf/log4j.properties
         - -XX:ErrorFile=/tmp/java.hs_err
