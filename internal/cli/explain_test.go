@@ -32,7 +32,7 @@ FIELDS:
   cpu <string, default 0.5>
       Cores of each TaskManager: "0.5", "500m", "2".
   memory <string, default 512Mi>
-      Bytes of each TaskManager: "1Gi", "512Mi", "1500M".
+      Bytes of each TaskManager: "1Gi", "512Mi", "1500M". A job with RocksDB gets 1Gi by default.
   slots <integer, default 1>
       Task slots of one TaskManager, 1 to 64. Default 1.
   disk <string>

@@ -90,7 +90,7 @@ var uncommented = map[string]string{
 	"Autoscale.parallelism": "The parallelism that the agent may choose.",
 	"Autoscale.memory":      "The memory that the agent may choose.",
 	"TaskManager.cpu":       `Cores of each TaskManager: "0.5", "500m", "2".`,
-	"TaskManager.memory":    `Bytes of each TaskManager: "1Gi", "512Mi", "1500M".`,
+	"TaskManager.memory":    `Bytes of each TaskManager: "1Gi", "512Mi", "1500M". A job with RocksDB gets 1Gi by default.`,
 
 	"Variable.name":  "Name of the variable.",
 	"Variable.value": "Its value.",
