@@ -180,7 +180,7 @@ func host(ctx context.Context, cfg Config, deps Deps) (place, error) {
 		}
 		rt, err := process.New(process.Config{
 			Dir: cfg.Dir, Dists: cfg.Runtime.Flink, Java: cfg.Runtime.Java, UsrLib: cfg.Runtime.UsrLib,
-			StateRoot: cfg.StateStorage.Root, MemoryTotal: memory, Logger: deps.Logger, SealingKey: sealingKey,
+			StateRoot: cfg.StateStorage.Root, MemoryTotal: memory, Logger: deps.Logger, SealingKey: sealingKey, FetchPlugins: true,
 			Maven: process.Mirror{URL: cfg.Maven.Mirror, Username: os.Getenv(connector.EnvUsername), Password: os.Getenv(connector.EnvPassword)},
 		})
 		if err != nil {

@@ -87,6 +87,9 @@ func (d *Actor) Do(ctx context.Context, a plan.Action, seen flink.Observed) plan
 	case errors.Is(err, errAtWork):
 		return plan.Outcome{AtWork: true, Fetching: out.Fetching}
 	}
+	if download, ok := errors.AsType[fetchingError](err); ok {
+		return plan.Outcome{AtWork: true, Fetching: download.Fetching()}
+	}
 	out = plan.Outcome{Err: err.Error()}
 	if r, ok := errors.AsType[*flink.Refusal](err); ok {
 		out.Refusal = r
@@ -94,6 +97,12 @@ func (d *Actor) Do(ctx context.Context, a plan.Action, seen flink.Observed) plan
 		out.Thrown = e.Thrown()
 	}
 	return out
+}
+
+// fetchingError is the answer of a Runtime that still downloads what a run needs.
+type fetchingError interface {
+	error
+	Fetching() string
 }
 
 // exceptionError is an answer of a JobManager that can have an exception.

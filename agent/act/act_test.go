@@ -88,6 +88,17 @@ func TestADefiniteNoIsToldApartFromAFailure(t *testing.T) {
 	}
 }
 
+type downloadError struct{ error }
+
+func (downloadError) Fetching() string { return "1 of 3 MB" }
+
+func TestADownloadIsWorkInProgressAndNoFailure(t *testing.T) {
+	p := &ports{err: fmt.Errorf("ensure: %w", downloadError{errors.New("not yet")})}
+	if out := act.New(p, p).Do(t.Context(), plan.EnsureRun{}, seen()); out != (plan.Outcome{AtWork: true, Fetching: "1 of 3 MB"}) {
+		t.Errorf("a download is answered as %+v", out)
+	}
+}
+
 func TestWhatDidNotEndIsNotWaitedForAsLongAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for again, want := range map[bool]time.Duration{false: 30 * time.Second, true: 3 * time.Second} {

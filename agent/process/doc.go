@@ -11,12 +11,14 @@
 //
 // Below Config.Dir:
 //
+//	plugins/               downloaded plugins, for all runs
 //	runs/<uid>-t<term>-r<run>/
 //	  launch.json          what was asked for and the ports, written before anything starts
 //	  conf/                config.yaml, log4j.properties
 //	  upload/              Flink's web.upload.dir, with the program's jar
 //	  files/               spec.files
 //	  plugins/             links to plugins of the distribution
+//	  fetched-plugins/     links to the downloaded ones that it needs
 //	  starts/<role>        when a process start was begun; role: jm-<n> or tm-<i>-<n>
 //	  exits/<role>         its exit status, once it has ended
 //	  logs/<role>.{log,out}
@@ -28,5 +30,5 @@
 // process is left; the declared memory of all runs here never exceeds
 // Config.MemoryTotal. State storage is never deleted from.
 //
-// It may import flink, flink/config, flink/plugins and the standard library. It runs on Linux.
+// It may import flink, flink/config, flink/plugins, internal/maven and the standard library. It runs on Linux.
 package process

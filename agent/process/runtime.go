@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/maven"
 	"github.com/waterwheel-io/waterwheel/internal/seal"
 )
 
@@ -32,6 +33,8 @@ type Config struct {
 	MemoryTotal int64             // bytes that all runs together may declare; 0: unlimited
 	Grace       time.Duration     // from TERM to KILL when a run is ended; default 10 s
 	Logger      *slog.Logger      // default: none
+	// FetchPlugins lets it download from Maven the file systems that a run needs and its distribution lacks.
+	FetchPlugins bool
 	// SealingKey opens the secrets of jobs; nil: jobs with any are refused.
 	SealingKey func(context.Context) (seal.Key, error)
 }
@@ -42,6 +45,8 @@ type Runtime struct {
 	cfg  Config
 	site string        // marks this agent's processes
 	poke chan struct{} // size 1: look again
+
+	downloads *pluginDownloads
 
 	mu       sync.Mutex // guards all below; held over a scan, so that there is one at a time
 	seen     []found
@@ -79,6 +84,7 @@ func New(cfg Config) (*Runtime, error) {
 		cfg: cfg, site: hex.EncodeToString(sum[:6]), poke: make(chan struct{}, 1),
 		declared: map[string]int64{}, admitted: map[string]int64{},
 		locked: map[string]chan struct{}{}, reasons: map[string]string{},
+		downloads: &pluginDownloads{dir: filepath.Join(dir, "plugins"), repository: maven.Repository(cfg.Maven), byFile: map[string]*download{}},
 	}, nil
 }
 

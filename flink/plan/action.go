@@ -94,7 +94,7 @@ type Outcome struct {
 	Refusal *flink.Refusal // set when the answer was a definite no
 	Thrown  *flink.Cause   // set when the answer was an exception, and no definite no
 	AtWork  bool           // no answer yet, since main() runs: it comes when the same act is done again
-	// Fetching is which jar the JobManager fetches before main() can run, with AtWork; empty: none.
+	// Fetching is which jar is fetched before Flink or main() can run, with AtWork; empty: none.
 	Fetching string
 	Graph    *Graph // of the job that a Preflight checked; nil: not known
 

@@ -183,7 +183,7 @@ func (p *pass) bringUp(r *RunRecord, s flink.RunObserved) *Plan {
 	case s.JobManager.State == flink.ProcessExited:
 		p.exited(r)
 	}
-	return p.act(Warming, p.state(r), EnsureRun{Launch: p.launchOf(r)}, startingFlink, r.Spec.FlinkVersion, r.Run, p.reason(r))
+	return p.act(Warming, p.state(r), EnsureRun{Launch: p.launchOf(r)}, startingFlink, r.Spec.FlinkVersion, r.Run, p.reason(r)+p.atWork(r))
 }
 
 // check runs the program of a successor without starting anything, so that a wrong edit stops nothing.

@@ -28,7 +28,7 @@ enabled() {
 # add PLUGIN [JAR]: links that jar, or else the version that exists.
 add() {
 	enabled "$1" && return 0
-	for jar in "$FLINK_OPT_DIR/${2-}" "$FLINK_OPT_DIR/$1"-[0-9]*.jar; do
+	for jar in "$FLINK_OPT_DIR/${2-}" "$FLINK_OPT_DIR/$1"-[0-9]*.jar "${WATERWHEEL_FETCHED_PLUGINS:-$FLINK_OPT_DIR}/$1"-[0-9]*.jar; do
 		[ -f "$jar" ] || continue
 		mkdir "$target/built-in-$1" && ln -s "$jar" "$target/built-in-$1/" || exit 1
 		printf 'enabled %s\n' "$jar"

@@ -3,26 +3,21 @@ package kafkadist
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	_ "embed"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/waterwheel-io/waterwheel/flink/connector"
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
+	"github.com/waterwheel-io/waterwheel/internal/maven"
 )
 
 // Version is the broker's.
 const Version = "4.1.0"
-
-const central = "https://repo.maven.apache.org/maven2"
 
 // pinned has a line "group:artifact:version sha256" for each jar that the broker loads.
 //
@@ -58,6 +53,7 @@ func Cache(ctx context.Context, mirror string, jars []connector.Jar) (dir string
 	if dir, err = filecache.Dir("kafka"); err != nil {
 		return "", err
 	}
+	repository := maven.Repository{URL: mirror, Username: os.Getenv(connector.EnvUsername), Password: os.Getenv(connector.EnvPassword)}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(4)
 	for _, jar := range jars {
@@ -67,42 +63,13 @@ func Cache(ctx context.Context, mirror string, jars []connector.Jar) (dir string
 				return err
 			}
 			_, err := filecache.Fill(ctx, path, func(ctx context.Context, to string) error {
-				content, err := download(ctx, strings.TrimRight(mirror, "/"), jar.Path())
-				if err != nil {
+				if err := repository.Download(ctx, jar, to, nil); err != nil {
 					return fmt.Errorf("download %s: %w; %s can name another repository", jar, err, connector.EnvMirror)
 				}
-				if got := fmt.Sprintf("%x", sha256.Sum256(content)); got != jar.SHA256 {
-					return fmt.Errorf("download %s: its SHA-256 is %s, want %s", jar, got, jar.SHA256)
-				}
-				return os.WriteFile(to, content, 0o644)
+				return nil
 			})
 			return err
 		})
 	}
 	return dir, group.Wait()
-}
-
-func download(ctx context.Context, mirror, path string) ([]byte, error) {
-	if dir, ok := strings.CutPrefix(mirror, "file://"); ok {
-		return os.ReadFile(filepath.Join(dir, path))
-	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, cmp.Or(mirror, central)+"/"+path, nil) //nolint:gosec // the user names the mirror
-	if err != nil {
-		return nil, err
-	}
-	if user := os.Getenv(connector.EnvUsername); user != "" && mirror != "" {
-		req.SetBasicAuth(user, os.Getenv(connector.EnvPassword))
-	}
-	resp, err := http.DefaultClient.Do(req) //nolint:gosec // as above
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %s", req.URL, resp.Status)
-	}
-	const maxJar = 256 << 20
-	return io.ReadAll(io.LimitReader(resp.Body, maxJar))
 }
