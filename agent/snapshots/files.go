@@ -3,7 +3,6 @@ package snapshots
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -72,16 +71,6 @@ func (k *Keeper) sweep(ctx context.Context, j *job, o flink.Order, endpoint, dir
 	if id := pruneID(o.Requests); id != "" {
 		j.results.refuse(id, forJob(j.sweep.trouble, o.Name))
 	}
-}
-
-// batch is what one call deletes. The parts that people asked for last are first: a damaged checkpoint blocks each call that leaves
-// it, so its deletion must not wait for others.
-func batch(names []string, requests []flink.Request) []string {
-	position := func(name string) int {
-		return slices.IndexFunc(requests, func(r flink.Request) bool { return r.Verb == flink.DeleteSnapshot && r.Target == name })
-	}
-	names = slices.SortedStableFunc(slices.Values(names), func(a, b string) int { return position(b) - position(a) })
-	return names[:min(len(names), atOnce)]
 }
 
 // forJob puts a job's name into the commands that a JobManager advises.

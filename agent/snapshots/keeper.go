@@ -30,7 +30,6 @@ const (
 	judgeEvery = 10 * time.Second // what is needed of it changes with the job
 	calmAfter  = 30 * time.Second // a run that begins has other things to do until its first checkpoint
 	pollEvery  = time.Second      // a savepoint that is being taken
-	atOnce     = 20               // parts that one call deletes: it holds up what else is done for the job
 )
 
 // retries are the pauses after something failed.
@@ -74,7 +73,8 @@ type job struct {
 	more     int32
 	size     size
 	sweep    sweep
-	yields   bool // a deletion has failed, so a copy or a savepoint has the next turn
+	deletion deletion
+	turns    turns
 	saving   *saving
 	taken    []string // the last that were asked for: their storage may be another one by now
 	copied   []string // requests for a copy that are done
@@ -154,6 +154,8 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 	if j.when != when {
 		if j.when.run != when.run || j.when.requests != when.requests {
 			j.readAt = time.Time{}
+			j.turns = turns{}
+			j.deletion.retryAt = time.Time{}
 		}
 		if j.when.requests != when.requests && pruneID(o.Requests) != "" {
 			j.sweep.at = time.Time{}
@@ -188,7 +190,7 @@ func (k *Keeper) Look(ctx context.Context, o flink.Order, m plan.Memory, seen fl
 	default:
 		j.failures, j.nextAt = 0, now.Add(judgeEvery)
 	}
-	j.tell(forJob(cmp.Or(trouble, j.health.repair.trouble, j.renewal.trouble, j.sweep.trouble), o.Name))
+	j.tell(forJob(cmp.Or(trouble, j.health.repair.trouble, j.renewal.trouble, j.deletion.problem, j.sweep.trouble), o.Name))
 	return j.nextAt
 }
 
@@ -199,57 +201,72 @@ func (k *Keeper) step(ctx context.Context, j *job, o flink.Order, m plan.Memory,
 	if s := j.saving; s != nil {
 		done, err := k.saved(ctx, j, endpoint, c.Run)
 		if err = j.noteSavepoint(s.name, err, now); !done || err != nil {
-			return "", err
+			return "", j.turns.noteResult(choreSave, err)
 		}
 	}
-	if k.scrubNewest(ctx, j, o, c, endpoint) {
+	if isRepairing := k.scrubNewest(ctx, j, o, c, endpoint) && j.scrubbing == nil; isRepairing {
 		return "", nil
 	}
 	j.results.retain(o.Requests, now)
 	o.Requests = slices.DeleteFunc(slices.Clone(o.Requests), j.over)
-	s, err := k.readAndDecide(ctx, j, o, m, endpoint, now)
+	w, err := k.readAndDecide(ctx, j, o, m, endpoint, now)
 	if err != nil {
 		return "", err
 	}
-	if j.stored = s.Stored; j.scrubbing != nil { // what is worth keeping depends on its results
-		return "", nil
+	j.stored = w.Stored
+	next := j.turns.next(w)
+	if !w.isChecking {
+		j.results.note(o.Requests, w.Results)
+		j.deletion.forgetAllBut(w.Delete)
+		j.turns.begin(next)
 	}
-	j.results.note(o.Requests, s.Results)
-	export := k.toCopy(j, o, now)
-	yields := j.yields && (export != nil || s.Take != "")
-	j.yields = false
-	switch {
-	case len(s.Delete) > 0 && !yields:
-		return s.Denied, k.delete(ctx, j, o, endpoint, directory, batch(s.Delete, o.Requests))
-	case export != nil:
-		err := k.copy(ctx, j, o.Name, *export, c, seen)
-		j.yields = yields && err == nil
-		return s.Denied, err
-	case s.Take != "":
-		return s.Denied, j.noteSavepoint(s.Take, k.save(ctx, j, endpoint, directory, saving{name: s.Take, run: c.Run}), now)
-	case s.Sweep:
+	if next.isHousekeeping() { // It can go on for long, and the listing that it begins with may have a new savepoint.
+		j.publishListing()
+	}
+	switch next {
+	case choreSave:
+		err = j.noteSavepoint(w.Take, k.save(ctx, j, endpoint, directory, saving{name: w.Take, run: c.Run}), now)
+	case choreExport:
+		err = k.copy(ctx, j, o.Name, *k.toCopy(j, o, now), c, seen)
+	case choreDelete:
+		k.delete(ctx, j, o, endpoint, directory, w.deletable)
+	case choreSweep:
 		k.sweep(ctx, j, o, endpoint, directory)
+	case choreNone:
 	}
-	return s.Denied, nil
+	return w.Denied, j.turns.noteResult(next, err)
 }
 
 // readAndDecide reads the state storage and checks its snapshots where the last results are too old for the next step.
-func (k *Keeper) readAndDecide(ctx context.Context, j *job, o flink.Order, m plan.Memory, endpoint string, now time.Time) (retain.Step, error) {
-	s, err := k.decide(ctx, j, o, m, now)
+func (k *Keeper) readAndDecide(ctx context.Context, j *job, o flink.Order, m plan.Memory, endpoint string, now time.Time) (work, error) {
+	w, err := k.findWork(ctx, j, o, m, now)
 	if err != nil {
-		return s, err
+		return w, err
 	}
-	reads := now.Sub(j.readAt) >= readEvery || len(s.Delete) > 0 || s.Sweep // never delete by an old list: another cluster may have the job now
+	reads := now.Sub(j.readAt) >= readEvery || j.turns.next(w).isHousekeeping() // never delete by an old list: another cluster may have the job now
 	if reads {
 		if err := k.list(ctx, j, endpoint, directoryOf(o, m.Current)); err != nil {
-			return s, fmt.Errorf("the state storage cannot be read: %w", err)
+			return w, fmt.Errorf("the state storage cannot be read: %w", err)
 		}
 		j.readAt = now
+		j.deletion.noteListing(j.stored, now)
 	}
-	if checks := k.scrubOlder(ctx, j, o, m.Current.Run, endpoint); !checks && !reads {
-		return s, nil
+	if checks := j.scrubbing == nil && k.scrubOlder(ctx, j, o, m.Current.Run, endpoint); !checks && !reads {
+		return w, nil
 	}
-	return k.decide(ctx, j, o, m, now)
+	w, err = k.findWork(ctx, j, o, m, now)
+	if !reads { // The check may have made a part deletable, which needs a new list too.
+		w.deletable = nil
+		w.Sweep = false
+	}
+	return w, err
+}
+
+func (k *Keeper) findWork(ctx context.Context, j *job, o flink.Order, m plan.Memory, now time.Time) (work, error) {
+	s, err := k.decide(ctx, j, o, m, now)
+	return work{
+		Step: s, hasExport: k.toCopy(j, o, now) != nil, deletable: j.deletion.batch(s.Delete, o.Requests, now), isChecking: j.scrubbing != nil,
+	}, err
 }
 
 // directoryOf is the job's directory in the state storage of a run.
@@ -298,17 +315,6 @@ func (j *job) over(r flink.Request) bool {
 		slices.ContainsFunc(j.taken, func(name string) bool { return strings.HasSuffix(name, "-"+r.ID) })
 }
 
-func (k *Keeper) delete(ctx context.Context, j *job, o flink.Order, endpoint, directory string, names []string) error {
-	k.log.Info("deleting snapshots", telemetry.KeyJob, o.Tenant+"/"+o.Name, "names", names)
-	j.readAt = time.Time{}
-	if err := k.deleteAndSweep(ctx, j, endpoint, directory, names); err != nil {
-		j.yields = true
-		return fmt.Errorf("snapshot %s cannot be deleted: %w", names[0], err)
-	}
-	j.results.deleted(o.Requests, names)
-	return nil
-}
-
 // save triggers a savepoint. Its id follows from its name and from how often it failed, so that it is not taken twice.
 func (k *Keeper) save(ctx context.Context, j *job, endpoint, directory string, s saving) error {
 	save, failures := k.flink.Save, j.failures
@@ -349,18 +355,32 @@ func (k *Keeper) saved(ctx context.Context, j *job, endpoint string, current fli
 	return true, nil
 }
 
-// tell makes what is known the job's inventory. While the storage is to be read again, the last one stands.
+// tell makes what is known the job's inventory.
 func (j *job) tell(trouble string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if !j.readAt.IsZero() {
-		most := min(len(j.stored), flink.MaxStored)
-		more := min(int64(j.more)+int64(len(j.stored)-most), math.MaxInt32)
-		j.inventory = flink.Inventory{At: j.readAt.UTC().Round(0), Stored: slices.Clone(j.stored[:most]), More: int32(more), Copied: slices.Clone(j.copied)}
-		j.inventory.Results, j.inventory.Sign = j.results.all(), j.watch.Sign
-		j.inventory.Bytes, j.inventory.Released, j.inventory.Partly = j.size.bytes, j.size.released, j.size.partly
-	}
+	j.takeListing()
 	j.inventory.Trouble, j.inventory.Scrub = trouble, j.health.told(j.stored)
+}
+
+func (j *job) publishListing() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.takeListing()
+}
+
+// takeListing needs the lock. While the storage is to be read again, the last listing stands.
+func (j *job) takeListing() {
+	if j.readAt.IsZero() {
+		return
+	}
+	most := min(len(j.stored), flink.MaxStored)
+	more := min(int64(j.more)+int64(len(j.stored)-most), math.MaxInt32)
+	j.inventory = flink.Inventory{
+		At: j.readAt.UTC().Round(0), Stored: slices.Clone(j.stored[:most]), More: int32(more), Copied: slices.Clone(j.copied),
+		Results: j.results.all(), Sign: j.watch.Sign, Bytes: j.size.bytes, Released: j.size.released, Partly: j.size.partly,
+		Trouble: j.inventory.Trouble, Scrub: j.inventory.Scrub,
+	}
 }
 
 func sentence(err error) string {

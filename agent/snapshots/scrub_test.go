@@ -26,7 +26,7 @@ type sharing struct {
 
 	k                     *snapshots.Keeper
 	damaged               map[string]bool // by part
-	hasHeapTimers         bool
+	hasHeapTimers, isSlow bool
 	scrubError, saveError error
 	scrubs                int
 	uploads               []string
@@ -54,7 +54,7 @@ func (s *sharing) after(t *testing.T, d time.Duration) flink.Inventory {
 
 func (s *sharing) Scrub(_ context.Context, _ string, q flink.ScrubQuery) (results []flink.Scrubbed, done bool, err error) {
 	s.scrubs++
-	if s.scrubError != nil {
+	if s.scrubError != nil || s.isSlow {
 		return nil, false, s.scrubError
 	}
 	for _, path := range q.Snapshots {
@@ -161,6 +161,18 @@ func TestAFailedJobIsExaminedOnce(t *testing.T) {
 		}
 		if got := s.k.Inventory("j").Scrub; got.Damage != lostFile || got.Whole != s.parts["savepoints/t1-r3-0"].Path || s.scrubs != 2 {
 			t.Errorf("%d checks: %+v", s.scrubs, got)
+		}
+	})
+}
+
+func TestASavepointDoesNotWaitForASlowCheckOfFiles(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharing(flink.Snapshots{Keep: 1}, all...)
+		s.isSlow = true
+		s.after(t, 10*time.Second)
+		s.ask(flink.Request{Verb: flink.TakeSnapshot})
+		if i := s.after(t, 5*time.Second); !lists(i, "-asked-") || len(s.parts) != len(all)+1 {
+			t.Errorf("the storage has %q; inventory %+v", names(s.storage), i)
 		}
 	})
 }

@@ -22,6 +22,9 @@ type Facts struct {
 	Secrets []string  // the names of those that the job uses
 	Now     time.Time
 
+	// SnapshotError is what the agent could not do for the job's snapshots. It can quote the job's storage.
+	SnapshotError string
+
 	reported flink.Status // Status before the hub's conditions
 }
 

@@ -52,6 +52,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	replayWasAbandoned,
 	tablesAreRightFromNowOn,
 	jobLags,
+	housekeepingFails,
 	stateWasRepaired,
 	jobIsSuspended,
 	deletedJobLeftState,

@@ -57,6 +57,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	}
 	if st := known.row.Status; st.State != "" {
 		known.Scrub = st.Inventory.Scrub
+		known.SnapshotError = st.Inventory.Trouble
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
 		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)
