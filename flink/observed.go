@@ -39,6 +39,9 @@ type NewestCheckpoint struct {
 	Err      string   // why it could not be read; Snapshot is zero then and means nothing
 	Read     bool     // from the state storage, by the JobManager of the next run: nothing else counts then
 
+	// Remote comes with Err: the snapshots are in a storage for which a host has no client, and no JobManager was asked.
+	Remote bool `json:",omitzero"`
+
 	Damaged bool   `json:",omitzero"` // with Err: the storage answered, and the _metadata of the newest snapshot is damaged
 	Before  string `json:",omitzero"` // with Damaged: the newest sound checkpoint of the run; empty: there is none
 }

@@ -25,7 +25,7 @@ type Flink interface {
 	ReadNewest(ctx context.Context, endpoint, checkpoints, stopDir string) (flink.Snapshot, error)
 }
 
-// Snapshots reads state storage.
+// Snapshots reads state storage. With errors.ErrUnsupported it leaves a kind of storage to the JobManager of the next run.
 type Snapshots interface {
 	Exists(ctx context.Context, path string) (bool, error)
 	Newest(ctx context.Context, r flink.Run, checkpointsDir string) (flink.Snapshot, error)
@@ -196,7 +196,7 @@ type damageError interface {
 }
 
 func unread(run flink.Run, err error) *flink.NewestCheckpoint {
-	n := &flink.NewestCheckpoint{Run: run, Err: err.Error()}
+	n := &flink.NewestCheckpoint{Run: run, Err: err.Error(), Remote: errors.Is(err, errors.ErrUnsupported)}
 	if damage, ok := errors.AsType[damageError](err); ok {
 		n.Damaged, n.Before = true, damage.SoundBefore()
 	}
@@ -213,6 +213,7 @@ func (o *Observer) read(ctx context.Context, d plan.DeadRun, runs []flink.RunObs
 		s, err := searchDirectories(d, func(dir string) (flink.Snapshot, error) {
 			return o.flink.ReadNewest(ctx, r.Endpoint, dir+"/"+d.Run.JobID(), d.StopDir)
 		})
+		n.Remote = false
 		if err != nil {
 			n.Err = err.Error()
 			return

@@ -28,7 +28,7 @@ func TestNewestFindsTheCheckpointsThatAProgramWroteElsewhere(t *testing.T) {
 		"":                                 "only the checkpoints of this run",
 		filepath.Dir(chosen):               "only the checkpoints of this run",
 		chosen + "/missing/" + run.JobID(): "no such file",
-		"s3://bucket/" + run.JobID():       "must be a file path",
+		"s3://bucket/" + run.JobID():       "only a JobManager can read it",
 		strings.Repeat("x", 5000):          "at most 4096 bytes",
 	} {
 		if got, err := newestWith(record); err == nil || !strings.Contains(err.Error(), want) {

@@ -31,7 +31,7 @@ var (
 
 var voidName = regexp.MustCompile(`^_void-([0-9]{1,18})-([0-9]{1,18})$`)
 
-// Exists implements reconcile.Snapshots. Storage other than files is an error.
+// Exists implements reconcile.Snapshots. Storage other than files is errors.ErrUnsupported, as in the other methods.
 func (Snapshots) Exists(ctx context.Context, path string) (bool, error) {
 	if err := ctx.Err(); err != nil {
 		return false, context.Cause(ctx)
@@ -213,7 +213,7 @@ func localPath(uri string) (string, bool) {
 }
 
 func unsupported(path string) error {
-	return fmt.Errorf("%q: on a host it must be a file path", path)
+	return fmt.Errorf("%q is no file path, so only a JobManager can read it: %w", path, errors.ErrUnsupported)
 }
 
 func notDir(path string, err error) error {

@@ -79,7 +79,7 @@ func (w *world) judge(ob flink.Observed, p plan.Plan) {
 		if w.order.Deleted && !w.hasJob(a.Launch.Run) && !unheard(ob, a.Launch.Run) {
 			w.sin("a deleted job gets processes for %s", a.Launch.Run)
 		}
-		if w.order.Spec.State == flink.StateSuspended && len(w.order.Requests) == 0 && w.find(a.Launch.Run) == nil && !searchesStop(p.Memory) {
+		if w.order.Spec.State == flink.StateSuspended && len(w.order.Requests) == 0 && w.find(a.Launch.Run) == nil && !searchesStop(p.Memory) && !w.searchesBucket(p.Memory) {
 			w.sin("a suspended job gets a new run %s", a.Launch.Run)
 		}
 	case plan.Submit:

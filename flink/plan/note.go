@@ -363,9 +363,12 @@ func (p *ledger) noteEnd(c *RunRecord, s flink.RunObserved) {
 		return
 	}
 	n := p.seen.Newest
-	if n != nil && n.Run == c.Run && n.Read {
+	if n != nil && n.Run == c.Run && n.Read && !e.Remote {
 		p.noteStored(c, n.Snapshot)
 		return
+	}
+	if n != nil && n.Run == c.Run {
+		p.noteRemote(c, *n)
 	}
 	if n != nil && n.Run == c.Run && n.Err != "" && c.Spec.StateStorage.Root == "" {
 		e.Listed = true // nowhere to read, since it had nowhere to keep anything

@@ -21,7 +21,7 @@ func tidyUp(p *pass, c *RunRecord) *Plan {
 }
 
 func handOverAtOnce(p *pass, c *RunRecord) *Plan {
-	if p.m.Next == nil || !p.settled(c) {
+	if p.m.Next == nil || !p.settled(c) || c.End.Remote { // The run that has read the bucket waits until the failure is counted.
 		return nil
 	}
 	return handOver(p, c)
@@ -58,6 +58,8 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 		return p.wait(p.lossSituation(c), p.endState(), quick, findsNewest, c.Run, p.why(c))
 	case p.namesStart(): // the job's own state matters only if that restart fails
 		return nil
+	case c.End.Remote:
+		return p.sayRemoteUnread(c)
 	case c.HAFault != "":
 		return p.askPerson(c, Situation(c.HAFault), ownWords(newestUnknown))
 	case c.HA && c.End.Kind == EndStopped:
@@ -67,9 +69,7 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 	case n.Err != "" && p.m.storedAfar(c):
 		return p.askPerson(c, SnapshotsUnread, ledBy(snapshotUnknown, naming(bounded(n.Err))))
 	case n.Err != "":
-		about := advising(ledBy(storageUnreadWhy, quoting(n.Err, failure.AtRunning)), flink.RemedyRestartFromPath)
-		return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), n.Err, p.notNamed()),
-			said{stalled: "SnapshotsUnread", requeue: slow, about: about})
+		return p.sayUnread(c, n.Err)
 	case c.mute():
 		return p.askPerson(c, SnapshotsUnread, ownWords(checkpointsElsewhere))
 	case c.Checkpoint.IsZero() && c.droppedUnseen():
@@ -82,6 +82,13 @@ func findNewest(p *pass, c *RunRecord) *Plan {
 	about.Quote.Text = strings.TrimPrefix(p.notNamed(), ". ")
 	return p.say(SnapshotMissing, flink.Failed, fmt.Sprintf(hasEnded, c.Run, p.why(c), about.Detail, p.notNamed()),
 		said{stalled: "SnapshotMissing", requeue: slow, about: about})
+}
+
+// sayUnread tells of an error of the state storage, which the agent goes on reading.
+func (p *pass) sayUnread(c *RunRecord, err string) *Plan {
+	about := advising(ledBy(storageUnreadWhy, quoting(err, failure.AtRunning)), flink.RemedyRestartFromPath)
+	return p.say(SnapshotsUnread, p.endState(), fmt.Sprintf(storageUnread, c.Run, p.why(c), err, p.notNamed()),
+		said{stalled: "SnapshotsUnread", requeue: slow, about: about})
 }
 
 // restFinished says that the job is done, or that its program failed after it, and what would run it again.

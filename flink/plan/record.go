@@ -181,6 +181,7 @@ type End struct {
 	GoneAt   time.Time      // when that was first seen
 	Counted  bool           // it went into Memory.Failures
 	Searched bool           `json:",omitempty"` // the state storage was looked into for what it left, and did not tell for certain
+	Remote   bool           `json:",omitempty"` // it ran on a host, and only a JobManager can read what it left
 	Unheard  bool           `json:",omitempty"` // its JobManager lived, without an answer, and is told to end
 }
 

@@ -33,6 +33,7 @@ func (p *ledger) noteRunsOn(c *RunRecord, j flink.JobObserved) {
 // restsSuspended reports whether no run may come up after c, since the job is suspended. One does come up to look for the
 // savepoint of the stop: a move waits for that.
 func (p *facts) restsSuspended(c *RunRecord) bool {
-	searches := c.mayHaveSaved() && p.unreadHere(c) && !c.End.Searched && !p.fenced()
+	isInDoubt := c.mayHaveSaved() || c.End.Remote // A host has no other record of the checkpoints in a bucket.
+	searches := isInDoubt && p.unreadHere(c) && !c.End.Searched && !p.fenced()
 	return p.suspend() && !searches
 }

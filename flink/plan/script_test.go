@@ -180,6 +180,7 @@ var verbs = map[string]func(s *script, rest string) error{
 		s.w.kubernetes, s.w.keepsHA = true, rest != "forgets"
 		return nil
 	},
+	"bucket":     (*script).useBucket,
 	"ha":         (*script).setHA,
 	"evict":      (*script).evict,
 	"grace":      (*script).setGrace,

@@ -73,6 +73,9 @@ func (w *world) used(but flink.Run) int64 {
 }
 
 func (w *world) newest(d plan.DeadRun) *flink.NewestCheckpoint {
+	if w.bucket {
+		return w.newestInBucket(d)
+	}
 	if w.fault.unreadable != "" {
 		return &flink.NewestCheckpoint{Run: d.Run, Err: w.fault.unreadable}
 	}

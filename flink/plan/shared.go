@@ -33,4 +33,7 @@ func (p *facts) hasCompany(c *RunRecord) bool {
 
 // storedAfar reports whether the agent cannot read the state of a run itself, as in Kubernetes. There a run that shares its
 // Flink has no high availability.
-func (m Memory) storedAfar(c *RunRecord) bool { return c.HA || c.Spec.ShareWith != "" && m.Place != "" }
+func (m Memory) storedAfar(c *RunRecord) bool {
+	sharesInKubernetes := c.Spec.ShareWith != "" && m.Place != ""
+	return c.HA || sharesInKubernetes || c.End != nil && c.End.Remote
+}

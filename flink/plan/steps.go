@@ -99,6 +99,7 @@ var over = []step{
 	returnAtOnce, // to the last good version
 	restHopeless,
 	tellImpossible,
+	dropOutdatedReader,
 	handOver,
 	backOff,
 	startNext,

@@ -28,7 +28,11 @@ func readStorage(p *pass, c *RunRecord) *Plan {
 		p.dropNext()
 		return backOff(p, c)
 	}
-	if n.Denied != nil || p.now.Sub(n.PhaseSince) > p.warmFor(n) {
+	if c.End.Remote {
+		if pl := awaitRemote(p, c, n); pl != nil {
+			return pl
+		}
+	} else if n.Denied != nil || p.now.Sub(n.PhaseSince) > p.warmFor(n) {
 		p.searched(c)
 		return nil
 	}
@@ -36,6 +40,14 @@ func readStorage(p *pass, c *RunRecord) *Plan {
 		return pl
 	}
 	return p.wait(ReadingSnapshots, p.endState(), quick, readsStorage, c.Run, p.why(c), n.Run)
+}
+
+// dropOutdatedReader gives up a run that came up to read the state storage, if the failure has since ruled out its version.
+func dropOutdatedReader(p *pass, _ *RunRecord) *Plan {
+	if n := p.m.Next; n != nil && p.outdatedNext(n) {
+		p.dropNext()
+	}
+	return nil
 }
 
 // unreadHere reports whether a dead run may have left a newer snapshot than is known, which this agent cannot read.

@@ -59,6 +59,7 @@ type world struct {
 	told     map[string]bool // paths of snapshots that the planner was told of
 
 	kubernetes bool           // runs are brought up in Kubernetes, with high availability
+	bucket     bool           // on a host, only a JobManager can read the state storage
 	keepsHA    bool           // EndRun leaves a run's record of checkpoints until it is collected
 	company    *flink.Sharing // of runs that share a Flink
 	hold       *flink.Hold
