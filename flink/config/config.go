@@ -173,8 +173,9 @@ func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts m
 	bufferDefaults(&s, jobManagerHeap)
 	free(&s, n, chooseSpeed(spec, place, parts).Options)
 	if place.Kubernetes != nil {
-		place.Kubernetes.defaults(&s, spec, dirs)
+		place.Kubernetes.defaults(&s, spec)
 	}
+	s3Defaults(&s, dirs)
 	unbound(&s, place.Settings, spec.FlinkConfiguration)
 	free(&s, n, place.Settings)
 	free(&s, n, spec.FlinkConfiguration)

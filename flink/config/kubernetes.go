@@ -3,7 +3,6 @@ package config
 import (
 	"errors"
 	"fmt"
-	"path"
 	"strconv"
 	"strings"
 	"time"
@@ -108,7 +107,7 @@ var s3Credentials = []string{
 }
 
 // defaults are settings of a Kubernetes place that a spec may change.
-func (k *Kubernetes) defaults(s *settings, spec flink.Spec, dirs Directories) {
+func (k *Kubernetes) defaults(s *settings, spec flink.Spec) {
 	if spec.Standby {
 		// A process that has ended is noticed after two heartbeats. Without a spare, its restart takes longer anyway.
 		s.set("heartbeat.interval", "500")
@@ -120,21 +119,6 @@ func (k *Kubernetes) defaults(s *settings, spec flink.Spec, dirs Directories) {
 	if k.Metrics != 0 {
 		s.set("metrics.reporter.prom.factory.class", "org.apache.flink.metrics.prometheus.PrometheusReporterFactory")
 		s.set("metrics.reporter.prom.port", strconv.Itoa(k.Metrics))
-	}
-	if scheme, _, _ := strings.Cut(dirs.Checkpoints, "://"); scheme == "s3" || scheme == "s3a" {
-		// With the client's own numbers a job whose storage is gone, or refuses its
-		// key, waits many minutes in state CREATED and says nothing. These let it
-		// fail with the cause within about one; what lasts longer is the agent's to retry.
-		s.set("s3.attempts.maximum", "2")
-		s.set("s3.retry.limit", "2")
-		s.set("s3.retry.interval", "500ms")
-		s.set("s3.connection.establish.timeout", "5000")
-		s.set("s3.connection.timeout", "10000")
-		// Hadoop's client would delete the markers of all directories above each file that it writes. Only old clients need
-		// that, so it goes on for what the job writes outside the state of its tenant.
-		_, savepoints, _ := strings.Cut(strings.TrimPrefix(dirs.Savepoints, scheme+"://"), "/")
-		s.set("s3.directory.marker.retention", "authoritative")
-		s.set("s3.authoritative.path", path.Join("/", savepoints, "../.."))
 	}
 }
 
