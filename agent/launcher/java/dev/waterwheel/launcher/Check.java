@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.stop.CompareOptions;
 import dev.waterwheel.launcher.stop.StateOptions;
+import dev.waterwheel.launcher.storage.TrialWrite;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class Check {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Configuration config = new Configuration((Configuration) env.getConfiguration());
         int parallelism = env.getParallelism();
-        Storage.tryWriting(config);
+        TrialWrite.run(config);
         config.setString(OPTION, "true");
         // Stays open: Flink makes the plan from its classes when this main() has ended.
         PackagedProgram program = UserCode.program(config, args[0], Arrays.copyOfRange(args, 1, args.length));

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.storage.TrialWrite;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.client.program.PackagedProgram;
@@ -15,7 +16,7 @@ public final class CheckSetup {
 
     public static void main(String[] args) throws Exception {
         Configuration config = new Configuration((Configuration) StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration());
-        Storage.tryWriting(config);
+        TrialWrite.run(config);
         String unreadable;
         List<String> featuresOff;
         try (PackagedProgram program = UserCode.program(config, args[1], new String[0])) {

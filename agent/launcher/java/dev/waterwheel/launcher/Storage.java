@@ -13,8 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.flink.configuration.CheckpointingOptions;
-import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.FileStatus;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
@@ -42,22 +40,6 @@ public final class Storage {
         Thread thread = Cluster.daemon(task, name);
         thread.setContextClassLoader(Storage.class.getClassLoader());
         return thread;
-    }
-
-    /** Fails where a job could not write its checkpoints. Flink itself finds out only when the job runs. */
-    static void tryWriting(Configuration config) throws IOException {
-        String directory = config.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
-        if (directory == null) {
-            return;
-        }
-        Path file = new Path(directory, "_waterwheel-" + UUID.randomUUID());
-        FileSystem files = file.getFileSystem();
-        try (OutputStream out = files.create(file, FileSystem.WriteMode.NO_OVERWRITE)) {
-            out.write('w');
-        } catch (IOException | RuntimeException e) {
-            throw new IOException("The state storage at " + directory + " cannot be written: " + e.getMessage(), e);
-        }
-        files.delete(file, false);
     }
 
     /**

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.state.Metadata;
+import dev.waterwheel.launcher.storage.TrialWrite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -114,7 +115,7 @@ class StorageContractTest {
 
     @Test
     void aCheckWritesAndLeavesNoFile() throws IOException {
-        Storage.tryWriting(configOf(job));
+        TrialWrite.run(configOf(job));
 
         assertEquals(Set.of(), filesBelow(job));
     }
@@ -525,7 +526,7 @@ class StorageContractTest {
     void whatCannotBeWrittenIsAnError() throws IOException {
         job = at("unwritable");
 
-        assertFails("cannot be written", () -> Storage.tryWriting(configOf(job)));
+        assertFails("cannot be written", () -> TrialWrite.run(configOf(job)));
         assertFails("fence in the state storage", () -> witness("fence"));
         assertFails("fence in the state storage", () -> fenceOfRun().pass(LIMIT));
     }
