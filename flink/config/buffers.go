@@ -19,9 +19,9 @@ func chunkFor(heap int64) int64 {
 	return mib << (bits.Len64(uint64(share)) - 1)
 }
 
-// buffersFor sizes the buffers of the file systems for a heap of so many MiB.
-func buffersFor(heap int64) []Entry {
-	chunk := chunkFor(heap)
+// buffersFor sizes the buffers of the file systems for a heap of so many MiB, which some slots share.
+func buffersFor(heap, slots int64) []Entry {
+	chunk := chunkFor(heap / slots)
 	azureRead := strconv.FormatInt(min(max(chunk/4, mib/2), 4*mib), 10)
 	return []Entry{
 		{"gs.outputstream.upload.chunk.size", strconv.FormatInt(chunk, 10)},
@@ -29,6 +29,8 @@ func buffersFor(heap int64) []Entry {
 		{"fs.azure.read.request.size", azureRead},
 		// The first read takes 16 such blocks for good, also without read-ahead.
 		{"fs.azure.read.readahead.blocksize", azureRead},
+		// Each of these threads keeps a block in direct memory. The plugin would start four for each core of the node.
+		{"fs.azure.write.max.concurrent.requests", strconv.FormatInt(min(max(heap/chunksInHeap, 4), 16), 10)},
 	}
 }
 
@@ -38,16 +40,17 @@ func bufferDefaults(s *settings, jobManagerHeap int64) {
 	// A stream that is closed early gives away buffers that its read-ahead still fills. The next stream then returns bytes of
 	// the wrong file (HADOOP-18521).
 	s.set("fs.azure.readaheadqueue.depth", "0")
-	for _, e := range buffersFor(jobManagerHeap) {
+	s.set("fs.azure.write.request.size", strconv.FormatInt(4*mib, 10)) // A file has at most 50,000 such blocks.
+	for _, e := range buffersFor(jobManagerHeap, 1) {
 		s.set(e.Key, e.Value)
 	}
 }
 
 // bufferArgs give a TaskManager the sizes for its own heap, since it reads the JobManager's file. Sizes that a place or a spec
 // has chosen count for both.
-func bufferArgs(s *settings, given map[string]string, heapOfSlot int64) []string {
+func bufferArgs(s *settings, given map[string]string, own []Entry) []string {
 	var args []string
-	for _, e := range buffersFor(heapOfSlot) {
+	for _, e := range own {
 		if !isGiven(given, e.Key) && !s.has(e) {
 			args = append(args, "-D", e.Key+"="+e.Value)
 		}

@@ -153,8 +153,8 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 		return c, s, err
 	}
 	s = settingsOf(l.Spec, place, names, c.Dirs, parts, jobManagerParts.Heap)
-	heapOfSlot := (parts.FrameworkHeap + parts.TaskHeap) / int64(max(l.Spec.TaskManager.Slots, 1))
-	c.TaskManager.Args = append(c.TaskManager.Args, bufferArgs(&s, given(l.Spec, place), heapOfSlot)...)
+	ownBuffers := buffersFor(parts.FrameworkHeap+parts.TaskHeap, int64(max(l.Spec.TaskManager.Slots, 1)))
+	c.TaskManager.Args = append(c.TaskManager.Args, bufferArgs(&s, given(l.Spec, place), ownBuffers)...)
 	if place.Variables != nil {
 		if err := s.replaceVariables(place.Variables); err != nil {
 			return c, s, err

@@ -39,10 +39,12 @@ data:
     state.backend.rocksdb.incremental-restore-async-compact-after-rescale: true
     gs.outputstream.buffer.size: 65536
     fs.azure.readaheadqueue.depth: 0
+    fs.azure.write.request.size: 4194304
     gs.outputstream.upload.chunk.size: 2097152
     gs.writer.chunk.size: 2097152
     fs.azure.read.request.size: 524288
     fs.azure.read.readahead.blocksize: 524288
+    fs.azure.write.max.concurrent.requests: 4
     state.backend.rocksdb.memory.partitioned-index-filters: true
     state.backend.rocksdb.use-bloom-filter: true
     taskmanager.network.memory.buffer-debloat.enabled: true
@@ -802,6 +804,8 @@ spec:
         - taskmanager.memory.jvm-overhead.min=102m
         - -D
         - taskmanager.memory.jvm-overhead.max=102m
+        - -D
+        - fs.azure.write.max.concurrent.requests=5
         - -D
         - taskmanager.host=$(POD_IP)
         - -D
