@@ -65,7 +65,7 @@ const uploadMissing = "upload-missing"
 
 // Outside reports whether the cause lies outside the job and its spec, so that it can end without a change of the job.
 func (v Verdict) Outside() bool {
-	return v.Away() || v.OfStorage() && v.ID != "storage-plugin"
+	return v.Away() || v.OfStorage() && !v.OfPlugin()
 }
 
 // Or is v, or kind when the table did not know.
@@ -98,7 +98,8 @@ func Telling(chain []Link, where Where) flink.Cause {
 	if last := len(chain) - 1; last >= 0 && misfitRow.matchesMessage(chain[last].Message) {
 		return Innermost(chain[last:]) // neither main() nor a statement is to blame
 	}
-	if i := slices.IndexFunc(chain, func(l Link) bool { return l.Class == ofStatement || l.Class == ofPython || l.Class == seekRefused }); i >= 0 {
+	namesPlace := func(l Link) bool { return l.Class == ofStatement || l.Class == ofPython || l.Class == seekRefused }
+	if i := slices.IndexFunc(chain, namesPlace); i >= 0 && !lacksPlugin(chain, where) {
 		return flink.Cause{Message: chain[i].Message, By: chain[i].By, Top: chain[len(chain)-1].Class}
 	}
 	for _, r := range rows {

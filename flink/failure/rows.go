@@ -15,7 +15,7 @@ const (
 
 // rows is the failure table, the more telling rows first: a row further down is
 // often what a row further up looks like from outside.
-var rows = withConnectors(slices.Concat(podRows, jvmRows, []Row{
+var rows = withConnectors(slices.Concat(podRows, jvmRows, pluginRows, []Row{
 	// What the machine lacks: any other failure around it follows from that.
 	{
 		ID:       "storage-full",
@@ -320,12 +320,6 @@ var rows = withConnectors(slices.Concat(podRows, jvmRows, []Row{
 	},
 
 	// State storage.
-	{
-		ID:       "storage-plugin",
-		Classes:  []string{"UnsupportedFileSystemSchemeException"},
-		Kind:     Permanent,
-		Sentence: "Flink has no file system for an address; set ENABLE_BUILT_IN_PLUGINS in spec.env to the name of its plugin's jar, which must be in Flink's opt directory",
-	},
 	{
 		ID:       "storage-no-bucket",
 		Classes:  []string{"UnknownStoreException", "NoSuchBucketException"},

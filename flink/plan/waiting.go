@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 const (
@@ -130,6 +131,11 @@ func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 		who = strings.Replace(who, "its", "the", 1) + ofNextRun
 	}
 	s.about.Why, s.about.Quote = who+isNotUp, flink.Quote{Text: bounded(strings.Join(words, "; "))}
+	if v := failure.ClassifyCause(&flink.Cause{Message: words[0]}, failure.InLog); v.OfPlugin() {
+		msg += "; " + v.Sentence
+		s.about.Why += ": " + v.Sentence
+		s.about.Quote.ID = v.ID
+	}
 	isLasting := since > waitingLong || r.Eviction.Blocked
 	if isLasting && s.stalled == "" && s.action == nil {
 		s.stalled = waitingReasons(r, seen)[0]

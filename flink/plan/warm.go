@@ -183,7 +183,8 @@ func (p *pass) bringUp(r *RunRecord, s flink.RunObserved) *Plan {
 	case s.JobManager.State == flink.ProcessExited:
 		p.exited(r)
 	}
-	return p.act(Warming, p.state(r), EnsureRun{Launch: p.launchOf(r)}, startingFlink, r.Spec.FlinkVersion, r.Run, p.reason(r)+p.atWork(r))
+	msg := fmt.Sprintf(startingFlink, r.Spec.FlinkVersion, r.Run, p.reason(r)) + p.atWork(r)
+	return p.say(Warming, p.state(r), msg, said{action: EnsureRun{Launch: p.launchOf(r)}, requeue: quick, about: naming(r.Fetching)})
 }
 
 // check runs the program of a successor without starting anything, so that a wrong edit stops nothing.

@@ -25,6 +25,9 @@ var Script string
 // builtIn are the schemes that Flink has plugins for. s3 follows s3a and s3p: their plugins serve it too.
 var builtIn = []string{"s3a", "s3p", "s3", "gs", "abfs", "abfss", "wasb", "wasbs", "oss"}
 
+// BuiltIn lists the schemes that Flink has plugins for.
+func BuiltIn() []string { return slices.Clone(builtIn) }
+
 // keyFallback lists the schemes that a Hadoop on the class path serves.
 const keyFallback = "fs.allowed-fallback-filesystems"
 

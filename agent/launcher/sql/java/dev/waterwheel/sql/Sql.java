@@ -214,6 +214,9 @@ public final class Sql {
 
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
+        if (verdict != null) {
+            FilePlugins.check(UsedTable.of(session));
+        }
         List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
         String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
         StreamGraph graph;
