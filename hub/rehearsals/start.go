@@ -36,6 +36,7 @@ func (s *Service) Start(ctx context.Context, who string, c store.Cluster, tenant
 	uid := make([]byte, 16)
 	_, _ = rand.Read(uid) // it never fails
 	r := rehearsal.Rehearsal{ClusterUID: c.UID, Tenant: tenant, UID: hex.EncodeToString(uid), FlinkVersion: version, By: who}
+	r.OpensFiles = agent.Features&feed.RehearsalFiles != 0
 	audit := store.Audit{Who: who, Verb: "rehearsal.start", Object: c.Name, Tenant: tenant, Detail: "Flink " + version + ", as " + r.UID}
 	_, err = s.cfg.Store.Write(ctx, audit, func(t *store.Txn) error {
 		last := t.Rehearsal(c.UID, tenant)

@@ -42,6 +42,8 @@ const (
 	PlainExports uint64 = 1 << 21
 	// Seeks is the feature of an agent that can move a Kafka source, and skip its records.
 	Seeks uint64 = 1 << 22
+	// RehearsalFiles is the feature of an agent whose SQL runner can open the files of a checkpoint for a rehearsal.
+	RehearsalFiles uint64 = 1 << 23
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -17,6 +17,8 @@ const (
 	ImagePulling      Cause = "ImagePulling"
 	NoStorage         Cause = "NoStorage"
 	StorageFails      Cause = "StorageFails"
+	NoPlugin          Cause = "NoPlugin"
+	HeapTooSmall      Cause = "HeapTooSmall"
 	NoLeader          Cause = "NoLeader"
 	NoRecord          Cause = "NoRecord"
 	FlinkUnreachable  Cause = "FlinkUnreachable"
@@ -98,6 +100,14 @@ var meanings = map[Cause]meaning{
 	StorageFails: {step: Storage, patience: 20 * time.Second, Advice: Advice{
 		"Flink cannot use the state storage", storageOwner,
 		"check stateStorage in the agent's chart and the keys in its Secret; they must allow to list, read, write and delete",
+	}},
+	NoPlugin: {step: Storage, Advice: Advice{
+		"Flink has no plugin for the state storage", clusterOwner,
+		"correct stateStorage.root, or use an image that has the plugin's jar in /opt/flink/opt (on a host: put it into Flink's opt directory)",
+	}},
+	HeapTooSmall: {step: Storage, Advice: Advice{
+		"the buffers for the open files of a checkpoint do not fit into the default heap", clusterOwner,
+		"remove or lower the sizes of buffers, such as gs.outputstream.upload.chunk.size, in flink.settings of the agent's chart",
 	}},
 	NoLeader: {step: HighAvailability, patience: time.Minute, Advice: Advice{
 		"the JobManager cannot take its lease in Kubernetes", clusterOwner,

@@ -128,6 +128,12 @@ func (s Seen) failure() sight {
 	if i := slices.IndexFunc(texts, blamesLauncher); i >= 0 {
 		return sight{LauncherMisfit, texts[i]}
 	}
+	if i := slices.IndexFunc(texts, isFailure("storage-plugin")); i >= 0 {
+		return sight{NoPlugin, texts[i]}
+	}
+	if i := slices.IndexFunc(texts, isFailure("out-of-heap")); i >= 0 { // The job's own state is ten counters.
+		return sight{HeapTooSmall, texts[i]}
+	}
 	if i := slices.IndexFunc(texts, s.blamesStorage); i >= 0 {
 		return sight{StorageFails, texts[i]}
 	}
@@ -175,6 +181,11 @@ func (s Seen) blamesStorage(text string) bool {
 	}
 	kind, _, _ := strings.Cut(failure.Classify(failure.Parse(text), failure.AtRunning).ID, "-")
 	return !blamesAPIServer(text) && (kind == "storage" || kind == "service")
+}
+
+// isFailure returns a test for one row of the table of failures.
+func isFailure(id string) func(text string) bool {
+	return func(text string) bool { return failure.Classify(failure.Parse(text), failure.AtRunning).ID == id }
 }
 
 func blamesLauncher(text string) bool {

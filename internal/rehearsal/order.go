@@ -12,11 +12,19 @@ const Annotation = "waterwheel.dev/rehearsal"
 // IsMarked reports whether annotations are those of a rehearsal's order or run.
 func IsMarked(annotations map[string]string) bool { return annotations[Annotation] != "" }
 
-// statements keep ten counters. Both connectors are part of Flink, and reach no other system.
-const statements = `CREATE TABLE digits (digit INT) WITH (
+// Both connectors are part of Flink, and reach no other system.
+const tables = `CREATE TABLE digits (digit INT) WITH (
   'connector' = 'datagen', 'rows-per-second' = '10', 'fields.digit.min' = '0', 'fields.digit.max' = '9');
 CREATE TABLE counts (digit INT, total BIGINT) WITH ('connector' = 'blackhole');
-INSERT INTO counts SELECT digit, COUNT(*) FROM digits GROUP BY digit;
+`
+
+// statements keep ten counters.
+const statements = tables + `INSERT INTO counts SELECT digit, COUNT(*) FROM digits GROUP BY digit;
+`
+
+// statementsWithFiles also have the TaskManager write several files at once, as a real job's checkpoint does.
+const statementsWithFiles = tables + `CREATE TEMPORARY FUNCTION open_files AS 'dev.waterwheel.sql.rehearsal.OpenFiles';
+INSERT INTO counts SELECT open_files(digit), COUNT(*) FROM digits GROUP BY digit;
 `
 
 // neededRoom says what the job's processes request.
@@ -33,6 +41,9 @@ func (r Rehearsal) Order(cluster string) flink.Order {
 		// A small state would travel to the JobManager, and no TaskManager would use the storage.
 		FlinkConfiguration: map[string]string{"execution.checkpointing.data-inline-threshold": "0"},
 	})
+	if r.OpensFiles {
+		spec.SQL = statementsWithFiles
+	}
 	if r.Phase == Saving {
 		spec.State = flink.StateSuspended
 	}

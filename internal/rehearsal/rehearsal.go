@@ -21,6 +21,8 @@ type Rehearsal struct {
 	Directory    string `json:",omitzero"` // of its job in the state storage
 	Steps        []Step
 
+	// OpensFiles is set if the agent has the function with which a TaskManager writes several files at once.
+	OpensFiles bool `json:",omitzero"`
 	// Obstacles has the time at which each was first reported in this phase.
 	Obstacles map[Cause]time.Time `json:",omitempty"`
 	// EarlierPasses are the Passes of the rehearsal before. An older hub drops them, which only repeats some rehearsals.

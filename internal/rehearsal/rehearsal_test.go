@@ -138,6 +138,31 @@ func TestEachFaultFailsItsStepInTime(t *testing.T) {
 	}
 }
 
+func TestAFaultOfFlinkItselfIsNotBlamedOnTheKeysOfTheStorage(t *testing.T) {
+	for want, text := range map[Cause]string{
+		HeapTooSmall: "java.io.IOException: The state storage at s3://bucket/state needs more memory for 8 open files\n" +
+			"Caused by: java.lang.OutOfMemoryError: Java heap space",
+		NoPlugin: "UnsupportedFileSystemSchemeException: Could not find a file system implementation for scheme 's3'.",
+	} {
+		s := healthy()
+		s.Status.State, s.Acts.LastErr = flink.Starting, text
+		failed, _ := Next(begin(), factsOf(s, 0)).FailedStep()
+		if failed.Name != Storage || failed.Cause != want || failed.Advice().Remedy == "" {
+			t.Errorf("want %s, got %+v", want, failed)
+		}
+	}
+}
+
+func TestAnOlderAgentIsNotAskedForAFunctionThatItLacks(t *testing.T) {
+	for _, opensFiles := range []bool{false, true} {
+		r := begin()
+		r.OpensFiles = opensFiles
+		if text := r.Order("eu-1").Spec.SQL; strings.Contains(text, "OpenFiles") != opensFiles {
+			t.Errorf("opens files: %t; the job is %s", opensFiles, text)
+		}
+	}
+}
+
 func TestFullNodesAreToldWhatTheCheckNeeds(t *testing.T) {
 	for _, isFull := range []bool{true, false} {
 		s := healthy()
