@@ -14,12 +14,12 @@ import (
 // refuseByWord refuses calls by a word in their path, as a policy would.
 func refuseByWord(server http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, err := io.ReadAll(r.Body)
+		body, err := io.ReadAll(io.LimitReader(r.Body, 16<<10)) // A list of paths is short, and the rest of an upload streams.
 		if word := refusingWord(r, body); err != nil || strings.Contains(r.RequestURI, word) || bytes.Contains(body, []byte(word)) {
 			http.Error(w, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", http.StatusForbidden)
 			return
 		}
-		r.Body = io.NopCloser(bytes.NewReader(body))
+		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), r.Body))
 		server.ServeHTTP(w, r)
 	})
 }

@@ -6,8 +6,11 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -16,7 +19,16 @@ func StartGCS(t *testing.T, front Front) Server {
 	t.Helper()
 	port, data := freePort(t), t.TempDir()
 	check(t, os.Mkdir(filepath.Join(data, Bucket), 0o700))
-	proxy := Serve(t, Proxy("127.0.0.1:"+port), front)
+	storage := Proxy("127.0.0.1:" + port)
+	proxy := Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/token" {
+			r.URL.Path = "/" + strings.TrimLeft(r.URL.Path, "/") // The client of a file sink doubles the slash of the root.
+			storage.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, `{"access_token": "any", "token_type": "Bearer", "expires_in": 3600}`) // The client may have gone.
+	}), front)
 	endpoint := "http://" + proxy
 	startProcess(t, port, nil, "bin/storage/fake-gcs-server", "-scheme", "http", "-host", "127.0.0.1", "-port", port,
 		"-backend", "memory", "-data", data, "-external-url", endpoint, "-public-host", proxy, "-log-level", "error")
@@ -30,7 +42,7 @@ func StartGCS(t *testing.T, front Front) Server {
 	}
 }
 
-// writeGoogleKey makes the credentials that the plugin loads at its start. The server asks for none.
+// writeGoogleKey makes the credentials that the plugin loads at its start. A file sink gets a token with them, which the server ignores.
 func writeGoogleKey(t *testing.T, endpoint string) string {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
