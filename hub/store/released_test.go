@@ -39,6 +39,55 @@ func TestTheStoreOfSchema7OpensWhole(t *testing.T) {
 	}
 }
 
+// Release 744d0ad6 opened the store of eebb9ee4, and set each field of each row but the order. The job got a new generation.
+func TestTheStoreOfSchema8OpensWhole(t *testing.T) {
+	dir := t.TempDir()
+	unpack(t, filepath.Join("testdata", "744d0ad6", rowsFile+".gz"), filepath.Join(dir, rowsFile))
+	s := start(t, Options{Dir: dir})
+	defer s.stop(t)
+	checkNoFieldIsLost(t, s)
+	checkRowLosesNoField(t, s, tableRehearsals, oneKey(key("c1", "acme")), new(rehearsal.Rehearsal))
+
+	job, _ := s.View().JobByName("acme", "clicks")
+	checkReleasedHistory(t, "the job", &job.History)
+	checkRowLosesNoField(t, s, tableHistory, oneKey(historyKey(job.UID, int64(job.Generation))), new(Job))
+	row, _ := s.Status(job.UID)
+	checkReleasedHistory(t, "the status", row.Status.History)
+	checkReleasedHistory(t, "earlier reports", row.Forgotten)
+}
+
+// checkReleasedHistory compares with constants, so it also fails if a stored word gets another meaning.
+func checkReleasedHistory(t *testing.T, of string, h *flink.History) {
+	t.Helper()
+	if h == nil || len(h.Versions) != 3 || len(h.Intents) != 6 {
+		t.Fatalf("history of %s: %+v", of, h)
+	}
+	head := flink.Head{Kind: flink.HeadKnown, Snapshot: "s3://state/j1/savepoints/t2-r5-0/savepoint-1", Generation: 2, Term: 2, Run: 5, Number: 7}
+	if h.Head != head {
+		t.Errorf("head of %s: %+v", of, h.Head)
+	}
+	for i, kind := range []flink.VerdictKind{flink.VersionSettled, flink.VersionRan, flink.VersionRefused} {
+		if h.Versions[i].Kind != kind {
+			t.Errorf("verdict %d of %s: %+v", i, of, h.Versions[i])
+		}
+	}
+	for i, want := range []flink.Intent{
+		{Kind: flink.IntentAllow, By: flink.IntentByPerson, Outcome: flink.IntentDone},
+		{Kind: flink.IntentStartFrom, By: flink.IntentByMove, Outcome: flink.IntentDone},
+		{Kind: flink.IntentStartEmpty, By: flink.IntentByPerson, Outcome: flink.IntentWithdrawn},
+		{Kind: flink.IntentSeek, By: flink.IntentByPerson, Outcome: flink.IntentDone},
+		{Kind: flink.IntentSeek, By: flink.IntentByPerson, Outcome: flink.IntentOpen},
+		{Kind: flink.IntentStartFrom, By: flink.IntentByUndelete, Outcome: flink.IntentRefused},
+	} {
+		if got := h.Intents[i]; got.Kind != want.Kind || got.By != want.By || got.Outcome != want.Outcome {
+			t.Errorf("intent %d of %s: %+v", i, of, got)
+		}
+	}
+	if open := h.Intents[4]; open.Seek != (flink.Seek{Source: "clicks", To: flink.SeekOldest}) {
+		t.Errorf("open seek of %s: %+v", of, open)
+	}
+}
+
 // A hub on PostgreSQL wrote this backup. One of a hub on bbolt is a copy of its file.
 func TestTheBackupOfAReleaseIsRestoredWhole(t *testing.T) {
 	dir := t.TempDir()
