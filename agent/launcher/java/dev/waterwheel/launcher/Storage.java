@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.storage.BucketListing;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,7 +113,9 @@ public final class Storage {
                 // Flink takes each error for a missing file, such as a directory that it may not enter.
                 Files.readAttributes(localPath(path), BasicFileAttributes.class);
             }
-            return files.getFileStatus(path);
+            FileStatus status = files.getFileStatus(path);
+            boolean isDeleted = status.isDir() && BucketListing.isFor(path) && !BucketListing.hasObject(path);
+            return isDeleted ? null : status;
         } catch (FileNotFoundException | NoSuchFileException e) {
             return null;
         } catch (RuntimeException e) {
@@ -120,12 +123,14 @@ public final class Storage {
         }
     }
 
-    /** A directory that is not there is empty: object storage has no directories. */
+    /** A directory that is not there is empty: object storage has no directories. No list has a directory that was deleted. */
     public static FileStatus[] list(Path directory) throws IOException {
         FileNotFoundException lastError = null;
         for (int i = 0; i < LIST_TRIES; i++) {
             try {
-                FileStatus[] all = directory.getFileSystem().listStatus(directory);
+                FileStatus[] all = BucketListing.isFor(directory)
+                        ? BucketListing.list(directory)
+                        : directory.getFileSystem().listStatus(directory);
                 if (all != null) {
                     return all;
                 }
