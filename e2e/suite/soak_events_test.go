@@ -5,7 +5,6 @@ package suite
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -174,16 +173,10 @@ func (s *soakScene) s3Outage(t *testing.T, _ *tally) {
 	framework.Must(t, s.s3.Reachable(t.Context()))
 }
 
-// stateOutage puts a file in the place of the job's state storage, so that each access fails, also one by root.
-// That ends the run, so the other job is spared: its Flink has to grow old.
-func (s *soakScene) stateOutage(t *testing.T, j *tally) {
+// stateOutage can end the run, so the other job is spared: its Flink has to grow old.
+func (*soakScene) stateOutage(t *testing.T, j *tally) {
 	j.settle(t)
-	dir := s.env.Path(t, s.env.StateRoot+"/default/"+j.Metadata.UID)
-	framework.Must(t, os.WriteFile(dir+".away", nil, 0o600))
-	exchange := func() { // in one step, or Flink would create the directory again
-		framework.Must(t, unix.Renameat2(unix.AT_FDCWD, dir, unix.AT_FDCWD, dir+".away", unix.RENAME_EXCHANGE))
-	}
-	exchange()
-	defer exchange()
+	j.bucket.Stop()
 	framework.Pause(t, soakOutage)
+	j.bucket.Resume(t)
 }

@@ -87,13 +87,17 @@ func (l *soakLevels) measure(t *testing.T, half int) {
 			l.measureJVM(t, name+" "+string(role), onlyProcess(t, func() []int { return l.dev.JVMs(j.Spec.Cluster, j.FlinkUID, role) }))
 		}
 	}
-	mib, files := diskUse(t, l.env.Path(t, l.env.StateRoot))
+	var mib, files float64
+	for _, j := range l.jobs {
+		for _, size := range j.bucket.Files(t, stateInBucket) {
+			mib += float64(size) / (1 << 20)
+			files++
+		}
+	}
 	l.add("state storage", storedMiB, half, mib)
 	l.add("state storage", storedFiles, half, files)
-	mib, _ = diskUse(t, agentsDir)
-	l.add("disks of agents", storedMiB, half, mib)
-	mib, _ = diskUse(t, hubDir)
-	l.add("disk of the hub", hubDiskMiB, half, mib)
+	l.add("disks of agents", storedMiB, half, diskUse(t, agentsDir))
+	l.add("disk of the hub", hubDiskMiB, half, diskUse(t, hubDir))
 }
 
 func (l *soakLevels) measureGo(t *testing.T, of string, pid int, address string) {
@@ -138,17 +142,17 @@ func residentMiB(t *testing.T, pid int) float64 {
 }
 
 // diskUse counts blocks, since the length of a database grows in large steps.
-func diskUse(t *testing.T, dir string) (mib, files float64) {
+func diskUse(t *testing.T, dir string) (mib float64) {
 	framework.Must(t, filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
 		if errors.Is(err, fs.ErrNotExist) && path != dir { // checkpoints vanish meanwhile
 			return nil
 		}
 		if err == nil && info.Mode().IsRegular() {
-			mib, files = mib+float64(info.Sys().(*syscall.Stat_t).Blocks*512)/(1<<20), files+1
+			mib += float64(info.Sys().(*syscall.Stat_t).Blocks*512) / (1 << 20)
 		}
 		return err
 	}))
-	return mib, files
+	return mib
 }
 
 func captured(t *testing.T, text []byte, pattern string) string {

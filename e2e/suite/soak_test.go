@@ -4,12 +4,10 @@ package suite
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kind/storage"
 	"github.com/waterwheel-io/waterwheel/e2e/suite/internal/soak"
-	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 )
 
 const (
@@ -29,7 +26,7 @@ const (
 var soakLength = flag.Duration("soak", fullSoak, "over how long TestSoak spreads its events")
 
 // Two jobs with the defaults and a large state read Kafka for hours, through an event every two minutes. The SQL job writes to
-// Kafka, and the jar to S3. Their state is in a directory, since an agent on a host finds no checkpoint in S3.
+// Kafka, and the jar to S3. Their state is in buckets with versions. Each has a MinIO of its own, so an outage spares the other.
 //
 // After each event, both jobs are Ready and have written exactly the rows that they owe. No figure of memory or storage grows.
 // In a soak of less than two hours, that may stay "not known".
@@ -81,19 +78,18 @@ func startSoak(t *testing.T) *soakScene {
 	t.Cleanup(func() { framework.Must(t, s3.Stop(context.WithoutCancel(t.Context()))) })
 	outputDir, err := s3.Path(output)
 	framework.Must(t, err)
-	t.Setenv("FLINK_HOME", flinkWithPlugins(t))
-	t.Setenv("S3_ACCESS_KEY", s3.Credentials().AccessKey)
-	t.Setenv("S3_SECRET_KEY", s3.Credentials().SecretKey)
+	t.Setenv("OUTPUT_ACCESS_KEY", s3.Credentials().AccessKey)
+	t.Setenv("OUTPUT_SECRET_KEY", s3.Credentials().SecretKey)
 
 	env := host.New(t, bin, flinkVersion)
 	broker := startKafka(t, env, kafka.Options{})
 	sql, jar := newSQLTally(t, env, broker, soakStateMiB), newJarTally(t, env, broker, soakStateMiB, output, outputDir)
-	// With keys and a region, the client asks no metadata service for them.
-	jar.options = append(jar.options, "s3.access-key: $(S3_ACCESS_KEY)", "s3.secret-key: $(S3_SECRET_KEY)", "s3.endpoint.region: us-east-1")
+	jar.options = append(jar.options, "s3.bucket.soak.access.key: $(OUTPUT_ACCESS_KEY)", "s3.bucket.soak.secret.key: $(OUTPUT_SECRET_KEY)")
 	for key, value := range s3.Settings() {
-		jar.options = append(jar.options, fmt.Sprintf("%s: %q", key, value))
+		jar.options = append(jar.options, fmt.Sprintf("s3.bucket.soak.%s: %q", strings.TrimPrefix(key, "s3."), value))
 	}
 	for _, j := range []*tally{jar, sql} {
+		j.bucket = startBucket(t, env, j.Name)
 		j.start(t)
 		j.WaitFlink(t, "a large state", func(f framework.FlinkJob) bool { return f.StateBytes > soakStateMiB<<20*9/10 })
 	}
@@ -101,20 +97,6 @@ func startSoak(t *testing.T) *soakScene {
 		env: env, dev: devOf(env), s3: s3, jobs: map[string]*tally{soak.SQL: sql, soak.Jar: jar},
 		random: rand.New(rand.NewPCG(*seed, 1)), began: time.Now(),
 	}
-}
-
-// flinkWithPlugins returns a copy of the tests' Flink that has the plugin for S3 in opt, as Apache's archive does.
-func flinkWithPlugins(t *testing.T) (home string) {
-	plugins, err := flinkdist.Plugins(t.Context(), flinkdist.Options{Version: *flinkFlag})
-	framework.Must(t, err)
-	home = t.TempDir()
-	framework.Must(t, errors.Join(os.CopyFS(home, os.DirFS(filepath.Dir(flinkLib))), os.MkdirAll(filepath.Join(home, "opt"), 0o755)))
-	for _, p := range plugins {
-		if err := os.Symlink(p.Jar, filepath.Join(home, "opt", filepath.Base(p.Jar))); !errors.Is(err, os.ErrExist) {
-			framework.Must(t, err)
-		}
-	}
-	return home
 }
 
 // play logs one line, also if the event ends the test.

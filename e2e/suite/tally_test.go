@@ -32,6 +32,7 @@ type tally struct {
 	keys    int
 	program func(version int) string // fields of the spec; a negative version fails at each record
 	options []string                 // entries of flinkConfiguration
+	bucket  *bucket                  // has its state; nil: the cluster's storage does
 	newRows func(*testing.T) []string
 	version int
 	earlier *tallyVersion // before the last edit or rollback
@@ -120,6 +121,10 @@ func newJarTally(t *testing.T, env *framework.Env, broker *kafka.Broker, stateMi
 
 func (j *tally) apply(t *testing.T, version int) {
 	t.Helper()
+	storage := "  flinkConfiguration: {" + strings.Join(j.options, ", ") + "}"
+	if j.bucket != nil {
+		storage = j.bucket.fields(j.options...)
+	}
 	j.env.RunWith(t, fmt.Sprintf(`apiVersion: waterwheel.dev/v1
 kind: Job
 metadata: {name: %s}
@@ -127,9 +132,9 @@ spec:
   cluster: %s
   flinkVersion: %q
   connectors: [kafka]
-  flinkConfiguration: {%s}
+%s
   %s
-`, j.Name, j.Spec.Cluster, flinkVersion, strings.Join(j.options, ", "), j.program(version)), "apply", "-f", "-")
+`, j.Name, j.Spec.Cluster, flinkVersion, storage, j.program(version)), "apply", "-f", "-")
 }
 
 // start returns when each key has its state.

@@ -60,6 +60,7 @@ var divisions = map[string]division{
 	"kind-cluster": {shards: 5},
 	"kind-nodes":   {shards: 4},
 	"kind-fence":   {shards: 2},
+	"kind-bucket":  {shards: 2},
 	// A scenario with Kafka takes three times as long.
 	"kind-kafka": {shards: 4},
 	// It fills its state, and then reads it for 20 minutes.
