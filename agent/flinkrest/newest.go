@@ -2,6 +2,7 @@ package flinkrest
 
 import (
 	"context"
+	"errors"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -13,7 +14,11 @@ func (c *Client) ReadNewest(ctx context.Context, endpoint, checkpoints, stopDir 
 		Path      string `json:"path"`
 		Savepoint bool   `json:"savepoint"`
 	}
-	if err := c.Tool(ctx, endpoint, "Newest", []string{checkpoints, stopDir}, &a); err != nil || a.Path == "" {
+	err := c.tool(ctx, listLimit, endpoint, "Newest", []string{checkpoints, stopDir}, &a)
+	if answer, ok := errors.AsType[*answerError](err); ok && len(answer.Chain) > 0 { // The job's owner reads it, so it is only the storage's error.
+		err = errors.New(telling(answer.Chain).String())
+	}
+	if err != nil || a.Path == "" {
 		return flink.Snapshot{}, err
 	}
 	s := flink.Snapshot{Path: flink.NormalizePath(a.Path), Kind: flink.KindSavepoint}
