@@ -86,7 +86,8 @@ func TestContract(t *testing.T) {
 	}
 }
 
-// Each of our defaults prevents a fault, which the contract finds if a cluster sets the plugin's own value.
+// Each of our defaults prevents a fault, which the contract finds if a cluster sets the plugin's own value. Its threads are those of a
+// node with four cores. Its read-ahead is two blocks, with which the wrong bytes depend on a race, so this test has four.
 func TestTheContractFailsWithoutOurDefaults(t *testing.T) {
 	const (
 		checkpoint = "LoadContractTest#aCheckpoint*"
@@ -100,7 +101,7 @@ func TestTheContractFailsWithoutOurDefaults(t *testing.T) {
 		"gs-sink":       {"gs", "gs.writer.chunk.size", "16777216", "LoadContractTest#aSink*", outOfHeap},
 		"abfs-restore":  {"abfs", "fs.azure.read.request.size", "4194304", checkpoint, outOfHeap},
 		"abfs-threads":  {"abfs", "fs.azure.write.max.concurrent.requests", "16", checkpoint, "direct buffer memory"},
-		"abfs-bytes":    {"abfs", "fs.azure.readaheadqueue.depth", "2", "LoadContractTest#aStream*", "file 2 has wrong bytes"},
+		"abfs-bytes":    {"abfs", "fs.azure.readaheadqueue.depth", "4", "LoadContractTest#aStream*", "file 2 has wrong bytes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, err := fileSystems[c.fileSystem].run(t, dist, c.test, map[string]string{c.key: c.value})
