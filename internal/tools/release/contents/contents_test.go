@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	spdxjson "github.com/spdx/tools-golang/json"
+
 	"github.com/waterwheel-io/waterwheel/internal/image"
 )
 
@@ -27,6 +29,22 @@ func TestTheHubContainsModulesAndThePackagesOfTheConsole(t *testing.T) {
 			t.Errorf("%s is missing", want.url)
 		} else if all[i].Licence != want.licence || !strings.Contains(all[i].Notice, want.notice) {
 			t.Errorf("got %+v, want %+v", all[i], want)
+		}
+	}
+}
+
+func TestEachPackageOfTheSPDXDocumentHasASupplier(t *testing.T) {
+	text, err := SPDX("1.2.0", []Component{{Kind: "npm", Name: "preact", Version: "10.0.0", Licence: "MIT", Programs: []string{"waterwheel-hub"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc, err := spdxjson.Read(strings.NewReader(text))
+	if err != nil || len(doc.Packages) != 2 {
+		t.Fatalf("%v:\n%s", err, text)
+	}
+	for _, p := range doc.Packages {
+		if p.PackageSupplier == nil || *p.PackageSupplier != supplier {
+			t.Errorf("%s has the supplier %v", p.PackageName, p.PackageSupplier)
 		}
 	}
 }

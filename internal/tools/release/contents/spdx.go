@@ -17,6 +17,9 @@ import (
 
 const notAsserted = "NOASSERTION"
 
+// supplier is who hands out the programs. That holds for each component too, since it comes only as a part of them.
+var supplier = common.Supplier{SupplierType: "Organization", Supplier: "Waterwheel"}
+
 // SPDX is a document in JSON that describes each program, and says which components it contains.
 func SPDX(version string, components []Component) (string, error) {
 	name := "waterwheel-" + version
@@ -24,8 +27,11 @@ func SPDX(version string, components []Component) (string, error) {
 		SPDXVersion: spdx.Version, DataLicense: spdx.DataLicense, SPDXIdentifier: "DOCUMENT", DocumentName: name,
 		DocumentNamespace: fmt.Sprintf("https://github.com/waterwheel-io/waterwheel/spdx/%s-%x", name, sha256.Sum256(fmt.Append(nil, components))),
 		CreationInfo: &spdx.CreationInfo{
-			Creators: []common.Creator{{CreatorType: "Tool", Creator: "waterwheel-release-" + version}},
-			Created:  files.Epoch().Format(time.RFC3339), CreatorComment: "The time is fixed, so that each build gives the same bytes.",
+			Creators: []common.Creator{
+				{CreatorType: supplier.SupplierType, Creator: supplier.Supplier},
+				{CreatorType: "Tool", Creator: "waterwheel-release-" + version},
+			},
+			Created: files.Epoch().Format(time.RFC3339), CreatorComment: "The time is fixed, so that each build gives the same bytes.",
 		},
 	}
 	relate := func(from, relation, to string) {
@@ -37,7 +43,7 @@ func SPDX(version string, components []Component) (string, error) {
 	for i, c := range components {
 		id := fmt.Sprintf("%s-%d", c.Kind, i)
 		doc.Packages = append(doc.Packages, &spdx.Package{
-			PackageSPDXIdentifier: common.ElementID(id), PackageName: c.Name, PackageVersion: c.Version,
+			PackageSPDXIdentifier: common.ElementID(id), PackageName: c.Name, PackageVersion: c.Version, PackageSupplier: &supplier,
 			PackageLicenseDeclared: c.Licence, PackageDownloadLocation: notAsserted, PrimaryPackagePurpose: "LIBRARY",
 			PackageExternalReferences: []*spdx.PackageExternalReference{
 				{Category: common.CategoryPackageManager, RefType: common.TypePackageManagerPURL, Locator: c.packageURL()},
@@ -50,7 +56,7 @@ func SPDX(version string, components []Component) (string, error) {
 	}
 	for _, program := range slices.Sorted(maps.Keys(programs)) {
 		doc.Packages = append(doc.Packages, &spdx.Package{
-			PackageSPDXIdentifier: common.ElementID(program), PackageName: program, PackageVersion: version,
+			PackageSPDXIdentifier: common.ElementID(program), PackageName: program, PackageVersion: version, PackageSupplier: &supplier,
 			PackageLicenseDeclared: "Apache-2.0", PackageDownloadLocation: notAsserted, PrimaryPackagePurpose: "APPLICATION",
 		})
 		relate("DOCUMENT", common.TypeRelationshipDescribe, program)
