@@ -70,6 +70,31 @@ jobs:
           java-version: "17"
       - run: make test-patches
 
+  # The chart's defaults are the official images. Without the variable, a failed pull would test a stand-in.
+  official-image:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      matrix:
+        flink: ["1.20", "2.3"]
+    env:
+      WATERWHEEL_OFFICIAL_IMAGE: required
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26.x"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+      - run: sudo sysctl fs.inotify.max_user_instances=1024 fs.inotify.max_user_watches=524288
+      - run: .ci/require docker flink
+      - run: go test -tags e2e,kind ./e2e/suite -v -count=1 -timeout 45m -short -keep -run '^TestUpgrade$' -flink ${{ matrix.flink }}
+
   connectors:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/waterwheel-io/waterwheel/e2e/offline/flinkimage"
@@ -25,6 +26,9 @@ RUN JAVA_HOME=/usr/lib/jvm/default-java PIP_BREAK_SYSTEM_PACKAGES=1 pip3 install
 `
 )
 
+// envOfficialImage names the variable that forbids the stand-in, for a run that must prove the official image.
+const envOfficialImage = "WATERWHEEL_OFFICIAL_IMAGE"
+
 // FlinkImage returns the official Flink image with the ledger job, or a stand-in where Docker cannot get that image.
 func (b *Base) FlinkImage(ctx context.Context, python bool) (image.Archive, error) {
 	dist, err := flinkdist.Fetch(ctx, flinkdist.Options{Version: b.o.Version, Progress: b.Say})
@@ -36,11 +40,11 @@ func (b *Base) FlinkImage(ctx context.Context, python bool) (image.Archive, erro
 		return image.Archive{}, err
 	}
 	official := "flink:" + dist.Version + "-java17"
-	if _, err = b.Engine.Docker(ctx, "image", "inspect", official); err != nil {
-		_, err = b.Engine.Docker(ctx, "pull", "-q", official)
-	}
+	pulled, err := b.pullOfficial(ctx, official)
 	if err != nil {
-		b.Say(fmt.Sprintf("using a stand-in for %s: %v", official, err))
+		return image.Archive{}, err
+	}
+	if !pulled {
 		return flinkimage.Build(ctx, b.log, dist, jar, python)
 	}
 	dockerfile := fmt.Sprintf(withJar, official)
@@ -48,6 +52,22 @@ func (b *Base) FlinkImage(ctx context.Context, python bool) (image.Archive, erro
 		dockerfile += fmt.Sprintf(withPython, dist.Version)
 	}
 	return b.dockerBuild(ctx, files.Tree{"Dockerfile": {Mode: 0o644, Content: dockerfile}, "ledger.jar": {Mode: 0o644, Source: jar}})
+}
+
+// pullOfficial gets an image unless Docker has it. It returns false if a stand-in must do, and an error if none may.
+func (b *Base) pullOfficial(ctx context.Context, name string) (bool, error) {
+	_, err := b.Engine.Docker(ctx, "image", "inspect", name)
+	if err != nil {
+		_, err = b.Engine.Docker(ctx, "pull", "-q", name)
+	}
+	switch {
+	case err == nil:
+		return true, nil
+	case os.Getenv(envOfficialImage) != "":
+		return false, fmt.Errorf("%s forbids a stand-in, and Docker cannot get %s: %w", envOfficialImage, name, err)
+	}
+	b.Say(fmt.Sprintf("using a stand-in for %s: %v", name, err))
+	return false, nil
 }
 
 // dockerBuild builds an image and saves it into the cache, once for each build context.
