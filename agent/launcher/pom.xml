@@ -14,6 +14,7 @@
     <properties>
         <flink.version>2.3.0</flink.version>
         <flink.lib>${user.home}/.cache/waterwheel/flink/${flink.version}/lib</flink.lib>
+        <kafka.version>3.9.2</kafka.version>
         <maven.compiler.release>11</maven.compiler.release>
         <maven.compiler.proc>none</maven.compiler.proc>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -94,7 +95,7 @@
         <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-clients</artifactId>
-            <version>3.9.2</version>
+            <version>${kafka.version}</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
@@ -163,6 +164,9 @@
                         <element>${test.connector}</element>
                     </additionalClasspathElements>
                     <classpathDependencyExcludes>org.apache.kafka:kafka-clients</classpathDependencyExcludes>
+                    <systemPropertyVariables>
+                        <kafka.client>${settings.localRepository}/org/apache/kafka/kafka-clients/${kafka.version}/kafka-clients-${kafka.version}.jar</kafka.client>
+                    </systemPropertyVariables>
                     <failIfNoTests>true</failIfNoTests>
                 </configuration>
             </plugin>

@@ -15,25 +15,40 @@ import java.util.OptionalLong;
 public final class Producers {
     public static final Producers NOT_KNOWN = new Producers(0, 0);
 
+    /** On Redpanda, the beginning of a transaction takes an offset too. So the end of one and the beginning of the next can follow a record. */
+    private static final int MARKERS_WITHOUT_EPOCH = 2;
+
     private final int all;
 
     /** Whose last entry in the partition is a marker. */
     private final int ended;
 
+    /** Kafka gives a producer the epoch of a coordinator with its first marker, and Redpanda never does. */
+    private final boolean areMarkersKnown;
+
     public Producers(int all, int ended) {
+        this(all, ended, true);
+    }
+
+    private Producers(int all, int ended, boolean areMarkersKnown) {
         this.all = all;
         this.ended = ended;
+        this.areMarkersKnown = areMarkersKnown;
     }
 
     /** Takes Kafka's PartitionProducerState. */
     public static Producers of(Object described) {
         List<?> all = ACTIVE_PRODUCERS.call(described);
-        return new Producers(
-                all.size(), (int) all.stream().filter(Producers::hasEnded).count());
+        int ended = (int) all.stream().filter(Producers::hasEnded).count();
+        return new Producers(all.size(), ended, all.stream().anyMatch(Producers::hasCoordinator));
+    }
+
+    private static boolean hasCoordinator(Object producer) {
+        return COORDINATOR_EPOCH.<OptionalInt>call(producer).isPresent();
     }
 
     private static boolean hasEnded(Object producer) {
-        return COORDINATOR_EPOCH.<OptionalInt>call(producer).isPresent()
+        return hasCoordinator(producer)
                 && OPEN_TRANSACTION.<OptionalLong>call(producer).isEmpty();
     }
 
@@ -44,6 +59,9 @@ public final class Producers {
 
     /** How many markers can follow a record. */
     public int mostMarkers() {
-        return all == 0 ? 1 : ended;
+        if (all == 0) {
+            return 1;
+        }
+        return areMarkersKnown ? ended : MARKERS_WITHOUT_EPOCH * all;
     }
 }
