@@ -192,8 +192,8 @@ func (l *leaver) continueFrom(t *testing.T, export string) (ended <-chan struct{
 	return runPlainFlink(t, "", []string{"-s", export, "-c", "Script", jarOfClass(t, "Script", scriptSource), filled})
 }
 
-// runPlainFlink runs `flink run` with a cluster in its own process, and only the jars of the distribution, until the test ends.
-func runPlainFlink(t *testing.T, options string, args []string) (ended <-chan struct{}) {
+// runPlainFlink runs `flink run` with a cluster in its own process, and only the distribution and these jars, until the test ends.
+func runPlainFlink(t *testing.T, options string, args []string, jars ...string) (ended <-chan struct{}) {
 	t.Helper()
 	jdk, err := flinkdist.FindJDK(t.Context(), flinkdist.Compiler, nil)
 	framework.Must(t, err)
@@ -208,7 +208,7 @@ jobmanager.bind-host: 127.0.0.1
 	framework.Must(t, os.WriteFile(filepath.Join(home, "config.yaml"), []byte(options), 0o644))
 	java := exec.CommandContext(t.Context(), jdk.Java, append([]string{
 		"-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home, "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED",
-		"-cp", filepath.Join(flinkLib, "*"), "org.apache.flink.client.cli.CliFrontend", "run", "-t", "local",
+		"-cp", strings.Join(append(jars, filepath.Join(flinkLib, "*")), ":"), "org.apache.flink.client.cli.CliFrontend", "run", "-t", "local",
 	}, args...)...)
 	java.Env, java.Stdout, java.Stderr = []string{"FLINK_CONF_DIR=" + home}, t.Output(), t.Output()
 	framework.Must(t, java.Start())

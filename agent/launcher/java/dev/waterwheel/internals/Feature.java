@@ -43,7 +43,7 @@ public enum Feature {
     HANDOVER("handover", "Departures", "Endpoints", "Leader", "RunConfigMaps"),
     TAKEOVER("takeover-guard", "ApplicationResults"),
     WARM_UP("warm-up", "WarmUp", "NeededCode", "PreparedClassLoader", "KafkaClients"),
-    EXPORT("export", "Export", "PlainExport", "state/PlainOptions", "state/Relocation"),
+    EXPORT("export", "Export", "PlainExport", "commits/PendingCommits", "state/PlainOptions", "state/Relocation"),
     TRY("try", "Try", "TriedRows");
 
     static final String LAUNCHER = "dev/waterwheel/launcher/";

@@ -53,13 +53,15 @@ final class KafkaCommits<T> implements Committer<T> {
 
     private final SupplierWithException<Committer<T>, Exception> factory;
     private final CommitRecord record;
+    private final String operator;
     private final Deque<Transaction> lastCommitted = new ArrayDeque<>();
     private Committer<T> committer;
 
-    KafkaCommits(Committer<T> committer, SupplierWithException<Committer<T>, Exception> factory, CommitRecord record) {
+    KafkaCommits(Committer<T> committer, SupplierWithException<Committer<T>, Exception> factory, CommitRecord record, String operator) {
         this.committer = committer;
         this.factory = factory;
         this.record = record;
+        this.operator = operator;
     }
 
     @Override
@@ -93,7 +95,7 @@ final class KafkaCommits<T> implements Committer<T> {
     public void close() throws Exception {
         try {
             if (!lastCommitted.isEmpty()) {
-                record.add(lastCommitted);
+                record.add(operator, lastCommitted);
             }
         } finally {
             committer.close();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.flink.api.connector.sink2.Committer;
+import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
 import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
@@ -75,9 +76,17 @@ final class KafkaSinks implements InvocationHandler, Serializable {
         try {
             Object result = method.invoke(sink, args);
             boolean kafka = result instanceof Committer && result.getClass().getName().endsWith(".KafkaCommitter");
-            return kafka ? new KafkaCommits<>((Committer<Object>) result, () -> (Committer<Object>) method.invoke(sink, args), record) : result;
+            if (!kafka) {
+                return result;
+            }
+            return new KafkaCommits<>((Committer<Object>) result, () -> (Committer<Object>) method.invoke(sink, args), record, operatorOf(args[0]));
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
+    }
+
+    /** Takes the argument of createCommitter, which has the id of the operator only among the variables of its metrics. */
+    private static String operatorOf(Object context) {
+        return ((CommitterInitContext) context).metricGroup().getAllVariables().getOrDefault("<operator_id>", "");
     }
 }

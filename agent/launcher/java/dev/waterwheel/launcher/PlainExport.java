@@ -5,6 +5,7 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_UID;
 import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 
+import dev.waterwheel.launcher.commits.PendingCommits;
 import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.state.PlainOptions;
 import dev.waterwheel.launcher.state.Relocation;
@@ -38,6 +39,9 @@ public final class PlainExport {
     /** By the request. A large export takes many calls, and each plan loads the connectors anew. A Flink serves one export. */
     private static final Map<String, JsonNode> PLANS = new HashMap<>();
 
+    /** By the snapshot. Each call must give the same metadata, also if the record of commits has grown since the first. */
+    private static final Map<String, CheckpointMetadata> SNAPSHOTS = new HashMap<>();
+
     private PlainExport() {}
 
     static final class Request {
@@ -63,7 +67,7 @@ public final class PlainExport {
 
     static Map<String, Object> export(Request request, Configuration config, int parallelism) throws Exception {
         PlainOptions options = new PlainOptions(config.toMap(), request.written, parallelism);
-        CheckpointMetadata metadata = Metadata.read(request.from, PlainExport.class.getClassLoader());
+        CheckpointMetadata metadata = metadata(request.from);
         if (request.statements.isEmpty()) {
             return write(metadata, request, "options.yaml", options.asYaml());
         }
@@ -76,6 +80,15 @@ public final class PlainExport {
         }
         String script = options.asStatements() + "\n" + plan.get("script").asText();
         return write(withOperators(metadata, plan.get("operators")), request, "job.sql", script);
+    }
+
+    private static synchronized CheckpointMetadata metadata(String snapshot) throws IOException {
+        if (!SNAPSHOTS.containsKey(snapshot)) {
+            CheckpointMetadata metadata = Metadata.read(snapshot, PlainExport.class.getClassLoader());
+            PendingCommits.dropProven(metadata, snapshot);
+            SNAPSHOTS.put(snapshot, metadata);
+        }
+        return SNAPSHOTS.get(snapshot);
     }
 
     private static Map<String, Object> write(CheckpointMetadata metadata, Request request, String name, String text)

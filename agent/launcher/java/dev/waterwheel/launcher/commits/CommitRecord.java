@@ -40,6 +40,8 @@ public final class CommitRecord implements Serializable {
     private static final int READ_SECONDS = 30;
     private static final String EXPORTED = "_commits";
     private static final Pattern IN_JOB = Pattern.compile("(.*)/(?:t\\d+/r\\d+/checkpoints|savepoints)(?:/.*)?");
+    private static final Pattern IN_RUN =
+            Pattern.compile(".*/(?:(t\\d+)/(r\\d+)/checkpoints|savepoints/(t\\d+)-(r\\d+)-[^/]+)(?:/.*)?");
 
     private final String checkpoints;
     private final String origin;
@@ -50,11 +52,13 @@ public final class CommitRecord implements Serializable {
         this.origin = origin;
     }
 
-    /** Takes transactions whose commit the broker has confirmed, the oldest first. */
-    public void add(Collection<Transaction> committed) {
+    /** Takes the id of a committer's operator, and transactions whose commit the broker has confirmed, the oldest first. */
+    public void add(String operator, Collection<Transaction> committed) {
         Map<String, List<String>> byFile = new HashMap<>();
         committed.forEach(one ->
                 byFile.computeIfAbsent(one.fileName, name -> new ArrayList<>()).add(one.line));
+        // The signature comes last, so that it outlasts these lines. A file takes each line once.
+        committed.forEach(one -> byFile.get(one.fileName).add(one.signature(runOf(checkpoints), operator)));
         within(WRITE_SECONDS, "The last commits of this sink were not recorded", () -> {
             for (Path directory : directoryOfJob(checkpoints)) {
                 for (Map.Entry<String, List<String>> file : byFile.entrySet()) {
@@ -89,6 +93,23 @@ public final class CommitRecord implements Serializable {
                 append(new Path(copy, EXPORTED + "/" + file.getPath().getName()), linesOf(file.getPath()));
             }
         }
+    }
+
+    /** The lines of each file that the job of a snapshot has. */
+    static List<List<String>> filesOf(String snapshot) throws IOException {
+        List<List<String>> files = new ArrayList<>();
+        for (Path directory : directoryOfJob(snapshot)) {
+            for (FileStatus file : Storage.list(directory)) {
+                files.add(linesOf(file.getPath()));
+            }
+        }
+        return files;
+    }
+
+    /** The term and the run in the path of checkpoints or of a snapshot. It is empty for any other path. */
+    static String runOf(String path) {
+        Matcher run = IN_RUN.matcher(String.valueOf(path));
+        return run.matches() ? run.replaceFirst("$1$3-$2$4") : "";
     }
 
     private static void append(Path file, List<String> added) throws IOException {

@@ -20,7 +20,7 @@ class CommitRecordTest {
 
     @Test
     void provesOnlyTheSameTransaction() {
-        ofJob("a", null).add(List.of(numbered(7)));
+        ofJob("a", null).add("sink", List.of(numbered(7)));
         CommitRecord later = new CommitRecord(root + "/a/t2/r5/checkpoints", null);
 
         assertTrue(later.has(numbered(7)));
@@ -33,7 +33,7 @@ class CommitRecordTest {
 
     @Test
     void followsASnapshotToAnotherJob() throws IOException {
-        ofJob("a", null).add(List.of(numbered(7)));
+        ofJob("a", null).add("sink", List.of(numbered(7)));
         CommitRecord.export(new Path(root + SAVEPOINT), new Path(root + "/copy"));
 
         assertFalse(ofJob("b", null).has(numbered(7)));
@@ -45,10 +45,12 @@ class CommitRecordTest {
     @Test
     void forgetsTheOldestFirst() {
         CommitRecord record = ofJob("a", null);
-        record.add(IntStream.range(0, CommitRecord.MOST_LINES)
-                .mapToObj(CommitRecordTest::numbered)
-                .collect(Collectors.toList()));
-        record.add(List.of(numbered(CommitRecord.MOST_LINES)));
+        record.add(
+                "sink",
+                IntStream.range(0, CommitRecord.MOST_LINES - 1) // the signature takes one line
+                        .mapToObj(CommitRecordTest::numbered)
+                        .collect(Collectors.toList()));
+        record.add("sink", List.of(numbered(CommitRecord.MOST_LINES)));
 
         assertFalse(record.has(numbered(0)));
         assertTrue(record.has(numbered(1)));
@@ -69,7 +71,7 @@ class CommitRecordTest {
     void aFailedOrMissingStorageProvesNothingAndFailsNoTask() throws IOException {
         Files.writeString(root.resolve("a"), "not a directory");
         for (CommitRecord record : List.of(ofJob("a", null), new CommitRecord(null, null))) {
-            record.add(List.of(numbered(7)));
+            record.add("sink", List.of(numbered(7)));
             assertFalse(record.has(numbered(7)));
         }
     }
