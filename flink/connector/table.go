@@ -55,8 +55,8 @@ var table = []Connector{
 		Classes: []string{"org.apache.flink.connector.kafka.source.KafkaSource", "org.apache.flink.connector.kafka.sink.KafkaSink"},
 		releases: []release{
 			{flink: flink120, jars: append(kafka("3.4.0-1.20", kafkaClient3), guava...)},
-			{flink: flink20, jars: []string{apacheFlink + "sql-connector-kafka:4.0.1-2.0", zstd}, unshaded: kafka("4.0.1-2.0", kafkaClient3)},
-			{flink: since21, jars: []string{apacheFlink + "sql-connector-kafka:5.0.0-2.2", zstd}, unshaded: kafka("5.0.0-2.2", "4.2.0")},
+			{flink: flink20, jars: shadedKafka("4.0.1-2.0"), unshaded: kafka("4.0.1-2.0", kafkaClient3)},
+			{flink: since21, jars: append(shadedKafka("5.0.0-2.2"), jose), unshaded: append(kafka("5.0.0-2.2", "4.2.0"), jose)},
 		},
 	},
 	{
@@ -154,12 +154,14 @@ const (
 	kafkaClient3 = "3.9.2"
 	// zstd is the one usual codec that Flink does not bring.
 	zstd = "com.github.luben:zstd-jni:1.5.6-10"
+	// jose is loaded by each OAuth login of Kafka's client 4.2.0, which does not bring it.
+	jose = "org.bitbucket.b_c:jose4j:0.9.6"
 )
 
 var (
-	guava   = []string{"com.google.guava:guava:32.1.2-jre", "com.google.guava:failureaccess:1.0.1"}
-	jackson = append(family("com.fasterxml.jackson.core:jackson-", "2.18.2", "annotations", "core", "databind"),
-		family("com.fasterxml.jackson.datatype:jackson-datatype-", "2.18.2", "jdk8", "jsr310")...)
+	guava    = []string{"com.google.guava:guava:32.1.2-jre", "com.google.guava:failureaccess:1.0.1"}
+	databind = family("com.fasterxml.jackson.core:jackson-", "2.18.2", "annotations", "core", "databind")
+	jackson  = slices.Concat(databind, family("com.fasterxml.jackson.datatype:jackson-datatype-", "2.18.2", "jdk8", "jsr310"))
 )
 
 // family is artifacts of one version whose coordinates begin alike.
@@ -173,6 +175,11 @@ func family(prefix, version string, names ...string) []string {
 
 func kafka(version, client string) []string {
 	return append([]string{apacheFlink + "connector-kafka:" + version, "org.apache.kafka:kafka-clients:" + client, zstd}, jackson...)
+}
+
+// shadedKafka adds Jackson, with which Kafka's client reads an OAuth token. The shaded jar uses it under its plain name.
+func shadedKafka(version string) []string {
+	return append([]string{apacheFlink + "sql-connector-kafka:" + version, zstd}, databind...)
 }
 
 func jdbc(version string) []string {

@@ -50,7 +50,7 @@ var newerDriverRow = Row{
 
 // withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
 func withConnectors(table []Row) []Row {
-	out := []Row{misfitRow, newerDriverRow}
+	out := []Row{misfitRow, newerDriverRow, tokenURLRow}
 	for _, c := range connector.All() {
 		for _, name := range c.Factories {
 			out = append(out, missing(addConnector(c.Name), noFactory+name+"'", noFormat+name+"'"))

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -43,6 +44,8 @@ type Options struct {
 	ACLs bool
 	// Properties are further lines of the broker's configuration.
 	Properties []string
+	// JavaOptions are further options of its JVM.
+	JavaOptions []string
 }
 
 // Broker is a Kafka cluster of one process. It creates no topic by itself.
@@ -92,7 +95,7 @@ func (b *Broker) StartAgain(tb testing.TB) {
 	must(tb, err)
 	defer log.Close()
 	argv, lasting := b.Command(), context.WithoutCancel(tb.Context()) // jobs need it while the test cleans up
-	cmd := exec.CommandContext(lasting, argv[0], argv[1:]...)
+	cmd := exec.CommandContext(lasting, argv[0], slices.Concat(b.options.JavaOptions, argv[1:])...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Dir(b.Dir), log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	must(tb, cmd.Start())

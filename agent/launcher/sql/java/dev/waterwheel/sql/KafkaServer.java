@@ -84,6 +84,13 @@ final class KafkaServer implements Server {
                     table,
                     "'" + BROKERS + "'",
                     "this is no address of Kafka. Write HOST:PORT, and commas between several");
+        } else if (cause.contains("The URL cannot be accessed due to restrictions")) {
+            return Finding.refused(
+                    table,
+                    "'properties.sasl.oauthbearer.token.endpoint.url'",
+                    "Kafka's client calls only a listed token endpoint. Add to spec.javaOptions"
+                            + " -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL and"
+                            + " -Dorg.apache.flink.kafka.shaded.org.apache.kafka.sasl.oauthbearer.allowed.urls=URL");
         } else if (isUnreadableLogin(failure)) {
             return Finding.refused(
                     table,
