@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
+import dev.waterwheel.launcher.logins.KafkaSaslProvider;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +14,7 @@ public final class JobManager {
     private JobManager() {}
 
     public static void main(String[] args) {
+        KafkaSaslProvider.install();
         if ("off".equals(System.getProperty("waterwheel.fence"))) {
             unfenced = "SwitchedOff";
         } else {

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.logins.KafkaSaslProvider;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ public final class TaskManager {
     private TaskManager() {}
 
     public static void main(String[] args) throws Exception {
+        KafkaSaslProvider.install();
         Termination.ofPod().ifPresent(termination -> termination.putOff(killedAt -> stay(args, killedAt)));
         TaskManagerRunner.main(args);
     }
