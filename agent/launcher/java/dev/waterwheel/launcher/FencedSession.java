@@ -18,6 +18,7 @@ import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.files.JobCheckpoints;
 import dev.waterwheel.launcher.files.Placement;
+import dev.waterwheel.launcher.storage.FirstLogin;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Set;
@@ -79,6 +80,7 @@ final class FencedSession extends StandaloneSessionClusterEntrypoint {
     @Override
     protected HighAvailabilityServices createHaServices(Configuration config, Executor io, RpcSystemUtils rpc)
             throws Exception {
+        FirstLogin.await(config.getString("high-availability.storageDir", ""));
         services = super.createHaServices(config, io, rpc);
         StandbyWarmUp.start(config, services);
         Fit.noteRpc(RPC_SERVICE.get(this));
