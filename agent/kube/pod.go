@@ -14,7 +14,6 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
@@ -166,28 +165,8 @@ func killed(t *corev1.ContainerStateTerminated) bool {
 	return t.Reason == "OOMKilled" || t.ExitCode == 128+int32(syscall.SIGKILL) || t.ExitCode == 128+int32(syscall.SIGTERM)
 }
 
-// cause finds the line of a log's end that tells most.
-var cause = regexp.MustCompile(`^(?:Caused by: )?[\w.$]+(?:Exception|Error)\b.*|^(?:Error|Exception in thread)\b.*|^cp: .*`)
-
-// lastWords is the one line of a container's last output that tells why it ended: the innermost cause, else the last line.
-// A cause that names an address outside tells more than what the network said of it: "s3://… : Connection refused".
-func lastWords(message string) string {
-	last, found, place := "", "", ""
-	for line := range strings.Lines(joblog.TextOfTail(message)) {
-		line = strings.TrimSpace(line)
-		if isLeftOutFrames := strings.HasPrefix(line, "... "); line == "" || isLeftOutFrames || failure.OfShutdown(line) {
-			continue
-		}
-		last = line
-		if cause.MatchString(line) {
-			found = strings.TrimPrefix(line, "Caused by: ")
-			if strings.Contains(found, "://") {
-				place = found
-			}
-		}
-	}
-	return limited(cmp.Or(place, found, last))
-}
+// lastWords is the line of a container's last output that tells why it ended, cut to what a status keeps.
+func lastWords(message string) string { return limited(joblog.CauseOfEnd(message)) }
 
 // noJar is how the init container says that the image has no such jar. Whatever else ends it, want of memory or of room
 // on the node's disk for example, may pass.

@@ -15,7 +15,7 @@ const (
 
 // rows is the failure table, the more telling rows first: a row further down is
 // often what a row further up looks like from outside.
-var rows = withConnectors(slices.Concat(podRows, jvmRows, pluginRows, []Row{
+var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRows, []Row{
 	// What the machine lacks: any other failure around it follows from that.
 	{
 		ID:       "storage-full",
@@ -332,6 +332,7 @@ var rows = withConnectors(slices.Concat(podRows, jvmRows, pluginRows, []Row{
 		Kind:     Permanent,
 		Sentence: "the bucket of the state storage does not exist; create it, or correct stateStorage.root",
 	},
+}, deniedLoginRows, []Row{
 	{
 		ID:       "storage-denied",
 		Texts:    []string{"ExpiredToken", "InvalidToken", "SignatureDoesNotMatch", "AccessDenied", "InvalidAccessKeyId", "Status Code: 403"},

@@ -131,7 +131,7 @@ func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 		who = strings.Replace(who, "its", "the", 1) + ofNextRun
 	}
 	s.about.Why, s.about.Quote = who+isNotUp, flink.Quote{Text: bounded(strings.Join(words, "; "))}
-	if v := failure.ClassifyCause(&flink.Cause{Message: words[0]}, failure.InLog); v.OfPlugin() {
+	if v := failure.ClassifyCause(&flink.Cause{Message: words[0]}, failure.InLog); v.OfPlugin() || v.OfLogin() {
 		msg += "; " + v.Sentence
 		s.about.Why += ": " + v.Sentence
 		s.about.Quote.ID = v.ID
