@@ -69,6 +69,7 @@ stateStorage:
   # URL of an S3-compatible server; empty: AWS.
   endpoint: ""
   pathStyle: false
+  # The S3 bucket's region. Set it on AWS: without it, Flink first asks us-east-1, which a private network or GovCloud cannot reach.
   region: ""
 
 maven:

@@ -1,25 +1,12 @@
 package charts_test
 
 import (
-	"slices"
 	"testing"
 
 	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/waterwheel-io/waterwheel/e2e/internal/cloudpages"
 )
-
-// metadataAddress gives a pod the rights of its node, on AWS, Azure and Google Cloud.
-const metadataAddress = "169.254.169.254/32"
-
-// reachesMetadata reports whether pods under a policy may connect to the metadata address, which answers at port 80.
-func reachesMetadata(p *networkingv1.NetworkPolicy) bool {
-	return slices.ContainsFunc(p.Spec.Egress, func(rule networkingv1.NetworkPolicyEgressRule) bool {
-		port := len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool { return p.Port.IntValue() == 80 })
-		to := len(rule.To) == 0 || slices.ContainsFunc(rule.To, func(to networkingv1.NetworkPolicyPeer) bool {
-			return to.IPBlock != nil && slices.Contains([]string{"0.0.0.0/0", metadataAddress}, to.IPBlock.CIDR) && !slices.Contains(to.IPBlock.Except, metadataAddress)
-		})
-		return port && to
-	})
-}
 
 func TestJobsReachTheCloudsMetadataOnlyIfThatWasAllowed(t *testing.T) {
 	t.Parallel()
@@ -35,7 +22,7 @@ func TestJobsReachTheCloudsMetadataOnlyIfThatWasAllowed(t *testing.T) {
 		`tenants[0].serviceAccountAnnotations.iam\.gke\.io/gcp-service-account=a@b,tenants[0].networkPolicy.metadata=false`: false,
 	} {
 		for _, p := range of[*networkingv1.NetworkPolicy](chart{"agent", "minimal"}.render(t, "--set", "tenants[0].name=shop,"+set)) {
-			if p.Name == "waterwheel-tenant" && reachesMetadata(p) != want {
+			if p.Name == "waterwheel-tenant" && reaches(p, cloudpages.MetadataAddress) != want {
 				t.Errorf("--set %s: jobs reach it: %v\n%+v", set, !want, p.Spec.Egress)
 			}
 		}
