@@ -184,13 +184,13 @@ scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
 scenarios.kind-memory := -tags e2e,kind -run '^Test($(MEMORY))' $(FLAGS)
-PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
+PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage logins versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter oracle storage keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 .PHONY: soak
@@ -213,7 +213,7 @@ test-patch:
 long-%:
 	@$(SUITE) $(or $(scenarios.$*),$(error no part $*: use one of $(PARTS)))
 
-.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage long-keycloak long-ipv6
+.PHONY: long-packages long-postgres long-explore long-release long-spire long-console long-oracle long-storage long-logins long-keycloak long-ipv6
 .PHONY: long-demo long-demo-kind long-agent long-slow-writes long-race long-java long-simulation
 # Its environment is not the one that `make demo` may have left running.
 long-demo:
@@ -257,11 +257,17 @@ long-spire:
 	@$(RETRY) go list -modfile=.ci/tools/long/spire.mod -deps tool >/dev/null
 	CGO_ENABLED=1 go build -v -modfile=.ci/tools/long/spire.mod -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o bin/spire/ tool 2>&1 | $(COUNTED)
 	go test -count=1 -timeout 30m -tags long -v -run TestSPIRE ./e2e/spiffe
-long-storage:
-	@$(RETRY) npm ci --prefer-offline --prefix e2e/storage/azurite
-	retry go list -modfile=.ci/tools/long/gcs.mod -deps tool >/dev/null
+.PHONY: gcs-server
+gcs-server:
+	@$(RETRY) go list -modfile=.ci/tools/long/gcs.mod -deps tool >/dev/null
 	go build -v -modfile=.ci/tools/long/gcs.mod -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o bin/storage/ tool 2>&1 | $(COUNTED)
+long-storage: gcs-server
+	@$(RETRY) npm ci --prefer-offline --prefix e2e/storage/azurite
 	for v in $(LONG_VERSIONS); do go test -count=1 -timeout 30m -tags long -v ./e2e/storage -flink $$v; done
+# Its tests have no network, so the API server is built before them.
+long-logins: gcs-server
+	@[[ -n $${WATERWHEEL_KUBE_BIN:-} ]] || export WATERWHEEL_KUBE_BIN=$$(go -C e2e/offline/node run . bin etcd kube-apiserver)
+	for v in $(LONG_VERSIONS); do go test -count=1 -timeout 30m -tags long -v ./e2e/storage/logins -flink $$v; done
 
 ##@ Parts of the tests
 

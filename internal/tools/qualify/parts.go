@@ -103,7 +103,7 @@ func flinksOf(name string, flinks []string) []string {
 	switch first, _, _ := strings.Cut(name, "-"); first {
 	case "versions":
 		return flinks
-	case "host", "kind", "java", "storage":
+	case "host", "kind", "java", "storage", "logins":
 		return []string{flinks[0], flinks[len(flinks)-1]}
 	default:
 		return nil
