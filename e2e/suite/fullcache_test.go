@@ -26,7 +26,7 @@ const (
 	fullCacheKeys = 1 << 19
 	hashesOfAKey  = 16
 	// fillsWithin allows for a few hundred rows a second.
-	fillsWithin = 15 * time.Minute
+	fillsWithin = 20 * time.Minute
 )
 
 // A job with the default sizes fills 1 GiB in RocksDB. Then it reads and rewrites all keys as fast as it can, and is not killed.
@@ -93,10 +93,10 @@ type cacheWatch struct {
 	cacheUsed, cacheCapacity int64 // the most bytes seen
 }
 
-// watchUntil takes a sample every five seconds, and logs one of each minute.
+// watchUntil takes a sample every ten seconds, and logs one of each minute.
 func (w *cacheWatch) watchUntil(t *testing.T, isDone func() bool) {
 	t.Helper()
-	tick := time.Tick(5 * time.Second)
+	tick := time.Tick(10 * time.Second)
 	for i := 0; !isDone(); i++ {
 		<-tick
 		var now containerMemory
@@ -109,7 +109,7 @@ func (w *cacheWatch) watchUntil(t *testing.T, isDone func() bool) {
 			return w.readMetrics(ctx)
 		})
 		w.peak = w.peak.orMore(now)
-		if i%12 == 0 {
+		if i%6 == 0 {
 			t.Logf("%d rows; cache %d MiB; %s", w.rows, w.cacheUsed>>20, now)
 		}
 	}

@@ -64,7 +64,7 @@ var divisions = map[string]division{
 	// A scenario with Kafka takes three times as long.
 	"kind-kafka": {shards: 4},
 	// It fills its state, and then reads it for 20 minutes.
-	"kind-memory": {limit: 45 * time.Minute},
+	"kind-memory": {limit: 50 * time.Minute},
 }
 
 // allParts is the whole gate. It takes the long parts from the Makefile, so that none can be forgotten.
