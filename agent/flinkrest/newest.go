@@ -16,7 +16,7 @@ func (c *Client) ReadNewest(ctx context.Context, endpoint, checkpoints, stopDir 
 	}
 	err := c.tool(ctx, listLimit, endpoint, "Newest", []string{checkpoints, stopDir}, &a)
 	if answer, ok := errors.AsType[*answerError](err); ok && len(answer.Chain) > 0 { // The job's owner reads it, so it is only the storage's error.
-		err = errors.New(telling(answer.Chain).String())
+		err = errors.New(new(telling(answer.Chain)).String())
 	}
 	if err != nil || a.Path == "" {
 		return flink.Snapshot{}, err

@@ -25,7 +25,8 @@ func TestAJobManagerReadsTheStateStorage(t *testing.T) {
 		}
 	}
 	w := newWorld(t, "2.3.0").says(plan, 500, `{"errors":["java.nio.file.AccessDeniedException: s3://b/c: Forbidden\n"]}`)
-	if got, err := client().ReadNewest(t.Context(), w.URL, "s3://b/c", ""); err == nil || !got.IsZero() {
+	const cause = "java.nio.file.AccessDeniedException: s3://b/c: Forbidden"
+	if got, err := client().ReadNewest(t.Context(), w.URL, "s3://b/c", ""); err == nil || err.Error() != cause || !got.IsZero() {
 		t.Errorf("what cannot be read is not known: got %+v, %v", got, err)
 	}
 }
