@@ -12,7 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
-	"strings"
+	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -20,6 +20,8 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/e2e/internal/cloudpages"
 	"github.com/waterwheel-io/waterwheel/e2e/internal/minio"
+	"github.com/waterwheel-io/waterwheel/flink/connector"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/internal/example"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/source"
@@ -31,14 +33,6 @@ const (
 )
 
 var flinkVersion = flag.String("flink", "2.3.0", "the version of Flink")
-
-// morePlugins are those for GCS and Azure. Flink's own release has that for S3.
-var morePlugins = map[string]string{
-	"1.20.5": `org.apache.flink:flink-azure-fs-hadoop:1.20.0 18d40001f1add460e579fd75d00031fbab8bcfb3
-org.apache.flink:flink-gs-fs-hadoop:1.20.0 d09bf5109be9e2ef6fe03bac9efc41db6a212595`,
-	"2.3.0": `org.apache.flink:flink-azure-fs-hadoop:2.3.0 5b5bc170c16f7329c2fa494b3418677ec59ba75e
-org.apache.flink:flink-gs-fs-hadoop:2.3.0 a567040c6585ed2d609d4b29ee958e496e4937ea`,
-}
 
 // fetched has the paths of all that needs a network to get.
 var fetched struct {
@@ -95,21 +89,11 @@ func asUser(id int) *syscall.SysProcAttr {
 }
 
 func fetch(ctx context.Context) (err error) {
-	opts := flinkdist.Options{Version: *flinkVersion}
-	if fetched.Flink, err = flinkdist.Fetch(ctx, opts); err != nil {
+	if fetched.Flink, err = flinkdist.Fetch(ctx, flinkdist.Options{Version: *flinkVersion}); err != nil {
 		return err
 	}
-	if fetched.Plugins, err = flinkdist.Libraries(ctx, opts, morePlugins[fetched.Flink.Version]); err != nil {
+	if fetched.Plugins, err = fetchPlugins(ctx, fetched.Flink.Version); err != nil {
 		return err
-	}
-	usual, err := flinkdist.Plugins(ctx, opts)
-	if err != nil {
-		return err
-	}
-	for _, p := range usual {
-		if strings.HasPrefix(p.Name, "s3-") {
-			fetched.Plugins = append(fetched.Plugins, p.Jar)
-		}
 	}
 	if fetched.Job, err = example.Build(ctx, example.Options{FlinkLib: fetched.Flink.Lib}); err != nil {
 		return err
@@ -119,6 +103,21 @@ func fetch(ctx context.Context) (err error) {
 	}
 	_, err = minio.Binary(ctx)
 	return err
+}
+
+func fetchPlugins(ctx context.Context, version string) (paths []string, _ error) {
+	for _, scheme := range []string{"s3", "gs", "abfss"} {
+		jar, isPinned := plugins.Jar(plugins.For(scheme), version)
+		if !isPinned {
+			return nil, fmt.Errorf("no plugin for %s is pinned for Flink %s", scheme, version)
+		}
+		root, err := flinkdist.Repository(ctx, []connector.Jar{jar})
+		if err != nil {
+			return nil, err
+		}
+		paths = append(paths, filepath.Join(root, jar.Path()))
+	}
+	return paths, nil
 }
 
 // setUpLoopback gives the addresses of the clouds' metadata to loopback. It refuses a network with any other interface.
