@@ -3,6 +3,7 @@ package config
 import (
 	"math/bits"
 	"strconv"
+	"strings"
 )
 
 // The plugins for GCS and Azure size their buffers for heaps of several GiB: one open file on GCS takes 73 MiB. Each run gets the
@@ -20,10 +21,10 @@ func chunkFor(heap int64) int64 {
 }
 
 // buffersFor sizes the buffers of the file systems for a heap of so many MiB, which some slots share.
-func buffersFor(heap, slots int64) []Entry {
+func buffersFor(heap, slots int64, dirs Directories) []Entry {
 	chunk := chunkFor(heap / slots)
 	azureRead := strconv.FormatInt(min(max(chunk/4, mib/2), 4*mib), 10)
-	return []Entry{
+	all := []Entry{
 		{"gs.outputstream.upload.chunk.size", strconv.FormatInt(chunk, 10)},
 		{"gs.writer.chunk.size", strconv.FormatInt(chunk, 10)}, // A file sink has another client than a checkpoint.
 		{"fs.azure.read.request.size", azureRead},
@@ -32,16 +33,23 @@ func buffersFor(heap, slots int64) []Entry {
 		// Each of these threads keeps a block in direct memory. The plugin would start four for each core of the node.
 		{"fs.azure.write.max.concurrent.requests", strconv.FormatInt(min(max(heap/chunksInHeap, 4), 16), 10)},
 	}
+	if strings.HasPrefix(dirs.Checkpoints, "wasb") {
+		// While the storage is slow, each open file keeps two blocks in the heap for each request, and two more.
+		all = append(all,
+			Entry{"fs.azure.write.request.size", strconv.FormatInt(min(chunk/2, 4*mib), 10)},
+			Entry{"fs.azure.concurrentRequestCount.out", strconv.FormatInt(min(max(chunk/(4*mib), 1), 8), 10)})
+	}
+	return all
 }
 
 // bufferDefaults are settings that a place and a spec may change. The sizes are those of the JobManager.
-func bufferDefaults(s *settings, jobManagerHeap int64) {
+func bufferDefaults(s *settings, jobManagerHeap int64, dirs Directories) {
 	s.set("gs.outputstream.buffer.size", "65536")
 	// A stream that is closed early gives away buffers that its read-ahead still fills. The next stream then returns bytes of
 	// the wrong file (HADOOP-18521).
 	s.set("fs.azure.readaheadqueue.depth", "0")
 	s.set("fs.azure.write.request.size", strconv.FormatInt(4*mib, 10)) // A file has at most 50,000 such blocks.
-	for _, e := range buffersFor(jobManagerHeap, 1) {
+	for _, e := range buffersFor(jobManagerHeap, 1, dirs) {
 		s.set(e.Key, e.Value)
 	}
 }

@@ -153,7 +153,7 @@ func build(l flink.Launch, place Place) (c Config, s settings, err error) {
 		return c, s, err
 	}
 	s = settingsOf(l.Spec, place, names, c.Dirs, parts, jobManagerParts.Heap)
-	ownBuffers := buffersFor(parts.FrameworkHeap+parts.TaskHeap, int64(max(l.Spec.TaskManager.Slots, 1)))
+	ownBuffers := buffersFor(parts.FrameworkHeap+parts.TaskHeap, int64(max(l.Spec.TaskManager.Slots, 1)), c.Dirs)
 	c.TaskManager.Args = append(c.TaskManager.Args, bufferArgs(&s, given(l.Spec, place), ownBuffers)...)
 	if place.Variables != nil {
 		if err := s.replaceVariables(place.Variables); err != nil {
@@ -170,7 +170,7 @@ func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts m
 	defaults(&s, spec, n, parts)
 	autoscaleDefaults(&s, spec, place)
 	rocksDBDefaults(&s, spec, place)
-	bufferDefaults(&s, jobManagerHeap)
+	bufferDefaults(&s, jobManagerHeap, dirs)
 	free(&s, n, chooseSpeed(spec, place, parts).Options)
 	if place.Kubernetes != nil {
 		place.Kubernetes.defaults(&s, spec)
