@@ -51,7 +51,7 @@ func (s *Server) describe(c *call) *refusal {
 	}
 	c.header.Set("X-Ms-Resource-Type", map[bool]string{true: "directory", false: "file"}[e.isDirectory])
 	c.header.Set("X-Ms-Permissions", permissions)
-	c.header.Set("Etag", e.etag)
+	c.header.Set("ETag", e.etag)
 	c.header.Set("Last-Modified", e.modified.UTC().Format(http.TimeFormat))
 	c.header.Set("Content-Length", strconv.Itoa(len(e.content)))
 	c.answer = e.content

@@ -112,7 +112,7 @@ func (s *Server) read(w http.ResponseWriter, c *call) {
 }
 
 func (c *call) setJSON(value any) {
-	c.answer, _ = json.Marshal(value) // It has only maps, lists and strings.
+	c.answer, _ = json.Marshal(value) //nolint:errchkjson // It has only maps, lists and strings.
 	c.header.Set("Content-Type", "application/json")
 	c.header.Set("Content-Length", strconv.Itoa(len(c.answer)))
 }
