@@ -25,6 +25,8 @@ const (
 	// Each key has 16 hashes in hex, which are 2 KiB that RocksDB cannot compress. So all keys have 1 GiB.
 	fullCacheKeys = 1 << 19
 	hashesOfAKey  = 16
+	// safePercent of the limit leaves room for what a faster machine allocates, and for peaks between two samples.
+	safePercent = 85
 	// fillsWithin allows for a few hundred rows a second.
 	fillsWithin = 20 * time.Minute
 )
@@ -62,6 +64,9 @@ func TestFullCache(t *testing.T) {
 	}
 	if f.StateBytes < 1<<30 {
 		t.Errorf("the last checkpoint has %d MiB, want 1 GiB", f.StateBytes>>20)
+	}
+	if w.peak.anonymous > w.peak.limit*safePercent/100 {
+		t.Errorf("the TaskManager has used more than %d %% of its limit", safePercent)
 	}
 	if w.cacheCapacity == 0 || w.cacheUsed < w.cacheCapacity*95/100 {
 		t.Error("the cache was never full")
