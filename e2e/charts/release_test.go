@@ -22,6 +22,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
+	"github.com/waterwheel-io/waterwheel/e2e/internal/cloudpages"
 )
 
 // release is a chart in a cluster that has an API server and nothing behind it.
@@ -270,10 +271,10 @@ func TestAnUpgradeKeepsTheMetadataThatJobsHad(t *testing.T) {
 	if p := policy(",tenants[0].networkPolicy.metadata=true"); len(p.Spec.Egress) != 1 || p.Spec.Egress[0].To != nil || p.Spec.Egress[0].Ports != nil {
 		t.Fatalf("the policy is not the one that earlier charts wrote: %+v", p.Spec.Egress)
 	}
-	if p := policy(""); !reachesMetadata(p) {
+	if p := policy(""); !reaches(p, cloudpages.MetadataAddress) {
 		t.Errorf("an upgrade took it away: %+v", p.Spec.Egress)
 	}
-	if p := policy(",tenants[0].networkPolicy.metadata=false"); reachesMetadata(p) {
+	if p := policy(",tenants[0].networkPolicy.metadata=false"); reaches(p, cloudpages.MetadataAddress) {
 		t.Errorf("it was refused, and jobs reach it: %+v", p.Spec.Egress)
 	}
 }

@@ -3,6 +3,8 @@ package failure
 import (
 	"slices"
 	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 // KafkaUnreachable is the row of a Kafka client that has waited for its brokers in vain.
@@ -15,6 +17,8 @@ const (
 	noTopic         = "service-no-topic"
 	kafkaSentence   = "Kafka does not answer; check the brokers and bootstrap.servers"
 	addressSentence = "an address the job needs does not answer; retrying"
+	// s3IsSilent is the class of that error where only a text is kept, as of a pod's end.
+	s3IsSilent = "s3a.AWSClientIOException"
 )
 
 // networkRows end the table. They win over a permanent row: clients wrap a network error in whatever they were doing.
@@ -58,6 +62,8 @@ var networkRows = []Row{
 		Kind:     Transient,
 		Sentence: addressSentence,
 	},
+	{ID: "connection-refused", Texts: []string{s3IsSilent}, By: flink.ByJob, Kind: Transient, Sentence: addressSentence},
+	{ID: "storage-unreachable", Texts: []string{s3IsSilent}, Kind: Transient, Sentence: "the state storage does not answer; retrying"},
 	{
 		ID: "connection-refused",
 		Texts: []string{

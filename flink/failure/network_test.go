@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
@@ -35,6 +36,15 @@ func TestANetworkErrorAnywhereInTheChainWins(t *testing.T) {
 		whole, kept := failure.Classify(failure.Parse(stackOf(c[1])), failure.AtRunning), failure.ClassifyCause(&cause, failure.AtRunning)
 		if whole.ID != c[0] || kept.ID != c[0] {
 			t.Errorf("%s is %q, and its cause %q; want %q", c[1], whole.ID, kept.ID, c[0])
+		}
+	}
+}
+
+func TestAPodThatEndsWithoutItsBucketNamesTheStateStorage(t *testing.T) {
+	const words = "it exited with code 239: org.apache.hadoop.fs.s3a.AWSClientIOException: Unable to execute HTTP request"
+	for by, want := range map[string]string{"": "storage-unreachable", flink.ByJob: "connection-refused"} {
+		if got := failure.ClassifyCause(&flink.Cause{Message: words, By: by}, failure.AtRunning); got.ID != want {
+			t.Errorf("by %q: got %+v, want %s", by, got, want)
 		}
 	}
 }
