@@ -127,7 +127,7 @@ func (fs fileSystem) run(t *testing.T, dist flinkdist.Dist, tests string, settin
 	if fs.lacksSinks {
 		excluded += ",sink"
 	}
-	env := append(s.Env, plugins.EnvDir+"="+enablePlugin(t, dist, filepath.Join(repository, jar.Path())))
+	env := append(slices.Clip(s.Env), plugins.EnvDir+"="+enablePlugin(t, dist, filepath.Join(repository, jar.Path())))
 	return runMaven(t, dist, tests, env, "-Dstorage.root="+s.Root, "-Dstorage.config="+dir, "-DexcludedGroups="+excluded,
 		"-Dtest.jvm="+strings.Join(append(limits, emulator.HostsFlag(t)), " "))
 }

@@ -69,7 +69,7 @@ func (n node) start(t *testing.T, spec corev1.PodSpec, moreArgs ...string) *pod 
 
 func keepLog(t *testing.T, log []byte) string {
 	t.Helper()
-	file, err := os.CreateTemp("", "waterwheel-logins-*.log")
+	file, err := os.CreateTemp("", "waterwheel-logins-*.log") //nolint:usetesting // The log has to outlast a test that fails.
 	framework.Must(t, err)
 	framework.Must(t, file.Close())
 	return writeFile(t, file.Name(), log)
