@@ -1,8 +1,17 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.ProgramFit;
+import dev.waterwheel.launcher.connectors.kafka.Seek;
+import dev.waterwheel.launcher.fence.FenceSetup;
+import dev.waterwheel.launcher.guard.KeyGroups;
+import dev.waterwheel.launcher.guard.StateGuard;
+import dev.waterwheel.launcher.program.Exit;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.state.StateOptions;
 import dev.waterwheel.launcher.stop.CompareOptions;
-import dev.waterwheel.launcher.stop.StateOptions;
 import dev.waterwheel.launcher.storage.TrialWrite;
+import dev.waterwheel.launcher.tool.Answer;
+import dev.waterwheel.launcher.warmup.Preparation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +39,7 @@ public final class Check {
         check(args, null);
     }
 
-    /** With a snapshot, the name of the job in the plan is what of its state the program cannot take, see {@link Comparison}. */
+    /** With a snapshot, the name of the job in the plan is what of its state the program cannot take, see {@code Comparison}. */
     static void check(String[] args, String snapshot) throws Exception {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Configuration config = new Configuration((Configuration) env.getConfiguration());

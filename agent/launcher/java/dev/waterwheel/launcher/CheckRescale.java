@@ -1,6 +1,15 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.files.Layout;
+import dev.waterwheel.launcher.guard.OperatorCode;
+import dev.waterwheel.launcher.guard.StateGuard;
+import dev.waterwheel.launcher.program.Exit;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.tool.Answer;
+import dev.waterwheel.launcher.warmup.AddedTaskManagers;
+import dev.waterwheel.launcher.warmup.NeededCode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

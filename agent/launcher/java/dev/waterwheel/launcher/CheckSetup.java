@@ -1,6 +1,9 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.ProgramFit;
+import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.storage.TrialWrite;
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.client.program.PackagedProgram;

@@ -1,6 +1,9 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.Sweep;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.submit.MainRecord;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.fence.Fence;
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.Map;
 import org.apache.flink.api.common.JobID;
 

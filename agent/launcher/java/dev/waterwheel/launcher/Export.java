@@ -1,8 +1,12 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.commits.CommitRecord;
+import dev.waterwheel.launcher.connectors.kafka.CommitRecord;
+import dev.waterwheel.launcher.guard.GraphStore;
 import dev.waterwheel.launcher.state.Copies;
 import dev.waterwheel.launcher.state.Relocation;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -55,7 +59,7 @@ public final class Export {
                 .orElse(UNFINISHED);
     }
 
-    static Map<String, Object> savepoint(Path from, Path to) throws IOException {
+    public static Map<String, Object> savepoint(Path from, Path to) throws IOException {
         Path metadata = new Path(from, Snapshots.COMPLETE);
         if (!from.getFileSystem().exists(metadata)) {
             throw new FileNotFoundException("There is no complete savepoint at " + from);

@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.ProgramFit;
+import dev.waterwheel.launcher.fence.Fence;
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.waterwheel.launcher;
 import java.io.IOException;
 
 /** A later term has taken the job over. The agent knows this class by its name. */
-final class Fenced extends IOException {
+public final class Fenced extends IOException {
     private static final long serialVersionUID = 1;
 
-    Fenced() {
+    public Fenced() {
         super("A failover has taken the job over");
     }
 }

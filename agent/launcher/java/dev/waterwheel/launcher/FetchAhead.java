@@ -3,10 +3,15 @@ package dev.waterwheel.launcher;
 import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
 
 import dev.waterwheel.internals.Misfit;
+import dev.waterwheel.launcher.fence.Fence;
+import dev.waterwheel.launcher.fence.FenceSetup;
 import dev.waterwheel.launcher.files.Fetch;
 import dev.waterwheel.launcher.files.Layout;
 import dev.waterwheel.launcher.files.OwnFiles;
+import dev.waterwheel.launcher.session.FencedSession;
 import dev.waterwheel.launcher.state.Metadata;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.jars.Download;
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.Map;
 
 /** Answers which jar this JobManager fetches, in words. */

@@ -1,6 +1,13 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.ProgramGraph.Operator;
+import dev.waterwheel.launcher.guard.GraphStore;
+import dev.waterwheel.launcher.guard.Held;
+import dev.waterwheel.launcher.guard.ProgramGraph;
+import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
+import dev.waterwheel.launcher.guard.StateRules;
+import dev.waterwheel.launcher.guard.Words;
+import dev.waterwheel.launcher.state.StateNames;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +31,7 @@ public final class IdleState {
     }
 
     /** It is final if no operator has a state that a later checkpoint could make suspect. */
-    static Map<String, Object> answer(String checkpoint) throws IOException {
+    public static Map<String, Object> answer(String checkpoint) throws IOException {
         ProgramGraph graph = GraphStore.read(checkpoint);
         List<Map<String, Object>> unread = new ArrayList<>();
         if (graph == null
@@ -59,7 +66,7 @@ public final class IdleState {
     }
 
     /** Notes in the operators of a starting program which states they restore. */
-    static void inherit(Map<Held, Operator> restored, boolean sameProgram) {
+    public static void inherit(Map<Held, Operator> restored, boolean sameProgram) {
         restored.forEach((state, operator) -> {
             if (sameProgram && state.writer != null) {
                 operator.inherited = state.writer.inherited;
@@ -72,7 +79,7 @@ public final class IdleState {
     }
 
     /** The states that the code of an operator named once, and names no more. */
-    static Set<String> abandoned(Held state, Operator operator) {
+    public static Set<String> abandoned(Held state, Operator operator) {
         Set<String> names = StateRules.stateNames(state.headers);
         if (state.writer == null || operator.words.isEmpty()) {
             return Set.of();
@@ -88,7 +95,7 @@ public final class IdleState {
         return names;
     }
 
-    static String list(Set<String> states) {
+    public static String list(Set<String> states) {
         String shown = states.stream().limit(MOST_NAMES).map(Words::shown).collect(Collectors.joining(", "));
         return states.size() > MOST_NAMES ? shown + " and " + (states.size() - MOST_NAMES) + " more" : shown;
     }

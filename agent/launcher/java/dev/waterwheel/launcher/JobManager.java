@@ -2,14 +2,15 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
-import dev.waterwheel.launcher.logins.KafkaSaslProvider;
+import dev.waterwheel.launcher.connectors.kafka.KafkaSaslProvider;
+import dev.waterwheel.launcher.session.FencedSession;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.slf4j.LoggerFactory;
 
 /** Starts a JobManager with the fence, or Flink's own if the fence does not fit this build of Flink. */
 public final class JobManager {
     /** Why no job of this JobManager has a fence, as a flink.Limit; null: they have one. */
-    static volatile String unfenced;
+    public static volatile String unfenced;
 
     private JobManager() {}
 

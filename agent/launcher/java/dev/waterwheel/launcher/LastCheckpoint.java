@@ -2,7 +2,11 @@ package dev.waterwheel.launcher;
 
 import static dev.waterwheel.internals.FlinkMembers.TRIGGER_CHECKPOINT;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.files.JobCheckpoints;
+import dev.waterwheel.launcher.session.FencedSession;
+import dev.waterwheel.launcher.tool.Answer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.submit.Program;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;

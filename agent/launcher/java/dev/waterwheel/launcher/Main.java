@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.submit.Program;
+import dev.waterwheel.launcher.tool.Answer;
+
 /** Answers what became of the program's main(). */
 public final class Main {
     private Main() {}

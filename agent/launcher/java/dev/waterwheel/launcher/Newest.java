@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.storage.Address;
+import dev.waterwheel.launcher.storage.Elsewhere;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.flink.core.fs.Path;
@@ -16,7 +20,7 @@ public final class Newest {
     }
 
     /** A stop can fail after its savepoint is complete. A job without a fence then goes on, and commits later checkpoints. */
-    static Map<String, Object> find(Path checkpoints, Path stop) throws IOException {
+    public static Map<String, Object> find(Path checkpoints, Path stop) throws IOException {
         Path savepoint = stop == null ? null : Snapshots.savepoint(stop);
         Path checkpoint = Snapshots.newestCheckpoint(Elsewhere.listBoth(checkpoints, savepoint != null));
         boolean saved = savepoint != null && (checkpoint == null || Snapshots.savepointNumber(savepoint) >= Snapshots.number(checkpoint));

@@ -5,10 +5,13 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_UID;
 import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 
-import dev.waterwheel.launcher.commits.PendingCommits;
+import dev.waterwheel.launcher.connectors.kafka.PendingCommits;
+import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.state.PlainOptions;
 import dev.waterwheel.launcher.state.Relocation;
+import dev.waterwheel.launcher.state.SnapshotView;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.tool.Answer;
+import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;

@@ -2,6 +2,10 @@ package dev.waterwheel.launcher;
 
 import static dev.waterwheel.internals.FlinkMembers.RUN_PYTHON;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.program.JavaText;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +34,7 @@ public final class Python {
 
     private Python() {}
 
-    static Path files() {
+    public static Path files() {
         return Path.of(System.getenv(UserCode.FILES));
     }
 

@@ -1,11 +1,11 @@
 package dev.waterwheel.launcher;
 
 /** Names the record that a task was processing when it failed. The agent reads the message, see flink/failure/record.go. */
-final class RecordFailed extends RuntimeException {
+public final class RecordFailed extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Takes the record as TOPIC:PARTITION:OFFSET, and the lines of the statements at fault; empty: not known. */
-    RecordFailed(String record, String lines, Throwable cause) {
+    public RecordFailed(String record, String lines, Throwable cause) {
         super("record " + record + (lines.isEmpty() ? "" : " in lines " + lines), cause);
     }
 }

@@ -2,6 +2,8 @@ package dev.waterwheel.launcher;
 
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_NAME;
 
+import dev.waterwheel.launcher.state.OldKryo;
+import dev.waterwheel.launcher.state.StateHeaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,17 +39,17 @@ public final class Restorable {
     }
 
     /** Whether this is Flink 2, and Flink 1 wrote the state: only Flink 2 writes the names of operators. */
-    static boolean isFromFlink1(OperatorState state) {
+    public static boolean isFromFlink1(OperatorState state) {
         return !flink().startsWith("1.") && OPERATOR_NAME.ofAny(state) == null;
     }
 
     /** The version of this Flink, such as 2.3. */
-    static String flink() {
+    public static String flink() {
         return EnvironmentInformation.getVersion().replaceFirst("^(\\d+\\.\\d+).*", "$1");
     }
 
     /** The first certain obstacle, or else the first risk. */
-    static Optional<Obstacle> obstacle(StateHeaders headers, boolean fromFlink1) {
+    public static Optional<Obstacle> obstacle(StateHeaders headers, boolean fromFlink1) {
         if (headers.failure != null) {
             return Optional.of(unreadable(headers.failedState, headers.failure, fromFlink1));
         }
@@ -100,11 +102,11 @@ public final class Restorable {
     }
 
     /** Why an operator's state should not be restored. */
-    static final class Obstacle {
-        final String reason;
+    public static final class Obstacle {
+        public final String reason;
 
         /** The restore would fail. Otherwise it may succeed, with right or wrong values. */
-        final boolean certain;
+        public final boolean certain;
 
         Obstacle(String reason, boolean certain) {
             this.reason = reason;

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.FileNotFoundException;
 import java.util.Map;
 import org.apache.flink.runtime.checkpoint.OperatorState;

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;

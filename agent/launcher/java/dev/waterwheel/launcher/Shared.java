@@ -1,5 +1,11 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.guard.StateGuard;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.submit.Jobs;
+import dev.waterwheel.launcher.submit.Submitter;
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +38,7 @@ public final class Shared {
     private static Submitter guarded(Cluster cluster, StateGuard guard) {
         return new Submitter(cluster) {
             @Override
-            CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes) throws Exception {
+            public CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes) throws Exception {
                 Configuration config = new Configuration(given);
                 if (guard.applies() && !cluster.knows(Jobs.idOf(config))) { // the agent asks again when it missed an answer
                     guard.start(pipeline, config, classes);

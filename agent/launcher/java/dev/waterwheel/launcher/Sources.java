@@ -1,8 +1,14 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.sources.Restore;
-import dev.waterwheel.launcher.sources.TopicNotes;
-import dev.waterwheel.launcher.sources.WatchClients;
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.connectors.AskedSource;
+import dev.waterwheel.launcher.connectors.Restore;
+import dev.waterwheel.launcher.connectors.kafka.TopicNotes;
+import dev.waterwheel.launcher.connectors.kafka.TopicSource;
+import dev.waterwheel.launcher.connectors.kafka.WatchClients;
+import dev.waterwheel.launcher.submit.Jobs;
+import dev.waterwheel.launcher.tool.Answer;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -104,7 +110,7 @@ public final class Sources {
     }
 
     /** Takes a job before it starts. */
-    static void expect(Pipeline pipeline, Configuration config, String checkpoints, ClassLoader classes) {
+    public static void expect(Pipeline pipeline, Configuration config, String checkpoints, ClassLoader classes) {
         if (!(pipeline instanceof StreamGraph) || JobManager.unfenced != null) {
             return;
         }
@@ -132,7 +138,7 @@ public final class Sources {
     }
 
     /** The checkpoint is null if the job starts without state. */
-    static void beforeRestore(JobID job, CompletedCheckpoint checkpoint) throws InterruptedException {
+    public static void beforeRestore(JobID job, CompletedCheckpoint checkpoint) throws InterruptedException {
         Sources of = OF_JOBS.get(job);
         long deadline = System.nanoTime() + RESTORE_WAITS.toNanos();
         for (Thread first : of == null ? List.<Thread>of() : of.askAll(checkpoint)) {
@@ -169,7 +175,7 @@ public final class Sources {
         return first;
     }
 
-    static void noteCheckpoint(JobID job, CompletedCheckpoint checkpoint) {
+    public static void noteCheckpoint(JobID job, CompletedCheckpoint checkpoint) {
         Sources of = OF_JOBS.get(job);
         if (of != null) {
             of.newest = checkpoint;
@@ -236,7 +242,7 @@ public final class Sources {
     }
 
     /** A shared Flink outlives its jobs. */
-    static void forget(JobID job) {
+    public static void forget(JobID job) {
         Sources of = OF_JOBS.remove(job);
         if (of != null) {
             of.ended.countDown();

@@ -1,8 +1,9 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.state.Format;
 import dev.waterwheel.launcher.state.Metadata;
-import dev.waterwheel.launcher.stop.Format;
+import dev.waterwheel.launcher.storage.Snapshots;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ public final class State {
      * Reads a snapshot. Flink deletes old checkpoints of a job that runs: then the newest beside it counts. The runner of SQL
      * calls this method by its name.
      */
-    static CheckpointMetadata read(String snapshot, ClassLoader classes) throws IOException {
+    public static CheckpointMetadata read(String snapshot, ClassLoader classes) throws IOException {
         String path = snapshot;
         for (int tries = 1; ; tries++) {
             try {
@@ -51,7 +52,7 @@ public final class State {
         }
     }
 
-    static CheckpointMetadata readExactly(String snapshot, ClassLoader classes) throws IOException {
+    public static CheckpointMetadata readExactly(String snapshot, ClassLoader classes) throws IOException {
         try {
             CheckpointMetadata metadata = Metadata.read(snapshot, classes);
             lastRead = Map.entry(snapshot, maxParallelismsIn(metadata));
@@ -81,7 +82,7 @@ public final class State {
     }
 
     /** By the ids of operators. A start has mostly read its snapshot just before, and the job is down meanwhile. */
-    static Map<String, Integer> maxParallelisms(String snapshot, ClassLoader classes) throws IOException {
+    public static Map<String, Integer> maxParallelisms(String snapshot, ClassLoader classes) throws IOException {
         Map.Entry<String, Map<String, Integer>> last = lastRead;
         return last.getKey().equals(snapshot) ? last.getValue() : maxParallelismsIn(readExactly(snapshot, classes));
     }

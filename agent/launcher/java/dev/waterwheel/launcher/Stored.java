@@ -1,6 +1,9 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.state.RunFiles;
+import dev.waterwheel.launcher.storage.Address;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.util.ArrayList;
@@ -34,7 +37,7 @@ public final class Stored {
         Answer.give(list(new Path(args[0]), PARTS));
     }
 
-    static Map<String, Object> list(Path job, int limit) throws IOException {
+    public static Map<String, Object> list(Path job, int limit) throws IOException {
         Count count = new Count();
         List<Part> parts = new ArrayList<>();
         for (FileStatus savepoint : Snapshots.list(new Path(job, "savepoints"))) {

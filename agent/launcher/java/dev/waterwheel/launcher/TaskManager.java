@@ -1,6 +1,9 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.logins.KafkaSaslProvider;
+import dev.waterwheel.launcher.connectors.kafka.KafkaSaslProvider;
+import dev.waterwheel.launcher.departure.DeparturePort;
+import dev.waterwheel.launcher.departure.Leader;
+import dev.waterwheel.launcher.departure.Termination;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.tool.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.submit.Jobs;
+import dev.waterwheel.launcher.submit.Submitter;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.api.common.JobID;
@@ -23,7 +27,7 @@ public final class Try {
         JobID id = Jobs.idOf(config);
         Submitter plain = new Submitter(new Cluster(env)) {
             @Override
-            CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration ofJob, ClassLoader classes)
+            public CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration ofJob, ClassLoader classes)
                     throws Exception {
                 Jobs.name(pipeline, id);
                 return cluster.loader

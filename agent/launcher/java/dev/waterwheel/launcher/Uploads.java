@@ -1,5 +1,12 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.jars.Download;
+import dev.waterwheel.launcher.jars.Jar;
+import dev.waterwheel.launcher.jars.JarCache;
+import dev.waterwheel.launcher.jars.Jars;
+import dev.waterwheel.launcher.jars.KeptFiles;
+import dev.waterwheel.launcher.jars.Source;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Uploads {
     /** In the job's directory. */
-    static final String KEPT_IN = "jars/uploads";
+    public static final String KEPT_IN = "jars/uploads";
 
     private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
     /** So many of the jars that the agent does not need stay for rollbacks. */

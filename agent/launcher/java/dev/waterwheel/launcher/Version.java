@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.tool.Answer;
 import java.util.Map;
 import org.apache.flink.runtime.util.EnvironmentInformation;
 

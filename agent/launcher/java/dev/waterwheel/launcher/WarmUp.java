@@ -1,5 +1,11 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.submit.Jobs;
+import dev.waterwheel.launcher.warmup.AddedTaskManagers;
+import dev.waterwheel.launcher.warmup.Preparation;
+import dev.waterwheel.launcher.warmup.TaskManagerWarmUp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

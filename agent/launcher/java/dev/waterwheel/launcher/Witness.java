@@ -1,5 +1,13 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.fence.Fence;
+import dev.waterwheel.launcher.fence.FenceSetup;
+import dev.waterwheel.launcher.fence.LastRun;
+import dev.waterwheel.launcher.fence.TermFiles;
+import dev.waterwheel.launcher.jars.Jar;
+import dev.waterwheel.launcher.storage.Elsewhere;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.waterwheel.launcher.cluster.Outline;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.flink.api.common.JobID;

@@ -5,6 +5,7 @@ import static dev.waterwheel.launcher.DeletedContractTest.namesIn;
 import static dev.waterwheel.launcher.DeletedContractTest.partsOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.waterwheel.launcher.fence.LastRun;
 import java.io.IOException;
 import java.util.List;
 import org.apache.flink.core.fs.Path;

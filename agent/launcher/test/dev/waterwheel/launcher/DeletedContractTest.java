@@ -4,6 +4,7 @@ import static dev.waterwheel.launcher.TestedStorage.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.waterwheel.launcher.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.state.Copies;
+import dev.waterwheel.launcher.storage.Storage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -13,10 +13,10 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /** Writes and reads small jars. A character of an entry's text is one of its bytes. */
-final class Packed {
+public final class Packed {
     private Packed() {}
 
-    static Path jar(Path directory, Map<String, String> entries) throws IOException {
+    public static Path jar(Path directory, Map<String, String> entries) throws IOException {
         Path jar = Files.createTempFile(directory, "packed", ".jar");
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (Map.Entry<String, String> entry : entries.entrySet()) {
@@ -27,7 +27,7 @@ final class Packed {
         return jar;
     }
 
-    static Map<String, String> entries(Path jar) throws IOException {
+    public static Map<String, String> entries(Path jar) throws IOException {
         Map<String, String> entries = new TreeMap<>();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {

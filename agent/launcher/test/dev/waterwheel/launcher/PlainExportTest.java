@@ -3,6 +3,7 @@ package dev.waterwheel.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.waterwheel.launcher.state.PlainOptions;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

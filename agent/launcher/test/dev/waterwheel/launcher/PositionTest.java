@@ -3,6 +3,7 @@ package dev.waterwheel.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.waterwheel.launcher.guard.Runs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

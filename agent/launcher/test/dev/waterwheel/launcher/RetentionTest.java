@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.launcher.guard.Runs;
 import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.state.Scrub;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.internals.Fields;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

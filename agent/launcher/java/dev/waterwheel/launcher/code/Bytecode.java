@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.code;
 
-import dev.waterwheel.launcher.Digest;
+import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;

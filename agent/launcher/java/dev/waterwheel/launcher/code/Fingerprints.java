@@ -2,7 +2,7 @@ package dev.waterwheel.launcher.code;
 
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.internals.Lambda;
-import dev.waterwheel.launcher.Digest;
+import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;

@@ -3,8 +3,8 @@ package dev.waterwheel.launcher.code;
 import static dev.waterwheel.internals.ConnectorMembers.DESERIALIZER;
 import static dev.waterwheel.internals.GraphMembers.SOURCE;
 
-import dev.waterwheel.launcher.Digest;
 import dev.waterwheel.launcher.code.Fingerprints.Fingerprint;
+import dev.waterwheel.launcher.tool.Digest;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import static dev.waterwheel.internals.FlinkMembers.LOCAL_DIRECTORIES;
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
-import dev.waterwheel.launcher.Proxies;
+import dev.waterwheel.launcher.cluster.Proxies;
 import java.io.File;
 import java.io.IOException;
 import org.apache.flink.configuration.CheckpointingOptions;

@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Storage;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.files;
 
-import dev.waterwheel.launcher.Proxies;
+import dev.waterwheel.launcher.cluster.Proxies;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

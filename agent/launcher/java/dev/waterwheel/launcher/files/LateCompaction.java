@@ -8,7 +8,7 @@ import static dev.waterwheel.internals.FlinkMembers.ROCKSDB;
 import static dev.waterwheel.internals.FlinkMembers.ROCKSDB_GUARD;
 import static dev.waterwheel.internals.FlinkMembers.ROCKSDB_STATES;
 
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static dev.waterwheel.internals.FlinkMembers.PLACING_SCHEDULER;
 import static dev.waterwheel.internals.FlinkMembers.SLOT_ALLOCATOR;
 import static dev.waterwheel.internals.FlinkMembers.TASKS_OF_SLOT;
 
-import dev.waterwheel.launcher.Proxies;
+import dev.waterwheel.launcher.cluster.Proxies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.state;
 
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Storage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.state;
 
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Storage;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;

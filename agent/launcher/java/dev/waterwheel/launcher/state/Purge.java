@@ -1,7 +1,7 @@
 package dev.waterwheel.launcher.state;
 
-import dev.waterwheel.launcher.Answer;
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.flink.core.fs.Path;

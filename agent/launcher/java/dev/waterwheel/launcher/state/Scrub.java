@@ -1,8 +1,8 @@
 package dev.waterwheel.launcher.state;
 
-import dev.waterwheel.launcher.Answer;
-import dev.waterwheel.launcher.Snapshots;
-import dev.waterwheel.launcher.Storage;
+import dev.waterwheel.launcher.storage.Snapshots;
+import dev.waterwheel.launcher.storage.Storage;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Arrays;

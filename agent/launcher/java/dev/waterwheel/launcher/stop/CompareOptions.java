@@ -1,7 +1,10 @@
 package dev.waterwheel.launcher.stop;
 
-import dev.waterwheel.launcher.Answer;
 import dev.waterwheel.launcher.State;
+import dev.waterwheel.launcher.state.Format;
+import dev.waterwheel.launcher.state.OptionsFile;
+import dev.waterwheel.launcher.state.StateOptions;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher.stop;
 
 import dev.waterwheel.launcher.State;
 import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.state.StateOptions;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import org.apache.flink.configuration.Configuration;

@@ -1,7 +1,7 @@
 package dev.waterwheel.launcher.stop;
 
-import dev.waterwheel.launcher.Answer;
 import dev.waterwheel.launcher.state.Integrity;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.Map;
 import org.slf4j.LoggerFactory;

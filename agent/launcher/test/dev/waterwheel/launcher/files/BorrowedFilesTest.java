@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.launcher.Proxies;
+import dev.waterwheel.launcher.cluster.Proxies;
 import dev.waterwheel.launcher.state.Metadata;
 import java.nio.file.Files;
 import java.nio.file.Path;

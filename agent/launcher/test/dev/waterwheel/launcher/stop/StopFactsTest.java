@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.launcher.Answer;
 import dev.waterwheel.launcher.State;
+import dev.waterwheel.launcher.state.OptionsFile;
+import dev.waterwheel.launcher.state.StateOptions;
+import dev.waterwheel.launcher.tool.Answer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

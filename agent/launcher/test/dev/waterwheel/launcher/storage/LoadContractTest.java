@@ -3,7 +3,6 @@ package dev.waterwheel.launcher.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.launcher.Storage;
 import dev.waterwheel.launcher.TestedStorage;
 import dev.waterwheel.sql.rehearsal.OpenFiles;
 import java.io.IOException;

@@ -1,0 +1,138 @@
+package dev.waterwheel.launcher.connectors.kafka;
+
+import static dev.waterwheel.internals.ConnectorMembers.DESERIALIZE;
+import static dev.waterwheel.internals.ConnectorMembers.RECORD_FORMAT;
+import static dev.waterwheel.internals.KafkaMembers.RECORD_OFFSET;
+import static dev.waterwheel.internals.KafkaMembers.RECORD_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.RECORD_TOPIC;
+
+import dev.waterwheel.launcher.RecordFailed;
+import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.ConfigurationUtils;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands before the deserializer of a Kafka source, which also calls each operator up to the first shuffle. It names the record at
+ * which they fail, and leaves out those that a person has chosen. A task that needs neither gets the bare deserializer.
+ */
+public final class RecordWatch implements InvocationHandler, Serializable {
+    private static final long serialVersionUID = 1;
+
+    /** The runner of SQL gives the lines of the statements that each generated class belongs to, below this key. */
+    private static final String LINES_OF_CODE = "waterwheel.lines-of-code.";
+
+    @SuppressWarnings("serial") // each deserializer is serializable
+    private final Object format;
+
+    private final Set<String> skips;
+    private final long[] skippedOffsets;
+    private final Map<String, String> linesOfCode;
+    private final boolean restartsTasks;
+
+    private transient Function<Object, Long> offsetOf;
+
+    /** Java calls this on a proxy that it has read. */
+    public interface Resolving {
+        Object readResolve();
+    }
+
+    private RecordWatch(Object format, Set<String> skips, Map<String, String> linesOfCode, boolean restartsTasks) {
+        this.format = format;
+        this.skips = skips;
+        this.linesOfCode = linesOfCode;
+        this.restartsTasks = restartsTasks;
+        skippedOffsets = skips.stream()
+                .mapToLong(skip -> new Seek.Place(skip).offset)
+                .sorted()
+                .toArray();
+    }
+
+    /** Only a job that has to skip records depends on this. */
+    public static void attach(StreamGraph graph, Configuration config, ClassLoader classes) {
+        Set<String> skips = Set.copyOf(new Seek(config).skips);
+        Map<String, String> linesOfCode =
+                ConfigurationUtils.getPrefixedKeyValuePairs(LINES_OF_CODE, graph.getJobConfiguration());
+        boolean restartsTasks = !config.getString("restart-strategy.type", "").matches("(?i)none|off|disable");
+        try {
+            for (StreamNode node : graph.getStreamNodes()) {
+                Object kafka = Seek.kafkaSourceOf(node);
+                if (kafka != null) {
+                    KafkaSinks.addThisJar(config);
+                    RecordWatch watch = new RecordWatch(RECORD_FORMAT.get(kafka), skips, linesOfCode, restartsTasks);
+                    Class<?>[] types = {DESERIALIZE.ownerIn(classes), Resolving.class};
+                    RECORD_FORMAT.set(kafka, Proxy.newProxyInstance(classes, types, watch));
+                }
+            }
+        } catch (RuntimeException | LinkageError e) {
+            if (!skips.isEmpty()) {
+                throw e;
+            }
+            LoggerFactory.getLogger(RecordWatch.class).warn("A record that stops this job will not be named", e);
+        }
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] args) throws Throwable {
+        if (method.getDeclaringClass() == Resolving.class) {
+            boolean isFirstAttempt = Thread.currentThread().getName().endsWith(")#0");
+            return isFirstAttempt && restartsTasks && skips.isEmpty() ? format : proxy;
+        }
+        boolean readsARecord = method.getName().equals(DESERIALIZE.name);
+        if (readsARecord && isSkipped(args[0])) {
+            LoggerFactory.getLogger(RecordWatch.class).warn("Record {} is skipped, as requested", placeOf(args[0]));
+            return null;
+        }
+        try {
+            return method.invoke(format, args);
+        } catch (InvocationTargetException e) {
+            Throwable cause = e.getCause();
+            throw readsARecord && cause instanceof Exception
+                    ? new RecordFailed(placeOf(args[0]), linesOf(cause), cause)
+                    : cause;
+        }
+    }
+
+    private boolean isSkipped(Object record) {
+        if (skips.isEmpty()) {
+            return false;
+        }
+        offsetOf = offsetOf == null ? RECORD_OFFSET.getterIn(record.getClass()) : offsetOf;
+        if (Arrays.binarySearch(skippedOffsets, offsetOf.apply(record)) < 0) {
+            return false;
+        }
+        String place = placeOf(record);
+        return skips.contains(place) || skips.contains(place.substring(place.indexOf(':') + 1));
+    }
+
+    private static String placeOf(Object record) {
+        return RECORD_TOPIC.call(record) + ":" + RECORD_PARTITION.call(record) + ":" + RECORD_OFFSET.call(record);
+    }
+
+    /** Of the innermost generated code that has failed. */
+    private String linesOf(Throwable failure) {
+        String lines = "";
+        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+            lines = Arrays.stream(cause.getStackTrace())
+                    .map(frame -> linesOfCode.get(frame.getClassName()))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(lines);
+        }
+        return lines;
+    }
+}

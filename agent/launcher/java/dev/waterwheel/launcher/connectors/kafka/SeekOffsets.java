@@ -1,0 +1,78 @@
+package dev.waterwheel.launcher.connectors.kafka;
+
+import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
+import static dev.waterwheel.internals.KafkaMembers.ALL_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.AT_TIMESTAMP;
+import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.CREATE_ADMIN;
+import static dev.waterwheel.internals.KafkaMembers.EARLIEST;
+import static dev.waterwheel.internals.KafkaMembers.LATEST;
+import static dev.waterwheel.internals.KafkaMembers.LIST_OFFSETS;
+import static dev.waterwheel.internals.KafkaMembers.NEW_PARTITION;
+import static dev.waterwheel.internals.KafkaMembers.OFFSET;
+import static dev.waterwheel.internals.KafkaMembers.TIMESTAMP;
+
+import dev.waterwheel.launcher.SeekRefused;
+import dev.waterwheel.launcher.connectors.AskedSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.apache.flink.util.ExceptionUtils;
+import org.apache.flink.util.TemporaryClassLoaderContext;
+
+/** Asks Kafka what the partitions of a seek have, with the source's own login and client library. */
+final class SeekOffsets {
+    private SeekOffsets() {}
+
+    /** Takes the time of the seek; -1: it has none. */
+    static void fill(List<SeekPlan.Partition> partitions, long time, Object kafkaSource) throws SeekRefused {
+        Properties client = new Properties();
+        client.putAll(CONSUMER_SETTINGS.<Properties>get(kafkaSource));
+        client.put("request.timeout.ms", Long.toString(AskedSource.PATIENCE.toMillis()));
+        client.put("default.api.timeout.ms", Long.toString(AskedSource.PATIENCE.toMillis()));
+        ClassLoader classes = kafkaSource.getClass().getClassLoader();
+        Map<Object, SeekPlan.Partition> asked = new HashMap<>();
+        partitions.forEach(
+                one -> asked.put(NEW_PARTITION.call(NEW_PARTITION.ownerIn(classes), one.topic, one.number), one));
+        try (TemporaryClassLoaderContext ignored = TemporaryClassLoaderContext.of(classes)) {
+            Object admin = CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), client);
+            try {
+                Class<?> specs = EARLIEST.ownerIn(classes);
+                list(admin, asked, EARLIEST.call(specs), (one, told) -> one.first = OFFSET.call(told));
+                list(admin, asked, LATEST.call(specs), (one, told) -> one.end = OFFSET.call(told));
+                if (time >= 0) {
+                    list(
+                            admin,
+                            asked,
+                            AT_TIMESTAMP.call(specs, 0L),
+                            (one, told) -> one.oldestTime = TIMESTAMP.call(told));
+                    list(admin, asked, AT_TIMESTAMP.call(specs, time), (one, told) -> one.atTime = OFFSET.call(told));
+                }
+            } finally {
+                CLOSE_ADMIN.call(admin, Duration.ZERO);
+            }
+        } catch (Exception e) { // only its class: a message can repeat a part of the login
+            throw new SeekRefused("Kafka has not told the offsets of these partitions ("
+                    + ExceptionUtils.stripExecutionException(e).getClass().getSimpleName() + ")");
+        }
+    }
+
+    private static void list(
+            Object admin,
+            Map<Object, SeekPlan.Partition> asked,
+            Object spec,
+            BiConsumer<SeekPlan.Partition, Object> take)
+            throws Exception {
+        Map<Object, Object> specs =
+                asked.keySet().stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
+        ALL_OFFSETS
+                .<Future<Map<?, ?>>>call(LIST_OFFSETS.<Object>call(admin, specs))
+                .get()
+                .forEach((partition, told) -> take.accept(asked.get(partition), told));
+    }
+}

@@ -1,0 +1,113 @@
+package dev.waterwheel.launcher.program;
+
+import dev.waterwheel.launcher.Python;
+import dev.waterwheel.launcher.connectors.kafka.KafkaHandlers;
+import dev.waterwheel.launcher.connectors.kafka.KafkaLogins;
+import dev.waterwheel.launcher.jars.Derived;
+import dev.waterwheel.launcher.jars.Jars;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.client.program.PackagedProgram;
+import org.apache.flink.configuration.ConfigUtils;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
+
+/** The program's code: its jar, its libraries, its connectors, and the other jars of usrlib behind them. */
+public final class UserCode {
+    /** Names the directory of further jars. The same path holds the same files for TaskManagers. */
+    static final String USRLIB = "WATERWHEEL_USRLIB";
+
+    /** Names the directory of the job's files. It is not set for a job without files. */
+    public static final String FILES = "WATERWHEEL_FILES";
+
+    private UserCode() {}
+
+    /** Opens the program with a class loader of its own, and has the TaskManagers load the same code. */
+    public static PackagedProgram program(Configuration config, String entryClass, String[] args) throws Exception {
+        Jars named = new Jars(config);
+        Path jar = named.program != null ? named.program : Path.of(new URL(config.get(PipelineOptions.JARS).get(0)).toURI());
+        List<URL> beside = new ArrayList<>(ConfigUtils.decodeListFromConfig(config, PipelineOptions.CLASSPATHS, URL::new));
+        String usrlib = System.getenv(USRLIB);
+        if (usrlib != null && !usrlib.isEmpty()) {
+            beside.addAll(jars(Path.of(usrlib)));
+        }
+        if (entryClass.equals(Python.class.getName())) {
+            beside.add(PyFlink.jar(config, Python.files()));
+        }
+        ApplicationProperties amazon = new ApplicationProperties(System.getenv(FILES));
+        List<URL> libraries = urls(amazon.redirect(named.libraries));
+        libraries.addAll(urls(named.connectors));
+        String main = entryClass;
+        BootJar boot = BootJar.find(Derived.files(joined(urls(List.of(jar)), libraries, beside)), entryClass);
+        if (boot != null) {
+            jar = boot.classes;
+            main = boot.entryClass;
+            libraries.addAll(0, urls(amazon.redirect(boot.libraries)));
+        }
+        if (!libraries.isEmpty()) {
+            List<URL> searched = joined(urls(List.of(jar)), libraries, beside);
+            libraries.addAll(0, urls(KafkaHandlers.shaded(named.libraries, Derived.files(searched))));
+            libraries.addAll(urls(KafkaLogins.aliases(searched)));
+        }
+        List<URL> all = joined(libraries, beside);
+        PackagedProgram program = PackagedProgram.newBuilder()
+                .setJarFile(amazon.redirect(Planners.hide(jar)).toFile())
+                .setEntryPointClassName(main.isEmpty() ? null : main)
+                .setConfiguration(config)
+                .setUserClassPaths(Planners.hide(all))
+                .setArguments(FilledFiles.arguments(config, entryClass, args))
+                .build();
+        if (!libraries.isEmpty()) {
+            Hadoop.connect(program.getUserCodeClassLoader());
+        }
+        if (named.readInPlace) { // to copy large jars would prolong the outage of each edit
+            encode(config, program.getJobJarAndDependencies(), all);
+            return program;
+        }
+        // The TaskManagers get copies of these jars, and have files of their own for the others.
+        libraries.addAll(0, program.getJobJarAndDependencies());
+        encode(config, libraries, beside);
+        return program;
+    }
+
+    @SafeVarargs
+    private static List<URL> joined(List<URL>... parts) {
+        List<URL> all = new ArrayList<>();
+        for (List<URL> part : parts) {
+            all.addAll(part);
+        }
+        return all;
+    }
+
+    private static void encode(Configuration config, Collection<URL> jars, Collection<URL> classPaths) {
+        ConfigUtils.encodeCollectionToConfig(config, PipelineOptions.JARS, jars, URL::toString);
+        ConfigUtils.encodeCollectionToConfig(config, PipelineOptions.CLASSPATHS, classPaths, URL::toString);
+    }
+
+    /** All jars at any depth, in the order of their paths. The program's own may be among them, as in application mode. */
+    private static List<URL> jars(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        List<Path> found;
+        try (Stream<Path> all = Files.walk(directory)) {
+            found = all.filter(path -> path.toString().endsWith(".jar") && Files.isRegularFile(path)).sorted().collect(Collectors.toList());
+        }
+        return urls(found);
+    }
+
+    private static List<URL> urls(List<Path> paths) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path path : paths) {
+            urls.add(path.toUri().toURL());
+        }
+        return urls;
+    }
+}
