@@ -57,9 +57,9 @@
             **/storage/Snapshots.java, **/jars/Source.java,
             **/submit/Submitter.java, **/fence/TermFiles.java, **/program/UserCode.java, **/launcher/Version.java, **/launcher/WarmUp.java,
             **/launcher/Witness.java,
-            **/sql/CatalogChanges.java, **/sql/Cause.java, **/sql/Chains.java, **/sql/Change.java, **/sql/DryCatalog.java,
-            **/sql/Matching.java, **/sql/Murmur3.java, **/sql/Order.java, **/sql/StandIn.java, **/sql/StatementException.java,
-            **/sql/Uids.java, **/sql/Variables.java
+            **/script/CatalogChanges.java, **/script/Cause.java, **/plan/Chains.java, **/script/Change.java, **/script/DryCatalog.java,
+            **/plan/Matching.java, **/plan/Murmur3.java, **/script/Order.java, **/script/StandIn.java, **/sql/StatementException.java,
+            **/plan/Uids.java, **/script/Variables.java
         </unchecked>
     </properties>
 

@@ -58,15 +58,15 @@ public enum Feature {
     /** The runner's classes for `waterwheel try` and `waterwheel test`. */
     private static final List<String> RUNNER_OF_TRIES = List.of(
             "Try",
-            "TryDetour",
-            "DetourSink",
-            "RowSender",
-            "Case",
-            "CaseFile",
+            "trial/TryDetour",
+            "detour/DetourSink",
+            "trial/RowSender",
+            "cases/Case",
+            "cases/CaseFile",
             "Cases",
-            "FileDetour",
-            "FileSource",
-            "FileTable",
+            "cases/FileDetour",
+            "cases/FileSource",
+            "cases/FileTable",
             "cases/ConnectorCheck",
             "cases/FixedClock",
             "cases/LateRows",
@@ -92,7 +92,7 @@ public enum Feature {
     /** Takes the name of one of our classes, with slashes. A nested class belongs to its outer one. */
     static Feature needing(String className) {
         String outer = className.split("\\$")[0];
-        if (outer.startsWith(RUNNER + "Plain")) {
+        if (outer.startsWith(RUNNER + "PlainJob") || outer.startsWith(RUNNER + "plain/")) {
             return EXPORT;
         }
         if (outer.startsWith(RUNNER)) {

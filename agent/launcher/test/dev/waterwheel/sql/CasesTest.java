@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.sql.cases.FileTable;
 import dev.waterwheel.sql.cases.Values;
+import dev.waterwheel.sql.detour.Cells;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,20 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.connectors.Past;
+import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.keep.Report;
+import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plan.Likeness;
+import dev.waterwheel.sql.plan.Matching;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.plan.Uids;
+import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.replay.Replay;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Statement;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,11 +29,11 @@ import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 
 /** Plans a script before and after an edit, and runs nothing. {A|B} is A before the edit and B after it. */
-final class Edit {
-    static final Consent NO_CONSENT = new Consent("", "", false);
+public final class Edit {
+    public static final Consent NO_CONSENT = new Consent("", "", false);
 
     static final Likeness EDITED = new Likeness(true, false);
-    static final Likeness UNCHANGED = new Likeness(false, true);
+    public static final Likeness UNCHANGED = new Likeness(false, true);
 
     private static final Pattern CHANGE = Pattern.compile("\\{([^|}]*)\\|([^|}]*)}");
     private static final String COLUMNS = "firm STRING, id BIGINT, status STRING, cents BIGINT";
@@ -45,22 +60,22 @@ final class Edit {
             "by_row",
             "(k STRING, v BIGINT) WITH ('connector' = 'oracle', 'table-name' = 'by_row')");
 
-    final Plan before;
-    final Plan after;
-    final Snapshot snapshot;
+    public final Plan before;
+    public final Plan after;
+    public final Snapshot snapshot;
     /** Null: no replay is offered. */
-    Function<Plan.Step, Past> pasts;
+    public Function<Plan.Step, Past> pasts;
 
     private final String script;
     private final Session session;
 
-    Edit(String script) {
+    public Edit(String script) {
         this(
                 saved(CHANGE.matcher(script).replaceAll("$1")),
                 CHANGE.matcher(script).replaceAll("$2"));
     }
 
-    Edit(Plan before, String script) {
+    public Edit(Plan before, String script) {
         this.before = before;
         this.script = script;
         snapshot = Snapshot.expectedOf(before);
@@ -68,7 +83,7 @@ final class Edit {
         after = new Operators(session, before).plan;
     }
 
-    static List<Statement> statements(String script) {
+    public static List<Statement> statements(String script) {
         List<String> all = new ArrayList<>();
         TABLES.keySet().stream()
                 .sorted()
@@ -93,14 +108,14 @@ final class Edit {
     }
 
     /** The plan of a first start, as the next one reads it. */
-    static Plan saved(String script) {
+    public static Plan saved(String script) {
         Plan plan = new Operators(session(script), new Plan()).plan;
         Uids.generate(plan.operators, Set.of());
         return throughJson(plan);
     }
 
     /** The plan that a start with this verdict saves. */
-    Plan saved(Verdict verdict) {
+    public Plan saved(Verdict verdict) {
         verdict.record();
         Uids.assign(verdict.matching.after.operators, verdict.predecessors, snapshot);
         return throughJson(verdict.matching.after);
@@ -114,11 +129,11 @@ final class Edit {
         }
     }
 
-    Matching matching() {
+    public Matching matching() {
         return new Matching(before, after, snapshot);
     }
 
-    Verdict verdict(Consent consent) {
+    public Verdict verdict(Consent consent) {
         Function<Plan, Verdict> judge =
                 plan -> new Verdict(new Matching(before, plan, snapshot), EDITED, Map.of(), consent);
         Verdict verdict = judge.apply(after);
@@ -133,13 +148,13 @@ final class Edit {
     }
 
     /** Empty: the edit keeps all state. */
-    String refusal() {
+    public String refusal() {
         Verdict verdict = verdict(NO_CONSENT);
         return verdict.refuses() ? new Report(session, verdict).refusal().getMessage() : "";
     }
 
     /** What a check prints for the statements. */
-    String lines(Consent consent) {
+    public String lines(Consent consent) {
         Verdict verdict = verdict(consent);
         verdict.record();
         return String.join(
@@ -149,7 +164,7 @@ final class Edit {
     }
 
     /** The sources and operators with keys that continue from state, sorted. */
-    static List<String> kept(Verdict verdict) {
+    public static List<String> kept(Verdict verdict) {
         return verdict.predecessors.keySet().stream()
                 .filter(now -> now.stateful)
                 .map(now -> now.label)

@@ -5,6 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.sql.plain.PlainObstacle;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.plan.Uids;
+import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Start;
 import java.io.File;
 import java.io.IOException;
 import java.util.Collections;

@@ -1,5 +1,9 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,11 +21,11 @@ public final class Scripts {
 
     private Scripts() {}
 
-    static List<Statement> of(String... statements) {
+    public static List<Statement> of(String... statements) {
         return of(Map.of(), statements);
     }
 
-    static List<Statement> of(Map<String, String> variables, String... statements) {
+    public static List<Statement> of(Map<String, String> variables, String... statements) {
         return Statement.all(steps(statements), variables);
     }
 

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.planning.KeptPlanTest;
+import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.speed.Speed;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.waterwheel.launcher.TestedStorage;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.flink.configuration.CheckpointingOptions;

@@ -12,7 +12,7 @@ import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
 public final class Reprocessing {
     /** These sources give the same from a checkpoint as from a savepoint. A name that ends in a dot stands for a package. */
     private static final List<String> REWINDING = List.of(
-            "dev.waterwheel.sql.replay.",
+            "dev.waterwheel.sql.",
             "org.apache.flink.api.connector.source.lib.NumberSequenceSource",
             "org.apache.flink.cdc.connectors.",
             "org.apache.flink.connector.datagen.",

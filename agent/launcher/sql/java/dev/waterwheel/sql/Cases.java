@@ -5,9 +5,19 @@ import static dev.waterwheel.internals.PlannerMembers.WINDOWING;
 import static dev.waterwheel.internals.PlannerMembers.WINDOWING_OF_FUNCTION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.waterwheel.sql.cases.Case;
+import dev.waterwheel.sql.cases.FileDetour;
+import dev.waterwheel.sql.cases.FileTable;
 import dev.waterwheel.sql.cases.FixedClock;
 import dev.waterwheel.sql.cases.SerialRun;
 import dev.waterwheel.sql.cases.Values;
+import dev.waterwheel.sql.detour.Cells;
+import dev.waterwheel.sql.detour.DetourSink;
+import dev.waterwheel.sql.detour.Output;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Cause;
+import dev.waterwheel.sql.script.Statement;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -39,7 +49,8 @@ import org.apache.flink.table.types.logical.LogicalType;
  * answers the script with its tables, and then each case with its results. It ends with its input.
  */
 public final class Cases {
-    static final String NEEDS_CLOCK = "so a test cannot repeat its result. Use a column of event time with a WATERMARK";
+    public static final String NEEDS_CLOCK =
+            "so a test cannot repeat its result. Use a column of event time with a WATERMARK";
 
     private static final Map<String, String> CLUSTER = Map.of(
             "rest.bind-address", "localhost",
@@ -54,12 +65,12 @@ public final class Cases {
     private static final BufferedReader REQUESTS = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     private static final CompletableFuture<Cases> PLANNED = new CompletableFuture<>();
 
-    final FileDetour detour = new FileDetour();
-    final Session session;
-    final ZoneId zone;
+    public final FileDetour detour = new FileDetour();
+    public final Session session;
+    public final ZoneId zone;
 
     /** The INSERTs of each table that is written, by its name. */
-    final Map<String, List<Output>> written = new TreeMap<>();
+    public final Map<String, List<Output>> written = new TreeMap<>();
 
     Cases(JsonNode request) {
         request.path("unknown").forEach(name -> detour.unknownVariables.add(name.asText()));
@@ -157,7 +168,7 @@ public final class Cases {
                         .collect(Collectors.toList()));
     }
 
-    static Map<String, Object> describe(String name, List<String> names, List<LogicalType> types) {
+    public static Map<String, Object> describe(String name, List<String> names, List<LogicalType> types) {
         List<Map<String, String>> columns = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             String type = types.get(i).asSummaryString().replaceAll(" \\*\\w+TIME\\*", "");
@@ -181,12 +192,12 @@ public final class Cases {
         }
     }
 
-    static StatementException refusal(Output output, String why) {
+    public static StatementException refusal(Output output, String why) {
         return new StatementException(
                 "spec.sql: line " + output.line + ": INSERT INTO " + output.name + " " + why, null);
     }
 
-    StreamNode operatorOf(Output output) {
+    public StreamNode operatorOf(Output output) {
         return session.job().graph.getStreamNodes().stream()
                 .filter(node -> node.getOperatorName().equals(DetourSink.OPERATOR + output.number))
                 .findFirst()
@@ -194,7 +205,7 @@ public final class Cases {
     }
 
     /** One of the INSERTs that an operator works for. */
-    Output outputAfter(StreamNode operator) {
+    public Output outputAfter(StreamNode operator) {
         return detour.outputs.stream()
                 .filter(output -> operatorOf(output) == operator)
                 .findFirst()

@@ -1,5 +1,19 @@
 package dev.waterwheel.sql;
 
+import dev.waterwheel.sql.plain.PlainObstacle;
+import dev.waterwheel.sql.plain.PlainOperators;
+import dev.waterwheel.sql.plain.PlainScript;
+import dev.waterwheel.sql.plan.Likeness;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.RebuiltPlan;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Start;
+import dev.waterwheel.sql.script.Statement;
+import dev.waterwheel.sql.script.Variables;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ package dev.waterwheel.sql;
 public final class StatementException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    StatementException(String message, Throwable cause) {
+    public StatementException(String message, Throwable cause) {
         super(message, cause);
     }
 }

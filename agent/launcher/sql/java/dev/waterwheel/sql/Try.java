@@ -2,6 +2,15 @@ package dev.waterwheel.sql;
 
 import static dev.waterwheel.internals.PlannerMembers.OUTPUT_TYPE;
 
+import dev.waterwheel.sql.detour.Cells;
+import dev.waterwheel.sql.planning.PlannedJob;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.script.Start;
+import dev.waterwheel.sql.script.Statement;
+import dev.waterwheel.sql.script.Tables;
+import dev.waterwheel.sql.script.Variables;
+import dev.waterwheel.sql.trial.RowSender;
+import dev.waterwheel.sql.trial.TryDetour;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +37,7 @@ import org.apache.flink.table.utils.EncodingUtils;
  */
 public final class Try {
     /** flinkrest.Client.StartTry writes it. */
-    static final class Request {
+    public static final class Request {
         public String id;
         /** The most rows of each table. */
         public int rows;

@@ -1,0 +1,141 @@
+package dev.waterwheel.sql.check;
+
+import dev.waterwheel.sql.StatementException;
+import dev.waterwheel.sql.connectors.Finding;
+import dev.waterwheel.sql.connectors.Server;
+import dev.waterwheel.sql.plan.Matching;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.planning.UsedTable;
+import dev.waterwheel.sql.script.Background;
+import dev.waterwheel.sql.script.Tables;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.apache.flink.configuration.Configuration;
+
+/**
+ * Asks Kafka and databases about the tables that an edit adds or changes. No old address is asked, so a
+ * system that is away never blocks the edit that leaves it.
+ */
+public final class Questions {
+    /** The agent sets it. A rollback, a move and a failover are checked too, but are no edits. */
+    private static final String OF_EDIT = "waterwheel.check-of-edit";
+
+    private static final Duration FOR_ONE_ANSWER = Duration.ofSeconds(15);
+    private static final Duration FOR_ALL = Duration.ofSeconds(60);
+    private static final int MOST_REFUSALS = 3;
+
+    private Questions() {}
+
+    /** Digests of the addresses that a job uses, for {@link Plan#addresses}. */
+    public static Set<String> addresses(Session session) {
+        Set<String> all = new TreeSet<>();
+        UsedTable.of(session).stream()
+                .map(Server::of)
+                .filter(Objects::nonNull)
+                .forEach(server -> all.addAll(digests(server)));
+        return all;
+    }
+
+    private static Set<String> digests(Server server) {
+        return server.addresses().stream().map(Plan::digest).collect(Collectors.toSet());
+    }
+
+    /** Returns lines for the report, or throws the refusal. */
+    public static List<String> ask(Configuration config, Session session, Matching matching, PlanStore store)
+            throws IOException, InterruptedException {
+        if (!config.getString(OF_EDIT, "").equals("true")) {
+            return List.of();
+        }
+        List<UsedTable> used = UsedTable.of(session).stream()
+                .filter(table -> Server.of(table) != null)
+                .collect(Collectors.toList());
+        boolean takesNoState = matching.before.tables.isEmpty();
+        Plan before = takesNoState && !used.isEmpty() ? store.newest() : matching.before;
+        Plan after = new Plan(); // with the key of that plan
+        after.tables = session.batch ? Map.of() : Tables.identify(session.tablesUsed(), before);
+        return judge(findings(changed(used, before, after), session.classes()), before);
+    }
+
+    /** A table that only has another name is not among them. The plan of a batch job has no tables, so all of its tables are. */
+    static List<UsedTable> changed(List<UsedTable> used, Plan before, Plan after) {
+        Set<String> known =
+                before.tables.values().stream().map(table -> table.definition).collect(Collectors.toSet());
+        return used.stream()
+                .filter(table -> !after.tables.containsKey(table.fullName)
+                        || !known.contains(after.tables.get(table.fullName).definition))
+                .collect(Collectors.toList());
+    }
+
+    private static List<Finding> findings(List<UsedTable> tables, ClassLoader classes) throws InterruptedException {
+        Collection<List<UsedTable>> connections = tables.stream()
+                .collect(Collectors.groupingBy(
+                        table -> Server.of(table).connection(), LinkedHashMap::new, Collectors.toList()))
+                .values();
+        long deadline = System.nanoTime() + FOR_ALL.toNanos();
+        Map<List<UsedTable>, Future<List<Finding>>> answers = new LinkedHashMap<>();
+        connections.forEach(group -> answers.put(
+                group, Background.start(classes, () -> Server.of(group.get(0)).ask(group, FOR_ONE_ANSWER))));
+        List<Finding> findings = new ArrayList<>();
+        for (List<UsedTable> group : connections) {
+            try {
+                findings.addAll(answers.get(group).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            } catch (ExecutionException | TimeoutException e) {
+                answers.get(group).cancel(true);
+                group.forEach(table -> findings.add(Finding.failed(table, "its system", e)));
+            }
+        }
+        return findings;
+    }
+
+    static List<String> judge(List<Finding> findings, Plan before) {
+        Map<String, UsedTable> refusals = new LinkedHashMap<>();
+        Set<String> lines = new LinkedHashSet<>();
+        for (Finding finding : findings) {
+            UsedTable table = finding.table;
+            String fault = table.label() + ", option " + finding.options + ": " + finding.text;
+            String line = "line " + table.statement().line + ", " + table.label() + ": " + finding.text;
+            if (finding.kind == Finding.Kind.REFUSED) {
+                refusals.put(fault, table);
+            } else if (finding.kind == Finding.Kind.SILENT && hasNewAddress(table, before)) {
+                refusals.put(fault + " at this new address", table);
+            } else {
+                lines.add(finding.kind == Finding.Kind.PASSED ? line : "not known: " + line);
+            }
+        }
+        if (!refusals.isEmpty()) {
+            throw refuse(refusals);
+        }
+        return new ArrayList<>(lines);
+    }
+
+    /** False if the plan does not tell. One of several brokers or hosts is enough to make it the old system. */
+    private static boolean hasNewAddress(UsedTable table, Plan before) {
+        return before.addresses != null && Collections.disjoint(before.addresses, digests(Server.of(table)));
+    }
+
+    private static StatementException refuse(Map<String, UsedTable> refusals) {
+        List<String> faults = refusals.keySet().stream().limit(MOST_REFUSALS).collect(Collectors.toList());
+        String others = faults.stream()
+                .skip(1)
+                .map(fault -> ". Line " + refusals.get(fault).statement().line + ": " + fault)
+                .collect(Collectors.joining());
+        return refusals.get(faults.get(0)).statement().refuse(faults.get(0) + others);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.waterwheel.sql.connectors.files;
+
+import static dev.waterwheel.internals.ConnectorMembers.FILE_ENUMERATOR;
+import static dev.waterwheel.internals.ConnectorMembers.INPUT_PATHS;
+import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
+
+import dev.waterwheel.sql.connectors.Past;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Snapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.flink.connector.file.src.AbstractFileSource;
+import org.apache.flink.connector.file.src.enumerate.FileEnumerator;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.streaming.api.graph.StreamNode;
+
+/** Compares the files of a table with those that the job has read. */
+public final class FilesPast {
+    private FilesPast() {}
+
+    /** Takes the table's source, and the operators that have read it so far. */
+    public static Past ask(StreamNode node, List<Plan.Operator> readers, Snapshot snapshot) throws IOException {
+        Object found = REPLAYED_SOURCE.ofAny(node.getOperatorFactory());
+        if (!(found instanceof AbstractFileSource)) { // a table with partitions that has none
+            return new Past(Past.Kind.TABLE);
+        }
+        AbstractFileSource<?, ?> source = (AbstractFileSource<?, ?>) found;
+        Map<Path, Long> times = new HashMap<>();
+        FILE_ENUMERATOR
+                .<FileEnumerator.Provider>get(source)
+                .create()
+                .enumerateSplits(INPUT_PATHS.get(source), 1)
+                .forEach(split -> times.put(split.path(), split.fileModificationTime()));
+        Past past = new Past(source.getContinuousEnumerationSettings() == null ? Past.Kind.TABLE : Past.Kind.FILES);
+        past.newestFile = times.values().stream().max(Long::compare).orElse(0L);
+        if (Set.copyOf(times.values()).size() < times.size()) {
+            past.disorder = "has files with the same time";
+        } else if (times.size() > 1 && node.getParallelism() > 1) {
+            past.disorder = "reads " + node.getParallelism() + " files at once";
+        }
+        Set<Path> gone = new HashSet<>();
+        for (Plan.Operator reader : readers) {
+            gone.addAll(filesRead(source, snapshot.operators.get(reader.id)));
+        }
+        gone.removeAll(times.keySet());
+        past.gone = gone.isEmpty()
+                ? ""
+                : "its directory has lost " + Past.count(gone.size(), "file") + " that the job has read";
+        return past;
+    }
+
+    /** A run without a snapshot does not tell. The start asks again, and has one. */
+    private static Collection<Path> filesRead(AbstractFileSource<?, ?> source, OperatorState state) throws IOException {
+        if (state == null
+                || state.getCoordinatorState() == null
+                || state.getCoordinatorState().getStateSize() == 0) {
+            return List.of();
+        }
+        ByteBuffer saved = ByteBuffer.wrap(state.getCoordinatorState().getData());
+        int version = saved.position(Integer.BYTES).getInt(); // behind that of the coordinator
+        byte[] ofEnumerator = new byte[saved.getInt()];
+        saved.get(ofEnumerator);
+        return source.getEnumeratorCheckpointSerializer()
+                .deserialize(version, ofEnumerator)
+                .getAlreadyProcessedPaths();
+    }
+}

@@ -1,0 +1,322 @@
+package dev.waterwheel.sql.keep;
+
+import dev.waterwheel.sql.StatementException;
+import dev.waterwheel.sql.plan.Doubt;
+import dev.waterwheel.sql.plan.Matching;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.replay.Replay;
+import dev.waterwheel.sql.replay.ReplayNotes;
+import dev.waterwheel.sql.script.Statement;
+import dev.waterwheel.sql.tree.Option;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Says what a start does to the state of each statement, and to lasting catalogs. */
+public final class Report {
+    private static final int MOST_NAMED = 4;
+
+    private final Session session;
+
+    /** Both null: the state was not compared. */
+    private final Verdict verdict;
+
+    private final Matching matching;
+    private final Map<String, String> lacking;
+
+    public Report(Session session, Verdict verdict) {
+        this.session = session;
+        this.verdict = verdict;
+        matching = verdict == null ? null : verdict.matching;
+        lacking = verdict == null ? Map.of() : verdict.lacks();
+    }
+
+    /** The answer of the launcher's State, with a line for each statement. */
+    public Map<String, Object> answer(Snapshot snapshot, List<String> asked) {
+        List<String> lines = new ArrayList<>(asked);
+        session.changes.skipped.forEach(statement -> lines.add("line " + statement.line
+                + (statement.does("insert")
+                        ? ": an earlier start has created its table, which keeps its options"
+                        : ": ran at an earlier start, and is not repeated")));
+        session.changes.pending.forEach(statement -> lines.add(
+                "line " + statement.line + ": changes a lasting catalog at the start; a rollback does not undo that"));
+        if (session.changes.unplannable()) {
+            lines.add(
+                    "not known: the job reads a table that the start creates or changes, so its state is compared only then");
+        } else if (snapshot.unreadable.isEmpty()) {
+            Report taken = new Report(session, verdict.taken());
+            taken.tables()
+                    .forEach(table ->
+                            lines.add(statements(table) + ": " + taken.verdict(table, snapshot) + replayable(table)));
+        }
+        List<Map<String, Object>> lost = new ArrayList<>();
+        reasons().forEach((name, bytes) -> lost.add(Map.of("name", name, "bytes", bytes)));
+        Map<String, Object> answer =
+                new HashMap<>(Map.of("lost", lost, "statements", lines, "unknown", snapshot.unreadable));
+        if (!lost.isEmpty()) {
+            answer.put(
+                    "change",
+                    Map.of(
+                            "id",
+                            verdict.id,
+                            "empty",
+                            emptied(),
+                            "keep",
+                            verdict.keepable,
+                            "accepted",
+                            verdict.accepted));
+        }
+        if (verdict != null && verdict.replay != null) {
+            answer.put(
+                    "fromNowOn",
+                    verdict.taken().matching.after.partial.stream()
+                            .filter(matching.after.inserts::containsKey)
+                            .map(table -> insertsOf(table).table)
+                            .collect(Collectors.toList()));
+            answer.put("replay", replay(lines));
+        }
+        return answer;
+    }
+
+    /** Adds its notes to the lines. */
+    private Map<String, Object> replay(List<String> lines) {
+        Replay replay = verdict.replay;
+        boolean accepted = verdict.accepted.equals(Consent.REPLAY);
+        List<String> notes = new ArrayList<>();
+        if (replay.isPossible()) {
+            notes.addAll(ReplayNotes.course(replay));
+            if (accepted || verdict.accepted.isEmpty()) {
+                notes.forEach(note -> lines.add((accepted ? "the replay: " : "in a replay: ") + note));
+            }
+            notes.addAll(0, ReplayNotes.losses(replay).isEmpty() ? List.of("It is exact") : ReplayNotes.losses(replay));
+        }
+        return Map.of(
+                "offered",
+                verdict.ways().contains(Consent.REPLAY),
+                "accepted",
+                accepted,
+                "loses",
+                replay.losing(),
+                "notes",
+                notes,
+                "obstacle",
+                replay.obstacle());
+    }
+
+    /** What a start that is refused says of a replay that is not exact. */
+    private String inexactReplay() {
+        Replay replay = verdict.replay;
+        if (replay == null || verdict.ways().contains(Consent.REPLAY)) {
+            return "";
+        }
+        return ". "
+                + (replay.isPossible()
+                        ? "With state: replay these lose history: " + replay.losing() + ". "
+                                + String.join(". ", ReplayNotes.losses(replay))
+                        : replay.obstacle());
+    }
+
+    /** What a start says that the verdict refuses. The agent reads the end of it. */
+    public StatementException refusal() {
+        Plan.Inserts first = tables().stream()
+                .filter(table -> !losses(table).isEmpty() || !doubts(table).isEmpty())
+                .findFirst()
+                .map(matching.after.inserts::get)
+                .orElse(null);
+        Statement at = session.script.stream()
+                .filter(statement -> first == null || first.lines.contains(statement.line))
+                .findFirst()
+                .orElseThrow();
+        return at.refuse("the SQL cannot take all state of the job: "
+                + String.join("; ", reasons().keySet()) + inexactReplay()
+                + ". With state: empty these start empty: " + String.join("; ", emptied())
+                + " [change " + verdict.id + "; ways: " + String.join(", ", verdict.ways()) + "]");
+    }
+
+    private Set<String> tables() {
+        Set<String> tables = new LinkedHashSet<>(matching.after.inserts.keySet());
+        matching.losses.forEach(loss -> tables.add(loss.table));
+        verdict.doubts.forEach(doubt -> tables.addAll(doubt.tables));
+        return tables;
+    }
+
+    /** Each reason to refuse, with the bytes of the state that no operator takes. */
+    private Map<String, Long> reasons() {
+        Map<String, Long> reasons = new TreeMap<>();
+        if (verdict != null) {
+            matching.losses.forEach(
+                    loss -> reasons.merge(statements(loss.table) + ": " + loss.what, loss.bytes, Long::sum));
+            tables().forEach(table ->
+                    doubts(table).forEach(doubt -> reasons.put(statements(table) + ": " + doubt, 0L)));
+        }
+        return reasons;
+    }
+
+    private Set<String> losses(String table) {
+        return matching.losses.stream()
+                .filter(loss -> loss.table.equals(table))
+                .map(loss -> loss.what)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Each reason once. What follows from another reason is left out. */
+    private List<String> doubts(String table) {
+        List<Doubt> all = verdict.doubts.stream()
+                .filter(doubt -> doubt.tables.contains(table))
+                .collect(Collectors.toList());
+        int first = all.stream().mapToInt(doubt -> doubt.rank).min().orElse(0);
+        Map<String, Set<String>> subjects = new LinkedHashMap<>();
+        all.stream()
+                .filter(doubt -> doubt.rank == first)
+                .forEach(doubt -> subjects.computeIfAbsent(doubt.reason, reason -> new LinkedHashSet<>())
+                        .add(doubt.subject));
+        return subjects.entrySet().stream()
+                .limit(first < Doubt.LAST ? subjects.size() : losses(table).isEmpty() ? 1 : 0)
+                .map(reason -> listed(reason.getValue()) + (reason.getKey().isEmpty() ? "" : ", " + reason.getKey()))
+                .collect(Collectors.toList());
+    }
+
+    private static String listed(Set<String> texts) {
+        String named = texts.stream().limit(MOST_NAMED).collect(Collectors.joining(", and "));
+        return named + (texts.size() > MOST_NAMED ? ", and " + (texts.size() - MOST_NAMED) + " more" : "");
+    }
+
+    /** The operators that have state now, and none if the owner lets them start empty. */
+    private List<String> emptied() {
+        Map<String, Set<String>> labels = new LinkedHashMap<>();
+        for (Plan.Operator now : verdict.emptied) {
+            now.feeds
+                    .keySet()
+                    .forEach(table -> labels.computeIfAbsent(table, t -> new LinkedHashSet<>())
+                            .add(now.label));
+        }
+        for (Matching.Loss loss : matching.losses) {
+            labels.computeIfAbsent(loss.table, t -> new LinkedHashSet<>())
+                    .add(loss.operator == null ? "the operators without a plan" : loss.operator.label);
+        }
+        if (labels.isEmpty()) { // they are new
+            verdict.doubts.forEach(doubt -> doubt.tables.forEach(table ->
+                    labels.computeIfAbsent(table, t -> new LinkedHashSet<>()).add(doubt.label)));
+        }
+        List<String> names = new ArrayList<>();
+        labels.forEach((table, all) -> all.forEach(label -> names.add(label + " (" + linesOf(table) + ")")));
+        return names;
+    }
+
+    private Plan.Inserts insertsOf(String table) {
+        return matching.after.inserts.getOrDefault(table, matching.before.inserts.get(table));
+    }
+
+    private String linesOf(String table) {
+        Plan.Inserts inserts = insertsOf(table);
+        if (inserts == null) {
+            return "an unknown statement";
+        }
+        String lines = inserts.lines.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        return (matching.after.inserts.containsKey(table) ? "" : "former ")
+                + (inserts.lines.size() == 1 ? "line " : "lines ")
+                + lines;
+    }
+
+    private String statements(String table) {
+        return linesOf(table) + (insertsOf(table) == null ? "" : ", INSERT INTO " + insertsOf(table).table);
+    }
+
+    private String verdict(String table, Snapshot snapshot) {
+        List<String> reasons = new ArrayList<>(doubts(table));
+        reasons.addAll(losses(table));
+        if (verdict.accepted.equals(Consent.REPLAY) && verdict.replay.tables.contains(table)) {
+            return "starts empty and reads its sources again, as spec.stateChange says";
+        }
+        Set<String> emptied = verdict.emptied.stream()
+                .filter(now -> now.feeds.containsKey(table))
+                .map(now -> now.label)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        boolean emptying = List.of(Consent.EMPTY, Consent.ALLOW_LOSS).contains(verdict.accepted) && !emptied.isEmpty();
+        if (reasons.isEmpty() && !emptying) {
+            return withState(table, snapshot) + notKnown(table);
+        }
+        if (verdict.accepted.equals(Consent.KEEP) && matching.after.inserts.containsKey(table)) {
+            return "continues at your risk: " + String.join("; ", reasons);
+        }
+        if (emptying) {
+            reasons.add("these start empty: " + String.join(", ", emptied));
+        }
+        return (losses(table).isEmpty() && !emptying ? "cannot keep its state: " : "state would be lost: ")
+                + String.join("; ", reasons);
+    }
+
+    private String replayable(String table) {
+        Replay replay = verdict.replay;
+        if (replay == null || !matching.after.inserts.containsKey(table)) {
+            return "";
+        } else if (verdict.accepted.equals(Consent.REPLAY) && replay.tables.contains(table)) {
+            return "; the replay " + replay.proofOf(table);
+        } else if (replay.tables.contains(table) || verdict.partial().contains(table)) {
+            return "; a replay " + replay.proofOf(table);
+        }
+        boolean isSpared = verdict.refuses()
+                && replay.isPossible()
+                && verdict.refusedTables().contains(table);
+        return isSpared ? "; it keeps its state if the changed statements are replayed" : "";
+    }
+
+    /** Which of two things it means that a statement keeps its state. */
+    private String meaning(String table, boolean keeps) {
+        String lacks = lacking.containsKey(table) ? "; since a replay it lacks " + lacking.get(table) : "";
+        if (!verdict.partial().contains(table)) {
+            return keeps && lacks.isEmpty() ? ", as if the new SQL had always run" : lacks;
+        }
+        Set<String> changes = verdict.differences.fromNowOn.getOrDefault(table, Set.of("an earlier edit"));
+        boolean changing = matching.after.steps.stream()
+                .anyMatch(step -> step.sink && step.tables.contains(table) && step.flow.readsChanges());
+        return lacks + "; from now on: " + listed(changes)
+                + (changing
+                        ? "; a row that does not change again stays as it was written, or is missing"
+                        : "; earlier rows stay as they were written");
+    }
+
+    private String withState(String table, Snapshot snapshot) {
+        Set<String> kept = new LinkedHashSet<>();
+        Set<String> shared = new LinkedHashSet<>();
+        Set<String> empty = new LinkedHashSet<>();
+        for (Plan.Operator now : matching.after.operators) {
+            Plan.Operator old = matching.predecessors.get(now);
+            if (!now.feeds.containsKey(table) || !now.stateful || now.sink) {
+                continue;
+            }
+            (old == null || !snapshot.operators.containsKey(old.id)
+                            ? empty
+                            : old.feeds.containsKey(table) ? kept : shared)
+                    .add(now.label);
+        }
+        String verdict = kept.isEmpty()
+                ? "starts empty"
+                : "keeps its state" + meaning(table, true)
+                        + (empty.isEmpty() ? "" : "; starts empty: " + String.join(", ", empty));
+        if (!shared.isEmpty()) {
+            verdict += "; continues from the state of other statements: " + String.join(", ", shared);
+        }
+        return verdict
+                + (kept.isEmpty() ? meaning(table, false) : "")
+                + (matching.after.inserts.get(table).standIn ? "; its sink is checked at the start" : "");
+    }
+
+    private String notKnown(String table) {
+        Set<String> questions = new TreeSet<>(verdict.differences.notKnown.getOrDefault(table, Set.of()));
+        verdict.premises.unproven.stream()
+                .filter(source -> source.tables.contains(table))
+                .forEach(source -> questions.add(
+                        "whether " + source.label + " reads the same data with its new '" + Option.BROKERS + "'"));
+        return questions.isEmpty() ? "" : "; not known: " + String.join(", ", questions);
+    }
+}

@@ -1,0 +1,222 @@
+package dev.waterwheel.sql.replay;
+
+import dev.waterwheel.sql.connectors.Past;
+import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.planning.Readers;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Decides which statements start empty and read again, and in which plan the others can keep their state meanwhile. */
+public final class Replay {
+    /** A job can have two readers of these. Two of change capture would share one replication slot. */
+    private static final String READ_TWICE = "kafka|upsert-kafka|filesystem|jdbc";
+
+    /** The identities of the tables that are written again. */
+    public final Set<String> tables = new TreeSet<>();
+
+    final Function<Plan.Step, Past> pasts;
+
+    /** Of the plan in which it runs. */
+    public final Verdict verdict;
+
+    private final Verdict whole;
+    private final Consent consent;
+    private final Map<String, ReplayProof> proofs = new HashMap<>();
+    private final Map<String, String> ownObstacles = new HashMap<>();
+
+    /** Where a source has begun to read again. Plans keep it, since the source may not have found its partitions yet. */
+    public static final class Beginning {
+        public String id;
+        /** In milliseconds since 1970. */
+        public long began;
+        /** The time from which it reads; -1: from the first row. */
+        public long since = -1;
+        /** How many it had to read; -1: not known. */
+        public long records = -1;
+
+        /** These are as in {@link Past}. The ranges are dropped when a snapshot shows that the replay has ended. */
+        public Map<String, long[]> ranges = new TreeMap<>();
+
+        public long newestFile = -1;
+        public String gone = "";
+        public boolean holdsEventTime;
+
+        /** The account in that snapshot; -1: there is none. */
+        public long read = -1;
+
+        public long skipped;
+    }
+
+    /** The planner judges the same script with other {@link Readers}. */
+    public Replay(
+            Verdict whole, Consent consent, Function<List<Integer>, Verdict> planner, Function<Plan.Step, Past> pasts) {
+        this.whole = whole;
+        this.consent = consent;
+        this.pasts = pasts;
+        Set<String> wanted = whole.isProven() ? onRequest() : ofRefusal();
+        tables.addAll(wanted);
+        verdict = isPossible() ? planApart(planner) : whole;
+        for (String table : tables) {
+            proofs.put(table, prove(verdict, table));
+            if (!wanted.contains(table) && !verdict.written.isNew(table)) {
+                proofOf(table).losses.add("its state (it shares a source or an operator with a replayed statement)");
+            }
+        }
+    }
+
+    /** A statement that did not change may be refused only because Flink plans it together with one that did. */
+    private Set<String> ofRefusal() {
+        Set<String> edited = refusedBy(whole);
+        edited.retainAll(whole.differences.edited);
+        Set<String> present = whole.matching.after.inserts.keySet();
+        if (!present.containsAll(whole.refusedTables())) { // new statements take the place of those that are gone
+            present.stream()
+                    .filter(table -> !whole.matching.before.inserts.containsKey(table))
+                    .forEach(edited::add);
+        }
+        return edited.isEmpty() ? refusedBy(whole) : edited;
+    }
+
+    private static Set<String> refusedBy(Verdict verdict) {
+        Set<String> refused = verdict.refusedTables();
+        refused.retainAll(verdict.matching.after.inserts.keySet());
+        return refused;
+    }
+
+    /** What is right only from some edit on, or else all; of these, as many as the owner has allowed. */
+    private Set<String> onRequest() {
+        Set<String> all = whole.matching.after.inserts.keySet();
+        boolean asksForAll = whole.partial().isEmpty();
+        Set<String> asked = preferring(
+                all, table -> asksForAll || whole.partial().contains(table) || consent.losesHistoryOf(nameOf(table)));
+        Set<String> possible = preferring(asked, table -> proofOf(table).isPossible());
+        return asksForAll && consent.loseHistory.isEmpty() ? possible : preferring(possible, this::isAllowed);
+    }
+
+    /** All of them, if none is preferred. */
+    private static Set<String> preferring(Set<String> tables, Predicate<String> preferred) {
+        Set<String> some = tables.stream().filter(preferred).collect(Collectors.toSet());
+        return some.isEmpty() ? tables : some;
+    }
+
+    /** Adds the tables that cannot keep their state without the replayed ones. */
+    private Verdict planApart(Function<List<Integer>, Verdict> planner) {
+        Plan plan = whole.matching.after;
+        while (true) {
+            tables.addAll(tiedTo(tables));
+            boolean sharesNothing =
+                    plan.steps.stream().filter(this::includes).allMatch(step -> tables.containsAll(step.tables));
+            boolean hasOneReader = tables.stream()
+                            .map(table -> plan.inserts.get(table).reader)
+                            .distinct()
+                            .count()
+                    == 1;
+            boolean isApart = sharesNothing && hasOneReader && tables.containsAll(refusedBy(whole));
+            Verdict apart = isApart ? whole : planner.apply(Readers.withOwn(tables, whole.matching));
+            if (!tables.addAll(refusedBy(apart))) {
+                return apart;
+            }
+        }
+    }
+
+    /** These tables, and all that have a source with only one reader in common with them. */
+    private Set<String> tiedTo(Set<String> some) {
+        Set<String> tied = new TreeSet<>(some);
+        for (int size = 0; size < tied.size(); ) {
+            size = tied.size();
+            for (Plan.Step step : whole.matching.after.steps) {
+                boolean hasOneReader = step.options != null && !step.shape.matches(READ_TWICE);
+                if (hasOneReader && !Collections.disjoint(step.tables, tied)) {
+                    tied.addAll(step.tables);
+                }
+            }
+        }
+        return tied;
+    }
+
+    private ReplayProof prove(Verdict planned, String table) {
+        ReplayProof proof = new ReplayProof(planned, table, pasts);
+        for (String other : tiedTo(Set.of(table))) {
+            if (proof.isPossible() && !other.equals(table)) {
+                String obstacle =
+                        ownObstacles.computeIfAbsent(other, key -> new ReplayProof(whole, other, pasts).obstacle);
+                proof.obstacle = obstacle.isEmpty()
+                        ? ""
+                        : nameOf(other) + " shares its source, and cannot be replayed: " + obstacle;
+            }
+        }
+        return proof;
+    }
+
+    /** For any table: what a replay would do to it. */
+    public ReplayProof proofOf(String table) {
+        return proofs.computeIfAbsent(table, key -> prove(whole, table));
+    }
+
+    String nameOf(String table) {
+        return whole.matching.after.inserts.get(table).table;
+    }
+
+    public boolean isPossible() {
+        return obstacle().isEmpty();
+    }
+
+    /** Why it is not possible, in sentences; empty: it is. */
+    public String obstacle() {
+        return tables.stream()
+                .filter(table -> !proofOf(table).isPossible())
+                .map(table -> "A replay of " + nameOf(table) + " " + proofOf(table))
+                .findFirst()
+                .orElse(tables.isEmpty() ? "No statement of this change has a source to read again" : "");
+    }
+
+    /** The names of the tables whose loss of history needs a consent, as that consent has them; empty: there are none. */
+    public String losing() {
+        return Consent.naming(tables.stream()
+                .filter(table -> isPossible() && proofOf(table).needsConsent())
+                .map(this::nameOf)
+                .collect(Collectors.toList()));
+    }
+
+    public boolean isAllowed() {
+        return isPossible() && tables.stream().allMatch(this::isAllowed);
+    }
+
+    private boolean isAllowed(String table) {
+        return !proofOf(table).needsConsent() || consent.losesHistoryOf(nameOf(table));
+    }
+
+    /** Whether other statements keep a position of their own in one of its sources. */
+    boolean addsAReader() {
+        return sourcesIn(whole.matching.after).stream().anyMatch(source -> !tables.containsAll(source.tables));
+    }
+
+    List<Plan.Step> sources() {
+        return sourcesIn(verdict.matching.after);
+    }
+
+    private List<Plan.Step> sourcesIn(Plan plan) {
+        return plan.steps.stream()
+                .filter(step -> step.options != null && includes(step))
+                .collect(Collectors.toList());
+    }
+
+    private boolean includes(Plan.Step step) {
+        return !Collections.disjoint(step.tables, tables);
+    }
+
+    /** A sink keeps its files and transactions. */
+    public boolean empties(Plan.Operator operator) {
+        return !Collections.disjoint(operator.feeds.keySet(), tables) && (operator.stateful || !operator.sink);
+    }
+}

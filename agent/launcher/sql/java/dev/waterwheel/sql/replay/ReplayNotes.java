@@ -1,0 +1,55 @@
+package dev.waterwheel.sql.replay;
+
+import dev.waterwheel.sql.connectors.Past;
+import dev.waterwheel.sql.plan.Plan;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Tells the owner what a {@link Replay} would do. */
+public final class ReplayNotes {
+    private ReplayNotes() {}
+
+    /** In sentences, one for all tables that lose the same. */
+    public static List<String> losses(Replay replay) {
+        Map<String, List<String>> names = new LinkedHashMap<>();
+        replay.tables.forEach(
+                table -> names.computeIfAbsent(replay.proofOf(table).lost(), lost -> new ArrayList<>())
+                        .add(replay.nameOf(table)));
+        names.remove("");
+        List<String> notes = new ArrayList<>();
+        names.forEach((lost, tables) -> notes.add("A replay of " + String.join(", ", tables) + " loses " + lost));
+        return notes;
+    }
+
+    /** What it costs, in sentences. */
+    public static List<String> course(Replay replay) {
+        Set<String> notes = new LinkedHashSet<>();
+        for (Plan.Step source : replay.sources()) {
+            Past past = replay.pasts.apply(source);
+            if (past.oldest >= 0) {
+                notes.add(source.label + " reaches back to " + Past.moment(past.oldest) + ", and has about "
+                        + Past.count(past.records(), "record") + " to read");
+            }
+        }
+        if (replay.addsAReader()) {
+            notes.add("The other statements keep their state, so the job reads a source twice from then on");
+        }
+        notes.add("Until the job has caught up, readers of "
+                + replay.tables.stream().map(replay::nameOf).collect(Collectors.joining(", ")) + " see earlier values");
+        return new ArrayList<>(notes);
+    }
+
+    /** Why a request is refused. */
+    public static String refusal(Replay replay) {
+        if (!replay.isPossible()) {
+            return replay.obstacle() + ". Or remove stateChange from the spec";
+        }
+        return "the replay needs --lose-history '" + replay.losing() + "', or loseHistory in spec.stateChange. "
+                + String.join(". ", losses(replay));
+    }
+}
