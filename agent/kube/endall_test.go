@@ -225,7 +225,7 @@ func TestEndAllLeavesTheRunsOfAnotherAgent(t *testing.T) {
 	if got := c.maps(mine.Run); len(got) != 0 {
 		t.Errorf("left of the own run: %v", got)
 	}
-	if got := c.maps(theirs.Run); len(got) != 3 || c.jarsDiffer(launcherJar) != "" {
+	if got := c.maps(theirs.Run); len(got) != 3 || c.jarsDiffer(c.listJarParts(theirs)...) != "" {
 		t.Errorf("left of the other's run: %v", got)
 	}
 	if o, ok := them.look(theirs.Run); !ok || len(o.Drift) != 0 {

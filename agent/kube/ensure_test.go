@@ -26,7 +26,7 @@ func TestARunIsMadeOnceAndFoundByAnAgentWithoutRecords(t *testing.T) {
 	a := c.agent(c.config())
 	a.ensure(l)
 	before := c.versions()
-	if len(before) != 8 { // two ConfigMaps, Secret, Service, two policies, two Deployments
+	if len(before) != 7+len(c.listJarParts(l)) { // anchor, Secret, Service, two policies, two Deployments
 		t.Errorf("made: %v", before)
 	}
 	a.ensure(l)

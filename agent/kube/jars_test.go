@@ -14,16 +14,22 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
-	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-var (
-	launcherJar = render.SharedJarOf(launcher.FileName, launcher.Jar)
-	sqlJar      = render.SharedJarOf(sql.FileName, sql.Jar)
-	olderJar    = render.SharedJarOf(launcher.FileName, []byte("older"))
-)
+// olderJar is whole in one ConfigMap, as the jars of 1.0 are.
+var olderJar = render.SharedJarOf(launcher.FileName, []byte("older"))
+
+// listJarParts returns the parts of this agent's jars that a run needs.
+func (c *cluster) listJarParts(l flink.Launch) []render.SharedJar {
+	c.t.Helper()
+	o, err := render.Run(l, c.place)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return render.SharedJarsOf(o.ConfigMap)
+}
 
 func (c *cluster) createMap(cm *corev1.ConfigMap) *corev1.ConfigMap {
 	c.t.Helper()
@@ -93,13 +99,17 @@ func (c *cluster) olderAnchor(a *agent, l flink.Launch, change func(*corev1.Conf
 
 func (c *cluster) runWithOlderJar(a *agent, l flink.Launch) {
 	c.t.Helper()
+	parts := c.listJarParts(l)
 	c.olderAnchor(a, l, func(anchor *corev1.ConfigMap) {
-		for key, text := range anchor.Data {
-			anchor.Data[key] = strings.NewReplacer(launcherJar.Digest, olderJar.Digest, launcherJar.Name(), olderJar.Name()).Replace(text)
+		anchor.Data["jars.sha256"] = olderJar.Digest + "  " + olderJar.File + "\n"
+		for _, part := range parts {
+			anchor.Data["objects.json"] = strings.ReplaceAll(anchor.Data["objects.json"], part.Name(), olderJar.Name())
 		}
 	})
-	cm := launcherJar.ConfigMap(c.namespace)
-	cm.Name, cm.BinaryData[launcher.FileName] = olderJar.Name(), []byte("older")
+	cm := parts[0].ConfigMap(c.namespace)
+	cm.Name = olderJar.Name()
+	cm.Labels[render.LabelJar] = olderJar.File
+	cm.BinaryData = map[string][]byte{olderJar.File: []byte("older")}
 	c.createMap(cm)
 	a.ensure(l)
 }
@@ -112,11 +122,11 @@ func TestEachJarExistsOnceAndGoesWithTheLastRunThatNamesIt(t *testing.T) {
 	c.runWithOlderJar(a, older)
 	other.ensure(program)
 	a.ensure(statements)
-	if wrong := c.jarsDiffer(olderJar, launcherJar, sqlJar); wrong != "" || a.CachedJarBytes() > 0 {
+	if wrong := c.jarsDiffer(append(c.listJarParts(statements), olderJar)...); wrong != "" || a.CachedJarBytes() > 0 {
 		t.Fatalf("%s; the watches hold %d bytes of jars", wrong, a.CachedJarBytes())
 	}
-	c.removeJob(a, statements, olderJar, launcherJar)
-	c.removeJob(a, older, launcherJar)
+	c.removeJob(a, statements, append(c.listJarParts(program), olderJar)...)
+	c.removeJob(a, older, c.listJarParts(program)...)
 	c.removeJob(other, program)
 }
 
@@ -124,6 +134,7 @@ func TestARunThatStartsWhileItsJarIsCollectedHasIt(t *testing.T) {
 	c := newCluster(t)
 	a := c.agent(c.config())
 	a.ensure(launchOf(uid(1), 1))
+	parts := c.listJarParts(launchOf(uid(1), 1))
 	for n := 1; n <= 3; n++ {
 		if err := a.End(t.Context(), launchOf(uid(n), 1).Run); err != nil {
 			t.Fatal(err)
@@ -131,7 +142,7 @@ func TestARunThatStartsWhileItsJarIsCollectedHasIt(t *testing.T) {
 		collected := make(chan error, 1)
 		go func() { collected <- a.Collect(t.Context(), uid(99), nil) }()
 		a.ensure(launchOf(uid(n+1), 1))
-		if wrong := errText(take(t, "the collection", collected)) + c.jarsDiffer(launcherJar); wrong != "" {
+		if wrong := errText(take(t, "the collection", collected)) + c.jarsDiffer(parts...); wrong != "" {
 			t.Fatal(wrong)
 		}
 	}
@@ -141,7 +152,9 @@ func TestADeletedOrReplacedJarIsRestored(t *testing.T) {
 	c := newCluster(t)
 	a, l := c.agent(c.config()), launchOf(uid(1), 1)
 	a.ensure(l)
-	other := map[string][]byte{launcher.FileName: []byte("other")}
+	parts := c.listJarParts(l)
+	last := parts[len(parts)-1]
+	other := map[string][]byte{last.File: []byte("other")}
 	for name, tt := range map[string]struct {
 		replace func(*corev1.ConfigMap)
 		drift   string
@@ -154,14 +167,14 @@ func TestADeletedOrReplacedJarIsRestored(t *testing.T) {
 		"labelled as a run's own":  {func(cm *corev1.ConfigMap) { cm.Labels[render.LabelComponent] = render.JobManager }, "is missing"},
 	} {
 		wakes := a.wakes(l.Run.UID)
-		c.deleteMap(launcherJar.Name())
-		if cm := launcherJar.ConfigMap(c.namespace); tt.replace != nil {
+		c.deleteMap(last.Name())
+		if cm := last.ConfigMap(c.namespace); tt.replace != nil {
 			tt.replace(cm)
 			c.createMap(cm)
 		}
-		c.awaitDrift(a, l, "ConfigMap "+launcherJar.Name()+" "+tt.drift)
+		c.awaitDrift(a, l, "ConfigMap "+last.Name()+" "+tt.drift)
 		a.ensure(l)
-		if wrong := c.jarsDiffer(launcherJar); wrong != "" || a.wakes(l.Run.UID) == wakes {
+		if wrong := c.jarsDiffer(parts...); wrong != "" || a.wakes(l.Run.UID) == wakes {
 			t.Errorf("%s: %s; the job was woken %d times", name, wrong, a.wakes(l.Run.UID)-wakes)
 		}
 	}
@@ -230,6 +243,14 @@ func TestRunsWithTheirOwnCopyOfTheJarsGoOnUntouched(t *testing.T) {
 	}
 
 	c.deleteMap(jars.Name)
+	if len(launcher.Jar) > corev1.MaxSecretSize { // Such a run mounts the whole jar, so it is lost.
+		a = c.agent(c.config())
+		a.ensure(beside)
+		if o, _ := a.look(beside.Run); len(o.Drift) > 0 {
+			t.Errorf("drift that no agent can repair: %v", o.Drift)
+		}
+		return
+	}
 	c.awaitDrift(a, beside, "ConfigMap "+jars.Name+" is missing")
 	a.ensure(beside)
 	restored, err := c.admin.CoreV1().ConfigMaps(c.namespace).Get(t.Context(), jars.Name, metav1.GetOptions{})

@@ -17,9 +17,7 @@ import (
 // addJars finds the program and its libraries. What has to be fetched is the JobManager's to fetch: it has the job's credentials.
 func (r *rendering) addJars() (err error) {
 	j := r.launch.Spec.Jar
-	if own := r.ownProgram(); own != "" {
-		r.jar = launcherDir + "/" + own
-	} else {
+	if r.ownProgram() == "" {
 		if r.jar, err = imagePath(j.URI); err != nil {
 			return fmt.Errorf("spec.jar.uri: %w", err)
 		}

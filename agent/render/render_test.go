@@ -171,6 +171,7 @@ func shapes() map[string]struct {
 }
 
 func TestGoldenFiles(t *testing.T) {
+	fixJars(t)
 	for name, s := range shapes() {
 		t.Run(name, func(t *testing.T) {
 			got := documents(t, s.launch, s.place)
@@ -204,7 +205,7 @@ func documents(t *testing.T, l flink.Launch, p render.Place) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		doc, err := yaml.JSONToYAML(withoutDigests(body))
+		doc, err := yaml.JSONToYAML(body)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -59,7 +59,7 @@ type rendering struct {
 	place  Place
 	names  names
 	image  string
-	jar    string // path in the pod
+	jar    string // path in the image; empty: see ownProgram
 	jars   string // value of flink.EnvJars; empty: it is not set
 	ha     bool
 	config config.Config

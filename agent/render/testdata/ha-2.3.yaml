@@ -103,7 +103,8 @@ data:
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/0123456789abcdef0123456789abcdef/t2/r3/ended
   enable-plugins.sh: script
   jars.sha256: |
-    DIGEST-OF-launcher.jar  launcher.jar
+    b173108c114d2bf103c92fc5e2a4b4df6e16ea3c4b2dde344ec210dc784b49f8  launcher-part1
+    acac86c0e609ca906f632b0e2dacccb2b77d22b0621f20ebece1a4835b93f6f0  launcher-part2
   launch.json: '{"Run":{"UID":"0123456789abcdef0123456789abcdef","Term":2,"Run":3},"Tenant":"team-a","Name":"clicks","Spec":{"Cluster":"eu-1","State":"running","FlinkVersion":"2.3","Image":"","Jar":{"URI":"local:///opt/flink/usrlib/clicks.jar","EntryClass":"com.example.Clicks","Args":["--rate","100","<&>"]},"Parallelism":2,"UpgradeMode":"savepoint","Switch":"warm","StateStorage":{"Root":""},"Checkpointing":{"Interval":"10s"},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":null,"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":7,"Restart":1}'
   log4j.properties: |
     # Written by the agent for this run.
@@ -559,11 +560,12 @@ spec:
         - sh
         - -c
         - |-
-          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          command -v cat >/dev/null || cat() { for part; do cp "$part" /dev/fd/1; done | cp /dev/fd/0 /dev/fd/1; }
+          cat /etc/waterwheel/launcher/launcher-part1 /etc/waterwheel/launcher/launcher-part2 >/tmp/waterwheel-launcher.jar || exit
           if ! command -v sha256sum >/dev/null; then
             echo 'launcher.jar is not checked: the image has no sha256sum'
-          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
-            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+          elif ! echo 'ef6680c1d57a1f3dba1b229376e4067d3a7db6f580c030da56a7b9c4429478a6  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-part1-b173108c114d2bf1 or waterwheel-launcher-part2-acac86c0e609ca90 was replaced: its launcher.jar has another digest' >&2
             exit 1
           fi
           sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
@@ -651,9 +653,14 @@ spec:
           sources:
           - configMap:
               items:
-              - key: launcher.jar
-                path: launcher.jar
-              name: waterwheel-launcher-DIGEST
+              - key: launcher-part1
+                path: launcher-part1
+              name: waterwheel-launcher-part1-b173108c114d2bf1
+          - configMap:
+              items:
+              - key: launcher-part2
+                path: launcher-part2
+              name: waterwheel-launcher-part2-acac86c0e609ca90
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -894,11 +901,12 @@ spec:
         - sh
         - -c
         - |-
-          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          command -v cat >/dev/null || cat() { for part; do cp "$part" /dev/fd/1; done | cp /dev/fd/0 /dev/fd/1; }
+          cat /etc/waterwheel/launcher/launcher-part1 /etc/waterwheel/launcher/launcher-part2 >/tmp/waterwheel-launcher.jar || exit
           if ! command -v sha256sum >/dev/null; then
             echo 'launcher.jar is not checked: the image has no sha256sum'
-          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
-            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+          elif ! echo 'ef6680c1d57a1f3dba1b229376e4067d3a7db6f580c030da56a7b9c4429478a6  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-part1-b173108c114d2bf1 or waterwheel-launcher-part2-acac86c0e609ca90 was replaced: its launcher.jar has another digest' >&2
             exit 1
           fi
           sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
@@ -986,9 +994,14 @@ spec:
           sources:
           - configMap:
               items:
-              - key: launcher.jar
-                path: launcher.jar
-              name: waterwheel-launcher-DIGEST
+              - key: launcher-part1
+                path: launcher-part1
+              name: waterwheel-launcher-part1-b173108c114d2bf1
+          - configMap:
+              items:
+              - key: launcher-part2
+                path: launcher-part2
+              name: waterwheel-launcher-part2-acac86c0e609ca90
 ---
 apiVersion: v1
 data:

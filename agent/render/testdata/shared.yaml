@@ -95,8 +95,10 @@ data:
     jobmanager.archive.fs.dir: s3://state/prefix/team-a/shared-0123456789abcdef01234567/t1/r1/ended
   enable-plugins.sh: script
   jars.sha256: |
-    DIGEST-OF-launcher.jar  launcher.jar
-    DIGEST-OF-sql.jar  sql.jar
+    b173108c114d2bf103c92fc5e2a4b4df6e16ea3c4b2dde344ec210dc784b49f8  launcher-part1
+    acac86c0e609ca906f632b0e2dacccb2b77d22b0621f20ebece1a4835b93f6f0  launcher-part2
+    d2190707699db01c81eac25a0cefea6e272830c79cf081e46a9071b0a3d4ba19  sql-part1
+    043a718774c572bd8a25adbeb1bfcd5c0256ae11cecf9f9c3f925d0e52beaf89  sql-part2
   launch.json: '{"Run":{"UID":"shared-0123456789abcdef01234567","Term":1,"Run":1},"Tenant":"team-a","Name":"small","Spec":{"Cluster":"","State":"","FlinkVersion":"2.3","Image":"","Jar":{"URI":"","EntryClass":"","Args":null},"Parallelism":4,"UpgradeMode":"stateless","Switch":"","StateStorage":{"Root":""},"Checkpointing":{"Interval":""},"JobManager":{"CPU":"0.5","Memory":"512Mi"},"TaskManager":{"CPU":"1500m","Memory":"1Gi","Slots":2},"FlinkConfiguration":{"heartbeat.timeout":"60
     s"},"StartFrom":{"Snapshot":""},"AllowNonRestoredState":false},"Generation":0,"Restart":0}'
   log4j.properties: |
@@ -557,11 +559,12 @@ spec:
         - sh
         - -c
         - |
-          cp -f /etc/waterwheel/launcher/sql.jar /tmp/web/flink-web-upload/job.jar || exit
+          command -v cat >/dev/null || cat() { for part; do cp "$part" /dev/fd/1; done | cp /dev/fd/0 /dev/fd/1; }
+          cat /etc/waterwheel/launcher/sql-part1 /etc/waterwheel/launcher/sql-part2 >/tmp/web/flink-web-upload/job.jar || exit
           if ! command -v sha256sum >/dev/null; then
             echo 'sql.jar is not checked: the image has no sha256sum'
-          elif ! echo 'DIGEST-OF-sql.jar  /tmp/web/flink-web-upload/job.jar' | sha256sum -c >/dev/null; then
-            echo 'ConfigMap waterwheel-sql-DIGEST was replaced: its sql.jar has another digest' >&2
+          elif ! echo '45f3d89f4ce3cbfee7e14098184eb8064a0f8c5b2997cea980744fae6a732895  /tmp/web/flink-web-upload/job.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-sql-part1-d2190707699db01c or waterwheel-sql-part2-043a718774c572bd was replaced: its sql.jar has another digest' >&2
             exit 1
           fi
         image: registry.example.org/flink:2.3
@@ -593,11 +596,12 @@ spec:
         - sh
         - -c
         - |-
-          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          command -v cat >/dev/null || cat() { for part; do cp "$part" /dev/fd/1; done | cp /dev/fd/0 /dev/fd/1; }
+          cat /etc/waterwheel/launcher/launcher-part1 /etc/waterwheel/launcher/launcher-part2 >/tmp/waterwheel-launcher.jar || exit
           if ! command -v sha256sum >/dev/null; then
             echo 'launcher.jar is not checked: the image has no sha256sum'
-          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
-            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+          elif ! echo 'ef6680c1d57a1f3dba1b229376e4067d3a7db6f580c030da56a7b9c4429478a6  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-part1-b173108c114d2bf1 or waterwheel-launcher-part2-acac86c0e609ca90 was replaced: its launcher.jar has another digest' >&2
             exit 1
           fi
           sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
@@ -676,14 +680,24 @@ spec:
           sources:
           - configMap:
               items:
-              - key: launcher.jar
-                path: launcher.jar
-              name: waterwheel-launcher-DIGEST
+              - key: launcher-part1
+                path: launcher-part1
+              name: waterwheel-launcher-part1-b173108c114d2bf1
           - configMap:
               items:
-              - key: sql.jar
-                path: sql.jar
-              name: waterwheel-sql-DIGEST
+              - key: launcher-part2
+                path: launcher-part2
+              name: waterwheel-launcher-part2-acac86c0e609ca90
+          - configMap:
+              items:
+              - key: sql-part1
+                path: sql-part1
+              name: waterwheel-sql-part1-d2190707699db01c
+          - configMap:
+              items:
+              - key: sql-part2
+                path: sql-part2
+              name: waterwheel-sql-part2-043a718774c572bd
       - name: rest-keys
         secret:
           defaultMode: 288
@@ -912,11 +926,12 @@ spec:
         - sh
         - -c
         - |-
-          cp -f /etc/waterwheel/launcher/launcher.jar /tmp/waterwheel-launcher.jar || exit
+          command -v cat >/dev/null || cat() { for part; do cp "$part" /dev/fd/1; done | cp /dev/fd/0 /dev/fd/1; }
+          cat /etc/waterwheel/launcher/launcher-part1 /etc/waterwheel/launcher/launcher-part2 >/tmp/waterwheel-launcher.jar || exit
           if ! command -v sha256sum >/dev/null; then
             echo 'launcher.jar is not checked: the image has no sha256sum'
-          elif ! echo 'DIGEST-OF-launcher.jar  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
-            echo 'ConfigMap waterwheel-launcher-DIGEST was replaced: its launcher.jar has another digest' >&2
+          elif ! echo 'ef6680c1d57a1f3dba1b229376e4067d3a7db6f580c030da56a7b9c4429478a6  /tmp/waterwheel-launcher.jar' | sha256sum -c >/dev/null; then
+            echo 'ConfigMap waterwheel-launcher-part1-b173108c114d2bf1 or waterwheel-launcher-part2-acac86c0e609ca90 was replaced: its launcher.jar has another digest' >&2
             exit 1
           fi
           sh /opt/flink/conf/class-path.sh /tmp/waterwheel-launcher.jar >/tmp/waterwheel-class-path && exec sh /opt/flink/conf/enable-plugins.sh "$@"
@@ -1004,14 +1019,24 @@ spec:
           sources:
           - configMap:
               items:
-              - key: launcher.jar
-                path: launcher.jar
-              name: waterwheel-launcher-DIGEST
+              - key: launcher-part1
+                path: launcher-part1
+              name: waterwheel-launcher-part1-b173108c114d2bf1
           - configMap:
               items:
-              - key: sql.jar
-                path: sql.jar
-              name: waterwheel-sql-DIGEST
+              - key: launcher-part2
+                path: launcher-part2
+              name: waterwheel-launcher-part2-acac86c0e609ca90
+          - configMap:
+              items:
+              - key: sql-part1
+                path: sql-part1
+              name: waterwheel-sql-part1-d2190707699db01c
+          - configMap:
+              items:
+              - key: sql-part2
+                path: sql-part2
+              name: waterwheel-sql-part2-043a718774c572bd
 ---
 apiVersion: v1
 data:

@@ -4,6 +4,7 @@ package logins
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -101,7 +102,7 @@ func (n node) command(t *testing.T, p *pod, spec corev1.PodSpec, c corev1.Contai
 	for _, m := range c.VolumeMounts {
 		framework.Must(t, os.MkdirAll(p.root+m.MountPath, 0o700))
 		volume := spec.Volumes[slices.IndexFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == m.Name })]
-		for name, content := range n.data[sourceOf(volume)] {
+		for name, content := range n.listFiles(volume) {
 			if utf8.Valid(content) {
 				content = []byte(p.relocate(string(content)))
 			}
@@ -149,17 +150,20 @@ func (n node) valueOf(t *testing.T, p *pod, e corev1.EnvVar) string {
 	return string(value)
 }
 
-// sourceOf is the name of the ConfigMap or Secret that fills a volume.
-func sourceOf(v corev1.Volume) string {
+// listFiles returns the content of the ConfigMaps or the Secret that fill a volume.
+func (n node) listFiles(v corev1.Volume) map[string][]byte {
+	files := map[string][]byte{}
 	switch {
 	case v.ConfigMap != nil:
-		return v.ConfigMap.Name
+		return n.data[v.ConfigMap.Name]
 	case v.Secret != nil:
-		return v.Secret.SecretName
+		return n.data[v.Secret.SecretName]
 	case v.Projected != nil:
-		return v.Projected.Sources[0].ConfigMap.Name
+		for _, source := range v.Projected.Sources {
+			maps.Copy(files, n.data[source.ConfigMap.Name])
+		}
 	}
-	return "none"
+	return files
 }
 
 func (p *pod) hasEnded() bool {

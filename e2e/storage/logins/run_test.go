@@ -21,7 +21,6 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent"
 	"github.com/waterwheel-io/waterwheel/agent/flinkrest"
 	"github.com/waterwheel-io/waterwheel/agent/kube/keys"
-	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/e2e/framework"
 	"github.com/waterwheel-io/waterwheel/e2e/framework/apiserver"
@@ -66,7 +65,9 @@ func newRun(t *testing.T, login cloudpages.Login, c *cloud, kubeconfig string) *
 		restSecret.Name:          restSecret.Data,
 		objects.ConfigMap.Name:   asBytes(objects.ConfigMap.Data),
 		place.Credentials.Secret: asBytes(c.secret),
-		render.SharedJarOf(launcher.FileName, launcher.Jar).Name(): {launcher.FileName: launcher.Jar},
+	}
+	for _, part := range render.SharedJarsOf(objects.ConfigMap) {
+		data[part.Name()] = part.ConfigMap(place.Namespace).BinaryData
 	}
 	env := append(slices.Clone(c.injected), "KUBECONFIG="+kubeconfig, "JAVA_TOOL_OPTIONS="+strings.Join(c.serveHosts(t), " "))
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: runKeys.TLS("localhost")}}
