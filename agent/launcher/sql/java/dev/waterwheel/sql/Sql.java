@@ -112,7 +112,7 @@ public final class Sql {
                 if (!session.changes.unplannable()) {
                     session.job(); // a wrong sink fails here, while the catalogs are unchanged
                 }
-                session = new Session(config, script, CatalogChanges.real(done, store));
+                session = new Session(config, script, CatalogChanges.real(done, store::markDone));
                 verdict = judge(before, session);
                 refuseUnproven(session, verdict);
             }

@@ -16,6 +16,7 @@ import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
 import dev.waterwheel.sql.connectors.kafka.KafkaServer;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.planning.UsedTable;
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Statement;
 import java.net.ConnectException;
 import java.sql.SQLException;
@@ -61,7 +62,8 @@ class QuestionsTest {
 
     private static Plan using(UsedTable table) {
         Plan plan = new Plan();
-        plan.addresses = Server.of(table).addresses().stream().map(Plan::digest).collect(Collectors.toSet());
+        plan.addresses =
+                Server.of(table).addresses().stream().map(Digests::digest).collect(Collectors.toSet());
         return plan;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.sql.script.Digests;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.util.StringUtils;
@@ -29,7 +30,7 @@ class Murmur3Test {
     @Test
     void aUidHasTheIdThatFlinkGivesIt() {
         for (int n = 0; n < 20; n++) {
-            String uid = Plan.digest(n);
+            String uid = Digests.digest(n);
             assertArrayEquals(flinksId(uid), Murmur3.hash(uid), uid);
         }
     }

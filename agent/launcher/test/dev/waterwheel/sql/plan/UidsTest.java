@@ -3,6 +3,7 @@ package dev.waterwheel.sql.plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.waterwheel.sql.script.Digests;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,7 @@ class UidsTest {
         Plan.Operator operator = new Plan.Operator();
         operator.meaning = meaning;
         operator.feeds = Map.of(table, 1L);
-        operator.position = Plan.digest(position);
+        operator.position = Digests.digest(position);
         operator.parallelism = 1;
         return operator;
     }

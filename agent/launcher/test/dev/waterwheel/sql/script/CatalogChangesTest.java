@@ -44,7 +44,7 @@ class CatalogChangesTest {
     }
 
     private CatalogChanges start(String... statements) throws IOException {
-        return run(CatalogChanges.real(store.doneStatements(), store), statements);
+        return run(CatalogChanges.real(store.doneStatements(), store::markDone), statements);
     }
 
     private static List<Integer> lines(Set<Statement> statements) {

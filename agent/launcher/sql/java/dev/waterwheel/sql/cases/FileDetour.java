@@ -2,12 +2,12 @@ package dev.waterwheel.sql.cases;
 
 import dev.waterwheel.sql.detour.Detour;
 import dev.waterwheel.sql.detour.Output;
-import dev.waterwheel.sql.planning.PlannedJob;
 import dev.waterwheel.sql.script.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.apache.flink.configuration.ExecutionOptions;
@@ -19,6 +19,7 @@ import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.DynamicTableFactory.Context;
 
 /** Gives a test's files to a script, and refuses the statements whose result would not follow from those files. */
 public final class FileDetour extends Detour {
@@ -64,8 +65,8 @@ public final class FileDetour extends Detour {
     }
 
     @Override
-    public void planned(PlannedJob job) {
-        super.planned(job);
+    public void planned(Set<Object> nodes) {
+        super.planned(nodes);
         for (Output output : outputs) {
             inserts.get(output.number).guard(() -> connectors.sink(sinks.get(output), output.changes));
         }

@@ -3,13 +3,13 @@ package dev.waterwheel.sql.check;
 import dev.waterwheel.sql.StatementException;
 import dev.waterwheel.sql.connectors.Finding;
 import dev.waterwheel.sql.connectors.Server;
+import dev.waterwheel.sql.plan.Identities;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.planning.UsedTable;
 import dev.waterwheel.sql.script.Background;
-import dev.waterwheel.sql.script.Tables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,20 +41,6 @@ public final class Questions {
 
     private Questions() {}
 
-    /** Digests of the addresses that a job uses, for {@link Plan#addresses}. */
-    public static Set<String> addresses(Session session) {
-        Set<String> all = new TreeSet<>();
-        UsedTable.of(session).stream()
-                .map(Server::of)
-                .filter(Objects::nonNull)
-                .forEach(server -> all.addAll(digests(server)));
-        return all;
-    }
-
-    private static Set<String> digests(Server server) {
-        return server.addresses().stream().map(Plan::digest).collect(Collectors.toSet());
-    }
-
     /** Returns lines for the report, or throws the refusal. */
     public static List<String> ask(Configuration config, Session session, Matching matching, PlanStore store)
             throws IOException, InterruptedException {
@@ -69,7 +53,7 @@ public final class Questions {
         boolean takesNoState = matching.before.tables.isEmpty();
         Plan before = takesNoState && !used.isEmpty() ? store.newest() : matching.before;
         Plan after = new Plan(); // with the key of that plan
-        after.tables = session.batch ? Map.of() : Tables.identify(session.tablesUsed(), before);
+        after.tables = session.batch ? Map.of() : Identities.identify(session.tablesUsed(), before);
         return judge(findings(changed(used, before, after), session.classes()), before);
     }
 
@@ -127,7 +111,8 @@ public final class Questions {
 
     /** False if the plan does not tell. One of several brokers or hosts is enough to make it the old system. */
     private static boolean hasNewAddress(UsedTable table, Plan before) {
-        return before.addresses != null && Collections.disjoint(before.addresses, digests(Server.of(table)));
+        return before.addresses != null
+                && Collections.disjoint(before.addresses, Server.of(table).digests());
     }
 
     private static StatementException refuse(Map<String, UsedTable> refusals) {

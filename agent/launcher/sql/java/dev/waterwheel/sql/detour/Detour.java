@@ -3,7 +3,6 @@ package dev.waterwheel.sql.detour;
 import static dev.waterwheel.internals.PlannerMembers.INPUT_CHANGES;
 import static dev.waterwheel.internals.PlannerMembers.TARGET_OF_INSERT;
 
-import dev.waterwheel.sql.planning.PlannedJob;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.DynamicTableFactory.Context;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.module.Module;
@@ -36,7 +36,7 @@ import org.apache.flink.types.RowKind;
  * connector of its own.
  */
 public abstract class Detour implements Module, DynamicTableSourceFactory, DynamicTableSinkFactory {
-    private static final String MODULE = "waterwheel";
+    private static final String MODULE = Tables.OUTPUTS;
 
     /** In the order of their statements. */
     public final List<Output> outputs = new ArrayList<>();
@@ -72,11 +72,6 @@ public abstract class Detour implements Module, DynamicTableSourceFactory, Dynam
         return new SinkModifyOperation(output("", table), query);
     }
 
-    /** A message of Flink in which each output has the name of its table. */
-    public static String withOwnNames(String message) {
-        return message.replaceAll("'" + MODULE + "\\.\\d+\\.", "'");
-    }
-
     public static boolean isOutput(ContextResolvedTable table) {
         return table.isTemporary() && table.getIdentifier().getCatalogName().equals(MODULE);
     }
@@ -97,8 +92,8 @@ public abstract class Detour implements Module, DynamicTableSourceFactory, Dynam
     }
 
     /** Notes which outputs get changes. A sink cannot tell: Flink also asks it about changes that never come. */
-    public void planned(PlannedJob job) {
-        for (Object node : job.nodes) {
+    public void planned(Set<Object> nodes) {
+        for (Object node : nodes) {
             ContextResolvedTable table = Tables.of(node);
             if (table != null && isOutput(table)) {
                 ChangelogMode input = INPUT_CHANGES.get(node);

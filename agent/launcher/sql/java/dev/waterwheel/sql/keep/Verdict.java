@@ -7,6 +7,7 @@ import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
 import dev.waterwheel.sql.replay.Replay;
 import dev.waterwheel.sql.replay.WrittenTables;
+import dev.waterwheel.sql.script.Digests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,7 +72,7 @@ public final class Verdict {
         doubts.addAll(premises.doubts);
         unreadable.forEach((now, reason) -> doubts.add(new Doubt(now, reason, Doubt.Kind.UNREADABLE)));
         losingTables = matching.losses.stream().map(loss -> loss.table).collect(Collectors.toSet());
-        id = Plan.digest(editionOf(matching.before), matching.after.fingerprint).substring(0, ID_LENGTH);
+        id = Digests.digest(editionOf(matching.before), matching.after.fingerprint).substring(0, ID_LENGTH);
 
         Set<Integer> seeds = newSteps();
         doubts.stream().filter(doubt -> doubt.step >= 0).forEach(doubt -> seeds.add(doubt.step));
@@ -202,7 +203,7 @@ public final class Verdict {
         }
         return isProven() && matching.before.fingerprint.equals(matching.after.fingerprint)
                 ? before
-                : Plan.digest(before, id);
+                : Digests.digest(before, id);
     }
 
     private static String editionOf(Plan plan) {

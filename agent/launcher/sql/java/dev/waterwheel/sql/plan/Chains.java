@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
@@ -42,5 +43,24 @@ public final class Chains {
             }
             heads.put(node, head);
         }
+    }
+
+    /** The operators that make the watermarks of a source; null: one of them runs in another task. */
+    public static List<StreamNode> assignersOf(StreamNode node, StreamGraph graph) {
+        List<StreamNode> all = new ArrayList<>();
+        for (StreamEdge edge : node.getOutEdges()) {
+            StreamNode next = graph.getTargetVertex(edge);
+            if (next.getInEdges().size() > 1) {
+                continue;
+            }
+            boolean assigns =
+                    next.getOperatorFactory().getClass().getSimpleName().equals("WatermarkAssignerOperatorFactory");
+            List<StreamNode> behind = assigns ? List.of(next) : assignersOf(next, graph);
+            if (behind == null || !behind.isEmpty() && !StreamingJobGraphGenerator.isChainable(edge, graph)) {
+                return null;
+            }
+            all.addAll(behind);
+        }
+        return all;
     }
 }

@@ -6,6 +6,7 @@ import static dev.waterwheel.internals.PlannerMembers.FILTER_CONDITION;
 import static dev.waterwheel.internals.PlannerMembers.NON_EQUI_CONDITION;
 import static dev.waterwheel.internals.PlannerMembers.OPERANDS;
 
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Tables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -59,7 +60,7 @@ public final class Flow {
                 .filter(other -> other.step.origin.equals(input.step.origin))
                 .count();
         if (!join && copies > 1) {
-            filtersOnChanges.add(Plan.digest(texts, input.step.columns));
+            filtersOnChanges.add(Digests.digest(texts, input.step.columns));
         } else {
             texts.forEach(text -> filtersOnChanges.add(join ? number + ":" + text : text));
         }

@@ -19,6 +19,7 @@ import static dev.waterwheel.internals.PlannerMembers.RIGHT_KEYS;
 import static dev.waterwheel.internals.PlannerMembers.RIGHT_UPSERT_KEYS;
 
 import dev.waterwheel.internals.DeclaredField;
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Tables;
 import dev.waterwheel.sql.tree.Spelling;
 import java.util.ArrayList;
@@ -85,16 +86,16 @@ public final class Lineage {
         description = DESCRIPTION.<String>call(node).replaceAll("\\$cor\\d+", ""); // counted through all statements
         table = Tables.of(node);
         String identity = table == null ? "" : tables.get(Tables.name(table)).identity;
-        meaning = Plan.digest(kind, derive(identity));
+        meaning = Digests.digest(kind, derive(identity));
         origin = origin == null ? meaning : origin;
         while (columns.size() < type.getFieldCount()) {
             columns.add(origin + "#" + columns.size());
         }
-        exact = Plan.digest(description, ofInputs(input -> input.exact));
+        exact = Digests.digest(description, ofInputs(input -> input.exact));
         String filter = filter(identity);
         filters = filter.isEmpty() && inputs.size() == 1
                 ? inputs.get(0).filters
-                : Plan.digest(filter, ofInputs(input -> input.filters));
+                : Digests.digest(filter, ofInputs(input -> input.filters));
     }
 
     /** For people. */
@@ -112,7 +113,7 @@ public final class Lineage {
 
     /** What each column of the input is, with its type. */
     public List<String> inputRows() {
-        return ofInputs(input -> Plan.digest(input.origin, input.columns, input.type.getChildren()));
+        return ofInputs(input -> Digests.digest(input.origin, input.columns, input.type.getChildren()));
     }
 
     /** Sets the columns that come from the input, and returns what the state depends on. */
@@ -184,16 +185,16 @@ public final class Lineage {
     }
 
     private void union() {
-        origin = Plan.digest(new TreeSet<>(ofInputs(input -> input.origin)), inputs.size());
+        origin = Digests.digest(new TreeSet<>(ofInputs(input -> input.origin)), inputs.size());
         while (columns.size() < type.getFieldCount()) {
-            columns.add(Plan.digest(
+            columns.add(Digests.digest(
                     new TreeSet<>(ofInputs(input -> input.origin + ":" + input.columns.get(columns.size())))));
         }
     }
 
     /** The node passes its input on, with more columns. Those without a name are known by their order. */
     private void append(String how, List<String> names) {
-        origin = Plan.digest(inputs.get(0).origin, kind, how);
+        origin = Digests.digest(inputs.get(0).origin, kind, how);
         columns.addAll(inputs.get(0).columns);
         for (int i = 0; columns.size() < type.getFieldCount(); i++) {
             columns.add(origin + "." + (i < names.size() ? names.get(i) : i));
@@ -241,7 +242,7 @@ public final class Lineage {
                     value instanceof List
                             ? ((List<?>) value)
                                     .stream()
-                                            .map(key -> Plan.digest(key))
+                                            .map(key -> Digests.digest(key))
                                             .sorted()
                                             .toArray()
                             : value);
@@ -254,7 +255,7 @@ public final class Lineage {
             Object rest = JOIN_TYPE.get(join).toString().equals("InnerJoin") ? null : NON_EQUI_CONDITION.ofAny(join);
             parts.add(rest == null ? null : textOf(rest));
         }
-        return Plan.digest(parts.toArray());
+        return Digests.digest(parts.toArray());
     }
 
     private String filter(String identity) {
@@ -281,7 +282,7 @@ public final class Lineage {
                             ? columns.get(column) + found.group(2).replace('.', '_')
                             : found.group());
         });
-        return text.length() > LONGEST ? Plan.digest(text) : text;
+        return text.length() > LONGEST ? Digests.digest(text) : text;
     }
 
     /** Replaces the names of the input's columns in a description. */
@@ -294,7 +295,7 @@ public final class Lineage {
                 Pattern.compile("(?<![\\w$'])(?:" + anyOf(input.type.getFieldNames()) + ")(?![\\w$('])(?!=\\[)");
         return names.matcher(text).replaceAll(found -> {
             int column = input.type.getFieldIndex(found.group());
-            return Plan.digest(
+            return Digests.digest(
                     input.columns.get(column), input.type.getTypeAt(column).copy(true));
         });
     }

@@ -1,16 +1,13 @@
 package dev.waterwheel.sql.plan;
 
 import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
-import dev.waterwheel.sql.replay.Replay;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.tree.Comparison;
 import dev.waterwheel.sql.tree.OldKeys;
 import dev.waterwheel.sql.tree.Tree;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +53,7 @@ public final class Plan {
     /** By their full names. */
     public Map<String, Table> tables = new TreeMap<>();
 
-    /** Digests of the addresses of its tables, see {@code Questions}. Null in older plans, and for a batch job. */
+    /** Digests of the addresses of its tables, see {@code Server}. Null in older plans, and for a batch job. */
     public Set<String> addresses;
 
     /** By the identity of the table that they write. */
@@ -145,14 +142,14 @@ public final class Plan {
         public KafkaIdentity kafka;
 
         /** Of a source: the replay from whose beginning it has read; null: none. */
-        public Replay.Beginning replay;
+        public Beginning replay;
 
         public transient Flow flow;
 
         /** Its first operator that is a source or has keyed state; null: it has none. */
         public transient StreamNode node;
 
-        /** Of a source, see {@code Rereading.assignersOf}. */
+        /** Of a source, see {@code Chains.assignersOf}. */
         public transient List<StreamNode> assigners;
 
         /** Of a sink: it does no harm to write its rows again. */
@@ -241,15 +238,5 @@ public final class Plan {
             plan.tables.values().forEach(table -> table.definition = Tree.digest(plan.key, table.definition));
         }
         return plan;
-    }
-
-    public static String keyed(String key, Object... parts) {
-        return Tree.digest(key, digest(parts));
-    }
-
-    public static String digest(Object... parts) {
-        return UUID.nameUUIDFromBytes(Arrays.deepToString(parts).getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .replace("-", "");
     }
 }

@@ -12,6 +12,7 @@ import static dev.waterwheel.internals.PlannerMembers.STATES_OF_NODE;
 import static dev.waterwheel.internals.PlannerMembers.STATE_TTL;
 import static dev.waterwheel.internals.PlannerMembers.UNIQUE_KEYS;
 
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Settings;
 import dev.waterwheel.sql.script.Tables;
 import dev.waterwheel.sql.tree.Option;
@@ -78,7 +79,8 @@ public final class Steps {
         step.shape = step.options.getOrDefault("connector", "");
         if (step.options.containsKey(Option.BROKERS)) {
             step.premises.put(
-                    Premises.BROKERS, Plan.digest(String.join(",", Option.members(step.options.get(Option.BROKERS)))));
+                    Premises.BROKERS,
+                    Digests.digest(String.join(",", Option.members(step.options.get(Option.BROKERS)))));
         }
     }
 
@@ -90,7 +92,7 @@ public final class Steps {
         step.replacesRows = Tables.keepsNoRows(flow.step.table) || primaryKey.length > 0 && takesUpserts(flow);
         describeFilters(flow, step);
         if (flow.holdsState) {
-            step.shape = Plan.digest(types(input), primaryKey);
+            step.shape = Digests.digest(types(input), primaryKey);
             describeTtl(flow, step);
         }
     }
@@ -142,9 +144,9 @@ public final class Steps {
                     .results()
                     .map(call -> call.group())
                     .collect(Collectors.toList());
-            step.shape = Plan.digest(node.kind, types(node), functions);
+            step.shape = Digests.digest(node.kind, types(node), functions);
         } else {
-            step.shape = Plan.digest(
+            step.shape = Digests.digest(
                     node.kind,
                     flow.inputs.stream().map(input -> types(input.step)).toArray(),
                     keysOf(node));
@@ -169,7 +171,7 @@ public final class Steps {
 
     private static void describeFilters(Flow flow, Plan.Step step) {
         if (!flow.filtersOnChanges.isEmpty()) {
-            step.premises.put(Premises.FILTER, Plan.digest(flow.filtersOnChanges));
+            step.premises.put(Premises.FILTER, Digests.digest(flow.filtersOnChanges));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.plan;
 
+import dev.waterwheel.sql.script.Digests;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class Uids {
             List<String> choices = choices(operator);
             String uid = choices.stream().filter(choice -> uses.get(choice) == 1).findFirst().orElse(choices.get(choices.size() - 1));
             for (int n = 1; operator.id == null; n++) {
-                operator.uid = Plan.digest(uid, n);
+                operator.uid = Digests.digest(uid, n);
                 String id = StringUtils.byteToHexString(Murmur3.hash(operator.uid));
                 operator.id = taken.add(id) ? id : null;
             }
@@ -54,7 +55,7 @@ public final class Uids {
     }
 
     private static List<String> choices(Plan.Operator operator) {
-        String meaning = Plan.digest(operator.meaning, operator.role, operator.locations);
-        return List.of(meaning, Plan.digest(meaning, operator.feeds.keySet()), Plan.digest(meaning, operator.feeds.keySet(), operator.exact));
+        String meaning = Digests.digest(operator.meaning, operator.role, operator.locations);
+        return List.of(meaning, Digests.digest(meaning, operator.feeds.keySet()), Digests.digest(meaning, operator.feeds.keySet(), operator.exact));
     }
 }

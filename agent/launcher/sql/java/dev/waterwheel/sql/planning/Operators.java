@@ -2,16 +2,17 @@ package dev.waterwheel.sql.planning;
 
 import static dev.waterwheel.internals.GraphMembers.SET_UID;
 
-import dev.waterwheel.sql.check.Questions;
+import dev.waterwheel.sql.connectors.Server;
 import dev.waterwheel.sql.plan.Chains;
 import dev.waterwheel.sql.plan.Flow;
+import dev.waterwheel.sql.plan.Identities;
 import dev.waterwheel.sql.plan.Lineage;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
 import dev.waterwheel.sql.plan.Reads;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.Steps;
-import dev.waterwheel.sql.replay.Rereading;
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Settings;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
@@ -63,8 +64,8 @@ public final class Operators {
         plan.normalized = Statement.normalizedDigest(session.script);
         plan.key = before.key;
         plan.queries = Statement.queryDigest(session.script, plan.key);
-        plan.tables = Tables.identify(session.tablesUsed(), before);
-        plan.addresses = Questions.addresses(session);
+        plan.tables = Identities.identify(session.tablesUsed(), before);
+        plan.addresses = Server.addressesOf(UsedTable.of(session));
         session.inserts.forEach((statement, insert) -> {
             ContextResolvedTable table = insert.getContextResolvedTable();
             Plan.Inserts inserts = plan.inserts.computeIfAbsent(identity(table), name -> new Plan.Inserts());
@@ -73,7 +74,7 @@ public final class Operators {
             inserts.reader = reader.next();
             inserts.lines.add(statement.line);
             Set<String> locations = Tables.locations(table);
-            inserts.destination = locations.isEmpty() ? "" : Plan.digest(locations, Tables.isFiles(table));
+            inserts.destination = locations.isEmpty() ? "" : Digests.digest(locations, Tables.isFiles(table));
         });
         trace(new ArrayList<>(job.nodes));
         new TreeMap<>(new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(job.graph)).forEach((id, hash) -> {
@@ -97,7 +98,7 @@ public final class Operators {
             plan.tree = null;
             plan.operators.forEach(operator -> operator.step = -1);
         }
-        plan.resolved = Plan.keyed(
+        plan.resolved = Digests.keyed(
                 plan.key,
                 session.script.stream()
                         .map(statement -> statement.key + statement.text())
@@ -132,7 +133,7 @@ public final class Operators {
                         .map(nodes::get)
                         .findFirst()
                         .orElse(null);
-                step.assigners = step.options == null ? null : Rereading.assignersOf(step.node, job.graph);
+                step.assigners = step.options == null ? null : Chains.assignersOf(step.node, job.graph);
             }
         });
         try {
@@ -159,7 +160,7 @@ public final class Operators {
             if (step.premises.containsKey(Premises.FILTER)) {
                 plan.spellings.put(
                         step.premises.get(Premises.FILTER),
-                        Plan.digest(flows.get(step.flow.step.node).filtersOnChanges));
+                        Digests.digest(flows.get(step.flow.step.node).filtersOnChanges));
             }
         }
     }
@@ -197,7 +198,7 @@ public final class Operators {
                 .forEach(operator -> parts.add(operator.meaning + operator.locations));
         plan.steps.forEach(step -> parts.add(
                 step.tables + String.valueOf(step.sink ? step.premises.get(Premises.FILTER) : step.premises)));
-        return Plan.digest(plan.flinkVersion, plan.normalized, parts, settings.effective);
+        return Digests.digest(plan.flinkVersion, plan.normalized, parts, settings.effective);
     }
 
     private String identity(ContextResolvedTable table) {
@@ -260,7 +261,7 @@ public final class Operators {
             return lineage.meaning;
         }
         Object key = lineage.table.getResolvedSchema().getPrimaryKeyIndexes();
-        return Plan.digest(lineage.meaning, lineage.inputRows(), key);
+        return Digests.digest(lineage.meaning, lineage.inputRows(), key);
     }
 
     /** The class that does an operator's work. */

@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.planning;
 
+import dev.waterwheel.sql.plan.Identities;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.script.Tables;
@@ -27,7 +28,7 @@ public final class Readers {
         if (before.inserts.values().stream().allMatch(inserts -> inserts.reader == 0)) {
             return Collections.nCopies(sinks.size(), 0);
         }
-        Map<String, Plan.Table> tables = Tables.identify(sinks, before);
+        Map<String, Plan.Table> tables = Identities.identify(sinks, before);
         List<Plan.Inserts> earlier = sinks.stream()
                 .map(sink -> before.inserts.get(tables.get(Tables.name(sink)).identity))
                 .collect(Collectors.toList());

@@ -262,7 +262,7 @@ public final class Session implements TreeReader.Script {
             }
             jobs.put(readers, job);
             if (detour != null) {
-                detour.planned(job);
+                detour.planned(job.nodes);
             }
         }
         return job;

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,29 +32,6 @@ public final class Replay {
     private final Consent consent;
     private final Map<String, ReplayProof> proofs = new HashMap<>();
     private final Map<String, String> ownObstacles = new HashMap<>();
-
-    /** Where a source has begun to read again. Plans keep it, since the source may not have found its partitions yet. */
-    public static final class Beginning {
-        public String id;
-        /** In milliseconds since 1970. */
-        public long began;
-        /** The time from which it reads; -1: from the first row. */
-        public long since = -1;
-        /** How many it had to read; -1: not known. */
-        public long records = -1;
-
-        /** These are as in {@link Past}. The ranges are dropped when a snapshot shows that the replay has ended. */
-        public Map<String, long[]> ranges = new TreeMap<>();
-
-        public long newestFile = -1;
-        public String gone = "";
-        public boolean holdsEventTime;
-
-        /** The account in that snapshot; -1: there is none. */
-        public long read = -1;
-
-        public long skipped;
-    }
 
     /** The planner judges the same script with other {@link Readers}. */
     public Replay(

@@ -15,6 +15,7 @@ import dev.waterwheel.sql.connectors.kafka.Account;
 import dev.waterwheel.sql.connectors.kafka.KafkaPast;
 import dev.waterwheel.sql.connectors.kafka.ReplayedTopics;
 import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.plan.Beginning;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
@@ -30,10 +31,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
-import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
 
 /** Carries a {@link Replay} out at the sources: notes where they begin, makes them read from there, and closes their accounts. */
 public final class Rereading {
@@ -47,7 +46,7 @@ public final class Rereading {
         long now = System.currentTimeMillis();
         for (Plan.Step source : replay.sources()) {
             Past past = replay.pasts.apply(source);
-            source.replay = new Replay.Beginning();
+            source.replay = new Beginning();
             source.replay.id = consent.change;
             source.replay.began = now;
             source.replay.since = past.since;
@@ -97,7 +96,7 @@ public final class Rereading {
             return;
         }
         sources.stream().filter(source -> source.replay.read < 0).forEach(Rereading::rewind);
-        Replay.Beginning newest =
+        Beginning newest =
                 Collections.max(sources, Comparator.comparingLong(source -> source.replay.began)).replay;
         sources.removeIf(source -> !source.replay.id.equals(newest.id));
         Map<String, String> parameters = new HashMap<>(
@@ -107,7 +106,7 @@ public final class Rereading {
     }
 
     private static void rewind(Plan.Step source) {
-        Replay.Beginning replay = source.replay;
+        Beginning replay = source.replay;
         Object operator = source.node.getOperatorFactory();
         if (source.shape.equals("kafka")) {
             startOver(REPLAYED_SOURCE.get(operator), source);
@@ -138,30 +137,11 @@ public final class Rereading {
         }
     }
 
-    /** The operators that make the watermarks of a source; null: one of them runs in another task. */
-    public static List<StreamNode> assignersOf(StreamNode node, StreamGraph graph) {
-        List<StreamNode> all = new ArrayList<>();
-        for (StreamEdge edge : node.getOutEdges()) {
-            StreamNode next = graph.getTargetVertex(edge);
-            if (next.getInEdges().size() > 1) {
-                continue;
-            }
-            boolean assigns =
-                    next.getOperatorFactory().getClass().getSimpleName().equals("WatermarkAssignerOperatorFactory");
-            List<StreamNode> behind = assigns ? List.of(next) : assignersOf(next, graph);
-            if (behind == null || !behind.isEmpty() && !StreamingJobGraphGenerator.isChainable(edge, graph)) {
-                return null;
-            }
-            all.addAll(behind);
-        }
-        return all;
-    }
-
-    private static Map<String, Object> describe(Plan plan, Replay.Beginning newest, List<Plan.Step> sources) {
+    private static Map<String, Object> describe(Plan plan, Beginning newest, List<Plan.Step> sources) {
         List<Map<String, Object>> described = new ArrayList<>();
         Set<String> timed = new TreeSet<>();
         for (Plan.Step source : sources) {
-            Replay.Beginning replay = source.replay;
+            Beginning replay = source.replay;
             // Two readers of one table can have the same name.
             String vertex = plan.operators.stream()
                     .filter(operator -> operator.stateful && operator.step == plan.steps.indexOf(source))

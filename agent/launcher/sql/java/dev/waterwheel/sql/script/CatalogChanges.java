@@ -2,8 +2,6 @@ package dev.waterwheel.sql.script;
 
 import static dev.waterwheel.internals.PlannerMembers.CATALOGS;
 
-import dev.waterwheel.sql.plan.Plan;
-import dev.waterwheel.sql.plan.PlanStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -40,16 +38,21 @@ public final class CatalogChanges {
     private final Predicate<String> done;
 
     /** Null in a dry run. */
-    private final PlanStore store;
+    private final Journal store;
 
     private final Map<String, Integer> occurrences = new HashMap<>();
 
-    private CatalogChanges(Predicate<String> done, PlanStore store) {
+    /** Saves the keys of the statements that have run. */
+    public interface Journal {
+        void markDone(Set<String> keys) throws IOException;
+    }
+
+    private CatalogChanges(Predicate<String> done, Journal store) {
         this.done = done;
         this.store = store;
     }
 
-    public static CatalogChanges real(Set<String> done, PlanStore store) {
+    public static CatalogChanges real(Set<String> done, Journal store) {
         return new CatalogChanges(done::contains, store);
     }
 
@@ -128,7 +131,7 @@ public final class CatalogChanges {
     }
 
     private String key(String text) {
-        return Plan.digest(text, occurrences.merge(text, 1, Integer::sum));
+        return Digests.digest(text, occurrences.merge(text, 1, Integer::sum));
     }
 
     private void skip(Statement statement, String key) {

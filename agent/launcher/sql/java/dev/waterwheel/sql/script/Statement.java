@@ -1,8 +1,6 @@
 package dev.waterwheel.sql.script;
 
 import dev.waterwheel.sql.StatementException;
-import dev.waterwheel.sql.detour.Detour;
-import dev.waterwheel.sql.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,20 +92,20 @@ public final class Statement {
     }
 
     public static String digest(List<Statement> script) {
-        return Plan.digest(script.stream()
+        return Digests.digest(script.stream()
                 .map(statement -> statement.key + statement.written())
                 .toArray());
     }
 
     /** The same for scripts that differ in their layout alone. */
     public static String normalizedDigest(List<Statement> script) {
-        return Plan.digest(script.stream()
+        return Digests.digest(script.stream()
                 .map(statement -> statement.key + statement.normalized())
                 .toArray());
     }
 
     public static String queryDigest(List<Statement> script, String key) {
-        return Plan.keyed(key, script.stream().map(Statement::query).toArray());
+        return Digests.keyed(key, script.stream().map(Statement::query).toArray());
     }
 
     /** As {@link #normalized}, with the case of texts and the values of all variables but those in options. */
@@ -195,7 +193,7 @@ public final class Statement {
             }
         }
         return where
-                + hide(PLACE.matcher(Detour.withOwnNames(Cause.telling(failure)))
+                + hide(PLACE.matcher(Tables.withOwnNames(Cause.telling(failure)))
                         .replaceAll("")
                         .trim());
     }

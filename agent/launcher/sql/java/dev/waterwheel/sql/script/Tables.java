@@ -5,18 +5,14 @@ import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
 import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
 import static dev.waterwheel.internals.PlannerMembers.TABLE_OF_SPEC;
 
-import dev.waterwheel.sql.plan.Plan;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 
-/** Tells which tables of two plans are the same, and where their data is. */
+/** Tells which table a node of the planner uses, and where its data is. */
 public final class Tables {
     /** Options that say which data a source reads. A position in other data means nothing. */
     static final List<String> LOCATION = List.of(
@@ -30,6 +26,9 @@ public final class Tables {
             "table-name",
             "collection",
             "index");
+
+    /** The catalog in the names of the tables that take the place of sinks in a try or a test. */
+    public static final String OUTPUTS = "waterwheel";
 
     private Tables() {}
 
@@ -61,7 +60,7 @@ public final class Tables {
         Set<String> all = new TreeSet<>();
         options(table).forEach((key, value) -> {
             for (String one : LOCATION.contains(key) ? value.split(";") : new String[0]) {
-                all.add(Plan.digest(key, withoutScheme(one.trim())));
+                all.add(Digests.digest(key, withoutScheme(one.trim())));
             }
         });
         return all;
@@ -71,49 +70,8 @@ public final class Tables {
         return path.replaceAll("^(\\w+:)?/+|/+$", "");
     }
 
-    /** A table is the earlier one with the same definition, or else the one with the same name. */
-    public static Map<String, Plan.Table> identify(Collection<ContextResolvedTable> used, Plan before) {
-        Map<String, Plan.Table> earlier = before.tables;
-        Map<String, Set<String>> definitions = new TreeMap<>(); // hints give a table several
-        for (ContextResolvedTable table : used) {
-            definitions
-                    .computeIfAbsent(name(table), name -> new TreeSet<>())
-                    .add(Plan.digest(table.getResolvedSchema().getColumnNames(), options(table)));
-        }
-        Map<String, Plan.Table> tables = new TreeMap<>();
-        definitions.forEach((name, all) ->
-                tables.computeIfAbsent(name, n -> new Plan.Table()).definition = Plan.keyed(before.key, all));
-        Map<String, List<Plan.Table>> defined =
-                earlier.values().stream().collect(Collectors.groupingBy(table -> table.definition));
-        Set<String> taken = new HashSet<>();
-        tables.forEach((name, table) -> {
-            if (earlier.containsKey(name) && earlier.get(name).definition.equals(table.definition)) {
-                take(table, earlier.get(name).identity, taken);
-            }
-        });
-        tables.forEach((name, table) -> {
-            List<Plan.Table> equal = defined.getOrDefault(table.definition, List.of());
-            if (equal.size() == 1) {
-                take(table, equal.get(0).identity, taken);
-            }
-        });
-        tables.forEach((name, table) -> {
-            if (earlier.containsKey(name)) {
-                take(table, earlier.get(name).identity, taken);
-            }
-        });
-        earlier.values().forEach(table -> taken.add(table.identity));
-        tables.forEach((name, table) -> {
-            for (String identity = name; table.identity == null; identity += "'") {
-                take(table, identity, taken);
-            }
-        });
-        return tables;
-    }
-
-    private static void take(Plan.Table table, String identity, Set<String> taken) {
-        if (table.identity == null && taken.add(identity)) {
-            table.identity = identity;
-        }
+    /** A message of Flink in which each output has the name of its table. */
+    public static String withOwnNames(String message) {
+        return message.replaceAll("'" + OUTPUTS + "\\.\\d+\\.", "'");
     }
 }

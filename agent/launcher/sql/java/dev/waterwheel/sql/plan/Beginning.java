@@ -1,0 +1,27 @@
+package dev.waterwheel.sql.plan;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Where a source has begun to read again. Plans keep it, since the source may not have found its partitions yet. */
+public final class Beginning {
+    public String id;
+    /** In milliseconds since 1970. */
+    public long began;
+    /** The time from which it reads; -1: from the first row. */
+    public long since = -1;
+    /** How many it had to read; -1: not known. */
+    public long records = -1;
+
+    /** These are as in {@code Past}. The ranges are dropped when a snapshot shows that the replay has ended. */
+    public Map<String, long[]> ranges = new TreeMap<>();
+
+    public long newestFile = -1;
+    public String gone = "";
+    public boolean holdsEventTime;
+
+    /** The account in that snapshot; -1: there is none. */
+    public long read = -1;
+
+    public long skipped;
+}
