@@ -2,6 +2,7 @@ package dev.waterwheel.sql;
 
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.keep.Replay;
 import dev.waterwheel.sql.keep.Report;
 import dev.waterwheel.sql.keep.Verdict;
 import dev.waterwheel.sql.plan.Likeness;
@@ -12,7 +13,6 @@ import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.Uids;
 import dev.waterwheel.sql.planning.Operators;
 import dev.waterwheel.sql.planning.Session;
-import dev.waterwheel.sql.replay.Replay;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Statement;
 import java.io.ByteArrayInputStream;

@@ -4,6 +4,8 @@ import dev.waterwheel.sql.check.Questions;
 import dev.waterwheel.sql.connectors.files.FilePlugins;
 import dev.waterwheel.sql.connectors.kafka.KafkaSources;
 import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.keep.Replay;
+import dev.waterwheel.sql.keep.ReplayNotes;
 import dev.waterwheel.sql.keep.Report;
 import dev.waterwheel.sql.keep.Verdict;
 import dev.waterwheel.sql.plan.Likeness;
@@ -19,8 +21,6 @@ import dev.waterwheel.sql.planning.RebuiltPlan;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.planning.UsedTable;
 import dev.waterwheel.sql.replay.Pasts;
-import dev.waterwheel.sql.replay.Replay;
-import dev.waterwheel.sql.replay.ReplayNotes;
 import dev.waterwheel.sql.replay.Rereading;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Start;
@@ -121,7 +121,7 @@ public final class Sql {
             Plan plan = verdict.taken().matching.after;
             plan.done = done;
             if (verdict.accepted.equals(Consent.REPLAY)) {
-                Rereading.begin(verdict.replay, consent);
+                verdict.replay.begin();
             }
             store.write(plan);
             Rereading.rewind(plan, session.job().graph);

@@ -6,8 +6,6 @@ import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.planning.Session;
-import dev.waterwheel.sql.replay.Replay;
-import dev.waterwheel.sql.replay.ReplayNotes;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.tree.Option;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import dev.waterwheel.sql.plan.Likeness;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
-import dev.waterwheel.sql.replay.Replay;
 import dev.waterwheel.sql.replay.WrittenTables;
 import dev.waterwheel.sql.script.Digests;
 import java.util.ArrayDeque;
@@ -66,13 +65,14 @@ public final class Verdict {
         steps = matching.after.steps;
         this.consent = consent;
         differences = new Differences(matching, likeness);
-        written = new WrittenTables(matching, differences);
+        written = new WrittenTables(matching, differences.leftKeys);
         premises = new Premises(matching, likeness.edited);
         doubts = new ArrayList<>(differences.doubts);
         doubts.addAll(premises.doubts);
         unreadable.forEach((now, reason) -> doubts.add(new Doubt(now, reason, Doubt.Kind.UNREADABLE)));
         losingTables = matching.losses.stream().map(loss -> loss.table).collect(Collectors.toSet());
-        id = Digests.digest(editionOf(matching.before), matching.after.fingerprint).substring(0, ID_LENGTH);
+        id = Digests.digest(editionOf(matching.before), matching.after.fingerprint)
+                .substring(0, ID_LENGTH);
 
         Set<Integer> seeds = newSteps();
         doubts.stream().filter(doubt -> doubt.step >= 0).forEach(doubt -> seeds.add(doubt.step));

@@ -1,7 +1,6 @@
 package dev.waterwheel.sql.replay;
 
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.keep.Verdict;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
 import dev.waterwheel.sql.plan.Steps;
@@ -54,10 +53,10 @@ public final class ReplayProof {
     }
 
     /** Why it is not possible; empty: it is. */
-    String obstacle = "";
+    public String obstacle = "";
 
     /** What the table lacks afterwards. */
-    final Set<String> losses = new LinkedHashSet<>();
+    public final Set<String> losses = new LinkedHashSet<>();
 
     /** Those of them that the owner has asked for by naming a time. */
     private final Set<String> wanted = new HashSet<>();
@@ -69,10 +68,10 @@ public final class ReplayProof {
     private final Map<Plan.Step, Past> sources = new LinkedHashMap<>();
     private final List<Repetition> inserts = new ArrayList<>();
 
-    ReplayProof(Verdict verdict, String table, Function<Plan.Step, Past> pasts) {
+    public ReplayProof(Plan plan, WrittenTables written, String table, Function<Plan.Step, Past> pasts) {
         this.table = table;
-        plan = verdict.matching.after;
-        written = verdict.written;
+        this.plan = plan;
+        this.written = written;
         steps = plan.steps.stream().filter(step -> step.tables.contains(table)).collect(Collectors.toList());
         if (!readStatements()) {
             refuse("no rule says what its statement depends on");
@@ -94,11 +93,11 @@ public final class ReplayProof {
         }
     }
 
-    boolean isPossible() {
+    public boolean isPossible() {
         return obstacle.isEmpty();
     }
 
-    boolean needsConsent() {
+    public boolean needsConsent() {
         return !wanted.containsAll(losses);
     }
 

@@ -14,7 +14,6 @@ import dev.waterwheel.sql.connectors.files.ReplayedFiles;
 import dev.waterwheel.sql.connectors.kafka.Account;
 import dev.waterwheel.sql.connectors.kafka.KafkaPast;
 import dev.waterwheel.sql.connectors.kafka.ReplayedTopics;
-import dev.waterwheel.sql.keep.Consent;
 import dev.waterwheel.sql.plan.Beginning;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
@@ -29,12 +28,13 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 
-/** Carries a {@link Replay} out at the sources: notes where they begin, makes them read from there, and closes their accounts. */
+/** Carries a replay out at the sources: notes where they begin, makes them read from there, and closes their accounts. */
 public final class Rereading {
     /** The agent reads this parameter of the job to show the progress. */
     private static final String PARAMETER = "waterwheel.replay";
@@ -42,19 +42,19 @@ public final class Rereading {
     private Rereading() {}
 
     /** Notes in the plan that the sources of a replay begin now, with what they had when it was proven. */
-    public static void begin(Replay replay, Consent consent) {
+    public static void begin(Plan plan, List<Plan.Step> sources, Function<Plan.Step, Past> pasts, String id) {
         long now = System.currentTimeMillis();
-        for (Plan.Step source : replay.sources()) {
-            Past past = replay.pasts.apply(source);
+        for (Plan.Step source : sources) {
+            Past past = pasts.apply(source);
             source.replay = new Beginning();
-            source.replay.id = consent.change;
+            source.replay.id = id;
             source.replay.began = now;
             source.replay.since = past.since;
             source.replay.records = past.records();
             source.replay.ranges.putAll(past.ranges);
             source.replay.newestFile = past.newestFile;
             source.replay.gone = past.gone;
-            source.replay.holdsEventTime = ReplayProof.holdsEventTime(replay.verdict.matching.after, source, past);
+            source.replay.holdsEventTime = ReplayProof.holdsEventTime(plan, source, past);
         }
     }
 
@@ -96,8 +96,7 @@ public final class Rereading {
             return;
         }
         sources.stream().filter(source -> source.replay.read < 0).forEach(Rereading::rewind);
-        Beginning newest =
-                Collections.max(sources, Comparator.comparingLong(source -> source.replay.began)).replay;
+        Beginning newest = Collections.max(sources, Comparator.comparingLong(source -> source.replay.began)).replay;
         sources.removeIf(source -> !source.replay.id.equals(newest.id));
         Map<String, String> parameters = new HashMap<>(
                 graph.getExecutionConfig().getGlobalJobParameters().toMap());

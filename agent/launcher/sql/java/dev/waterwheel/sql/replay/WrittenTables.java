@@ -1,6 +1,5 @@
 package dev.waterwheel.sql.replay;
 
-import dev.waterwheel.sql.keep.Differences;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.tree.OldKeys;
@@ -20,10 +19,10 @@ public final class WrittenTables {
     private final Set<String> written = new HashSet<>();
     private final Map<String, OldKeys> leftByThisEdit;
 
-    public WrittenTables(Matching matching, Differences differences) {
+    public WrittenTables(Matching matching, Map<String, OldKeys> leftByThisEdit) {
         before = matching.before;
         after = matching.after;
-        leftByThisEdit = differences.leftKeys;
+        this.leftByThisEdit = leftByThisEdit;
         leftKeys = new TreeMap<>(before.leftKeys == null ? Map.of() : before.leftKeys);
         Set<String> present = after.inserts.keySet().stream()
                 .map(table -> placeOf(after, table))
@@ -50,7 +49,7 @@ public final class WrittenTables {
     }
 
     /** Whether no statement of the job has written where a table is. A plan without a tree does not tell. */
-    boolean isNew(String table) {
+    public boolean isNew(String table) {
         return before.tree != null && !written.contains(placeOf(after, table));
     }
 

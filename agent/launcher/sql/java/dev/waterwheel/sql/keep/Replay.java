@@ -1,10 +1,10 @@
-package dev.waterwheel.sql.replay;
+package dev.waterwheel.sql.keep;
 
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.keep.Consent;
-import dev.waterwheel.sql.keep.Verdict;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.planning.Readers;
+import dev.waterwheel.sql.replay.ReplayProof;
+import dev.waterwheel.sql.replay.Rereading;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -121,11 +121,11 @@ public final class Replay {
     }
 
     private ReplayProof prove(Verdict planned, String table) {
-        ReplayProof proof = new ReplayProof(planned, table, pasts);
+        ReplayProof proof = new ReplayProof(planned.matching.after, planned.written, table, pasts);
         for (String other : tiedTo(Set.of(table))) {
             if (proof.isPossible() && !other.equals(table)) {
-                String obstacle =
-                        ownObstacles.computeIfAbsent(other, key -> new ReplayProof(whole, other, pasts).obstacle);
+                String obstacle = ownObstacles.computeIfAbsent(
+                        other, key -> new ReplayProof(whole.matching.after, whole.written, other, pasts).obstacle);
                 proof.obstacle = obstacle.isEmpty()
                         ? ""
                         : nameOf(other) + " shares its source, and cannot be replayed: " + obstacle;
@@ -175,6 +175,11 @@ public final class Replay {
     /** Whether other statements keep a position of their own in one of its sources. */
     boolean addsAReader() {
         return sourcesIn(whole.matching.after).stream().anyMatch(source -> !tables.containsAll(source.tables));
+    }
+
+    /** Notes in its plan that its sources begin now. */
+    public void begin() {
+        Rereading.begin(verdict.matching.after, sources(), pasts, consent.change);
     }
 
     List<Plan.Step> sources() {

@@ -1,4 +1,4 @@
-package dev.waterwheel.sql.replay;
+package dev.waterwheel.sql.keep;
 
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.plan.Plan;

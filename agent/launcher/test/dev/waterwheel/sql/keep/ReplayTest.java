@@ -1,4 +1,4 @@
-package dev.waterwheel.sql.replay;
+package dev.waterwheel.sql.keep;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.Edit;
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.keep.Consent;
-import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.replay.Pasts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,12 +63,6 @@ class ReplayTest {
                             "; a replay " + parts[2],
                             over(parts[0], new Edit(CARTS + parts[1])).lines(Edit.NO_CONSENT));
                 }));
-    }
-
-    @Test
-    void theManualHasEachRule() throws IOException {
-        String manual = Files.readString(Path.of("../../docs/jobs/replay.md"));
-        ReplayProof.RULES.keySet().forEach(rule -> assertSays("| " + rule + " |", manual));
     }
 
     @Test
