@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Why a job cannot go on with its state on plain Flink. It has no text of the job: the agent makes the sentence. */
-public final class PlainObstacle {
+final class PlainObstacle {
     /** As in flink/testdata/plainexport.json. */
     public enum Kind {
         /** Other statements wrote the snapshot. */

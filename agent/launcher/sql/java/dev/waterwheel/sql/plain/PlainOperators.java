@@ -29,7 +29,7 @@ import org.apache.flink.util.StringUtils;
  * Gives each operator that plain Flink plans its state from a snapshot. Each state must have operators that write the same
  * tables, and each operator that needs state must get one. All else is an obstacle.
  */
-public final class PlainOperators {
+final class PlainOperators {
     /** Two readers that start from one position get the same rows, and do not disturb each other. */
     private static final Set<String> OF_MANY_READERS = Set.of("kafka", "upsert-kafka", "filesystem");
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Writes a job's statements so that plain Flink runs them as one job. */
-public final class PlainScript {
+final class PlainScript {
     private static final String TERM = "WATERWHEEL_TERM";
 
     /** With them, the ids of operators would depend on what else a process has planned. */

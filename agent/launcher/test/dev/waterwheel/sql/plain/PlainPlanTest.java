@@ -1,11 +1,11 @@
-package dev.waterwheel.sql;
+package dev.waterwheel.sql.plain;
 
 import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.sql.plain.PlainObstacle;
+import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
@@ -27,7 +27,7 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PlainJobTest {
+class PlainPlanTest {
     private static final String SOURCE = "CREATE TABLE s (k INT) WITH ('connector' = 'datagen')";
     private static final String SINK_A = "CREATE TABLE a (k INT, n BIGINT) WITH ('connector' = 'blackhole')";
     private static final String SINK_B = "CREATE TABLE b (k INT) WITH ('connector' = 'blackhole')";
@@ -57,7 +57,7 @@ class PlainJobTest {
         start.statements = Scripts.steps(statements);
         start.term = 3;
         return PlanStore.JSON.valueToTree(
-                PlainJob.answer(Scripts.of(VARIABLES, statements), start, ofPlainFlink, saved, snapshot));
+                PlainPlan.answer(Scripts.of(VARIABLES, statements), start, ofPlainFlink, saved, snapshot));
     }
 
     private JsonNode runAndExport(String... statements) {

@@ -1,0 +1,250 @@
+package dev.waterwheel.sql.submit;
+
+import dev.waterwheel.sql.check.Questions;
+import dev.waterwheel.sql.connectors.files.FilePlugins;
+import dev.waterwheel.sql.connectors.kafka.KafkaSources;
+import dev.waterwheel.sql.keep.Consent;
+import dev.waterwheel.sql.keep.Replay;
+import dev.waterwheel.sql.keep.ReplayNotes;
+import dev.waterwheel.sql.keep.Report;
+import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plan.Likeness;
+import dev.waterwheel.sql.plan.Matching;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.PlanStore;
+import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.plan.Uids;
+import dev.waterwheel.sql.planning.KeptPlan;
+import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Readers;
+import dev.waterwheel.sql.planning.RebuiltPlan;
+import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.planning.UsedTable;
+import dev.waterwheel.sql.replay.Pasts;
+import dev.waterwheel.sql.replay.Rereading;
+import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Start;
+import dev.waterwheel.sql.script.Statement;
+import dev.waterwheel.sql.script.Variables;
+import dev.waterwheel.sql.speed.Speed;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.flink.client.program.StreamPlanEnvironment;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.StateRecoveryOptions;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+
+/**
+ * One start or check of a job with SQL. The script always has a dry run first. Catalogs and state storage change only after that has
+ * passed, and never in a check.
+ */
+public final class Submission {
+    private final StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+    private final Configuration config = new Configuration((Configuration) env.getConfiguration());
+    private final boolean checking = env instanceof StreamPlanEnvironment;
+    private final List<Statement> script;
+    private final Start start;
+    private final Consent consent;
+    private final KafkaSources kafka = new KafkaSources();
+    private final PlanStore store;
+    private final Snapshot snapshot;
+
+    /** The snapshot, or the one that the run that works will write. */
+    private Snapshot compared;
+
+    private final Set<String> done;
+
+    public Submission(Start start) throws IOException {
+        script = Statement.all(start.statements, Variables.of(config, start));
+        this.start = start;
+        consent = Consent.of(config, start);
+        config.set(CoreOptions.DEFAULT_PARALLELISM, env.getParallelism());
+        store = new PlanStore(config);
+        snapshot = Snapshot.read(start.again ? "" : start.snapshot, checking);
+        compared = snapshot;
+        done = store.doneStatements();
+    }
+
+    public void run() throws Exception {
+        Plan before = planOfSnapshot();
+        done.addAll(before.done);
+        boolean hasFinishedSource = snapshot.operators.keySet().stream().anyMatch(snapshot::hasFinished);
+        if (hasFinishedSource && before.operators.stream().noneMatch(operator -> operator.batching)) {
+            Speed.noteFinishedSource(config);
+        }
+        if (config.containsKey(KeptPlan.PLAN_AHEAD)) {
+            planAhead(before);
+            return;
+        }
+        Session kept = KeptPlan.take(script, config);
+        boolean fits =
+                kept != null && !consent.way.equals(Consent.REPLAY) && kept.readers.equals(Readers.kept(kept, before));
+        Session session = fits ? kept : new Session(config, script, CatalogChanges.dryRun(done));
+        if (!before.wasMadeOf(script)) {
+            session.order.check(!start.snapshot.isEmpty() || compared != snapshot);
+        }
+        Verdict verdict = judge(before, session);
+        if (checking) {
+            answer(session, verdict);
+            return;
+        }
+        if (!start.again) {
+            refuseUnproven(session, verdict);
+            store.markDone(done);
+            if (!session.changes.pending.isEmpty()) {
+                if (!session.changes.unplannable()) {
+                    session.job(); // a wrong sink fails here, while the catalogs are unchanged
+                }
+                session = new Session(config, script, CatalogChanges.real(done, store::markDone));
+                verdict = judge(before, session);
+                refuseUnproven(session, verdict);
+            }
+            done.addAll(session.changes.ran);
+            store.markDone(done);
+            Plan plan = verdict.taken().matching.after;
+            plan.done = done;
+            if (verdict.accepted.equals(Consent.REPLAY)) {
+                verdict.replay.begin();
+            }
+            store.write(plan);
+            Rereading.rewind(plan, session.job().graph);
+        }
+        env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
+        if (verdict != null && !verdict.accepted.isEmpty()) {
+            leaveStateBehind(session.job().graph);
+        }
+        env.executeAsync(session.job().graph);
+    }
+
+    /** Goes once through what the start does, without questions to other systems, and keeps a plan for it. */
+    private void planAhead(Plan before) throws Exception {
+        Session session = new Session(config, script, CatalogChanges.dryRun(done));
+        if (!session.batch) {
+            Operators operators = new Operators(session, before);
+            Verdict verdict = new Verdict(
+                    new Matching(before, operators.plan, compared),
+                    Likeness.of(before, script, start),
+                    Map.of(),
+                    consent);
+            verdict.record();
+            operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
+            PlanStore.JSON.writeValueAsBytes(operators.plan);
+        }
+        if (KeptPlan.followsFromInputs(session)) {
+            session = new Session(config, script, CatalogChanges.dryRun(done));
+            session.readers = Readers.kept(session, before);
+            KeptPlan.keep(session, config);
+        }
+        env.executeAsync(session.job().graph);
+    }
+
+    private Plan planOfSnapshot() throws IOException {
+        Plan saved = checking && !start.running.isEmpty() ? store.ofRun(start.running) : null;
+        if (saved == null && snapshot.operators.isEmpty()) {
+            return new Plan();
+        }
+        boolean ofTheRun = saved != null;
+        saved = ofTheRun ? saved : PlanStore.planOf(start.snapshot);
+        if (saved == null) {
+            return RebuiltPlan.of(snapshot, config, script, start);
+        }
+        if ((saved.tree == null || Likeness.isOfAnotherFlink(saved)) && Likeness.of(saved, script, start).edited) {
+            RebuiltPlan.renew(saved, config, start);
+        } else if (saved.spellings.isEmpty() && Likeness.of(saved, script, start).edited) {
+            saved.spellings = RebuiltPlan.planAgain(saved, config, start).spellings;
+        }
+        compared = ofTheRun ? Snapshot.expectedOf(saved) : snapshot;
+        Rereading.close(saved, compared);
+        return saved;
+    }
+
+    /** Gives each operator the id of the state that it takes. Null: the job cannot be planned yet. */
+    private Verdict judge(Plan before, Session session) {
+        if (session.batch) {
+            return new Verdict(
+                    new Matching(before, new Plan(), compared),
+                    new Likeness(true, false),
+                    Map.of(),
+                    consent); // it takes no state
+        } else if (session.changes.unplannable()) {
+            return null;
+        }
+        Map<Verdict, Operators> planned = new HashMap<>();
+        Function<List<Integer>, Verdict> planner = readers -> {
+            Operators operators = new Operators(session, before, readers);
+            Matching matching = new Matching(before, operators.plan, compared);
+            kafka.identify(matching, checking);
+            Verdict verdict = new Verdict(matching, Likeness.of(before, script, start), unreadable(matching), consent);
+            planned.put(verdict, operators);
+            return verdict;
+        };
+        Verdict verdict = planner.apply(Readers.kept(session, before));
+        if (verdict.needsReplay(checking)) {
+            verdict.offer(new Replay(verdict, consent, planner, new Pasts(before, compared, consent.since)));
+        }
+        if (verdict.requested && verdict.isProven() && !verdict.replay.isAllowed()) {
+            throw session.inserts.keySet().iterator().next().refuse(ReplayNotes.refusal(verdict.replay));
+        }
+        Verdict taken = verdict.taken();
+        Operators operators = planned.get(taken);
+        session.readers = operators.readers;
+        taken.record();
+        operators.nameLinesOfCode();
+        operators.restore(Uids.assign(operators.plan.operators, taken.predecessors, snapshot), snapshot);
+        return verdict;
+    }
+
+    /** Reading the headers of all state takes time, which a start spends only on another Flink, or to do what a check has offered. */
+    private Map<Plan.Operator, String> unreadable(Matching matching) {
+        Map<Plan.Operator, String> reasons = new LinkedHashMap<>();
+        if (checking
+                || !consent.change.isEmpty()
+                || !matching.before.flinkVersion.equals(matching.after.flinkVersion)) {
+            matching.after.operators.stream()
+                    .filter(matching.predecessors::containsKey)
+                    .forEach(now -> reasons.put(now, snapshot.whyNotRestorable(matching.predecessors.get(now).id)));
+            reasons.values().removeIf(String::isEmpty);
+        }
+        return reasons;
+    }
+
+    /** Flink itself refuses only state without an operator, and names no statement. */
+    private static void refuseUnproven(Session session, Verdict verdict) {
+        if (verdict != null && verdict.refuses()) {
+            throw new Report(session, verdict).refusal();
+        }
+    }
+
+    /** Some versions of Flink ask the graph, and others the environment. */
+    private void leaveStateBehind(StreamGraph graph) {
+        env.configure(new Configuration().set(StateRecoveryOptions.SAVEPOINT_IGNORE_UNCLAIMED_STATE, true));
+        graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(env.getConfiguration()));
+    }
+
+    /** The answer of a check is the name of its job, as with the launcher's tools. */
+    private void answer(Session session, Verdict verdict) throws Exception {
+        if (verdict != null) {
+            FilePlugins.check(UsedTable.of(session));
+        }
+        List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
+        String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
+        StreamGraph graph;
+        if (session.changes.unplannable()) {
+            env.fromSequence(0, 0).uid("unplanned").sinkTo(new DiscardingSink<>());
+            graph = env.getStreamGraph();
+        } else {
+            graph = session.job().graph;
+        }
+        graph.setJobName(answer);
+        env.executeAsync(graph);
+    }
+}
