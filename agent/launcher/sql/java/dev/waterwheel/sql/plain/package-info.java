@@ -1,0 +1,5 @@
+/**
+ * Finds out whether a Flink without our jars can continue from a job's snapshot. The answer is a script with a place for all state,
+ * or the obstacles. Only an export needs this package.
+ */
+package dev.waterwheel.sql.plain;
