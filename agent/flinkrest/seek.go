@@ -3,6 +3,7 @@ package flinkrest
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -29,8 +30,13 @@ func (c *Client) canSeek(ctx context.Context, endpoint string, p flink.Program) 
 	if p.Seat == nil || p.Seek == (flink.Seek{}) {
 		return nil
 	}
-	err := c.tool(ctx, c.program, endpoint, "CanSeek", nil, new(any))
-	if errors.Is(err, ErrNoTools) {
+	// The launcher of 1.0 names no steps. In a shared Flink it skips records, and moves no source.
+	var launcher struct {
+		Steps []string `json:"steps"`
+	}
+	err := c.tool(ctx, c.program, endpoint, "CanSeek", nil, &launcher)
+	movesNothing := err == nil && p.Seek.To != "" && !slices.Contains(launcher.Steps, "seek")
+	if errors.Is(err, ErrNoTools) || movesNothing {
 		const why = "an older agent started this shared Flink, so it cannot seek: set another name in spec.shareWith"
 		return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: why}}
 	}

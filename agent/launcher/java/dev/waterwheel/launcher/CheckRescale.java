@@ -2,10 +2,10 @@ package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.cluster.Outline;
 import dev.waterwheel.launcher.fence.Fence;
+import dev.waterwheel.launcher.fence.NextJob;
 import dev.waterwheel.launcher.files.Layout;
 import dev.waterwheel.launcher.guard.OperatorCode;
 import dev.waterwheel.launcher.guard.StateGuard;
-import dev.waterwheel.launcher.program.Exit;
 import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.tool.Answer;
 import dev.waterwheel.launcher.warmup.AddedTaskManagers;
@@ -20,9 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.program.PackagedProgram;
-import org.apache.flink.client.program.PackagedProgramUtils;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
 import org.apache.flink.configuration.PipelineOptions;
@@ -112,7 +110,7 @@ public final class CheckRescale {
             layout.add(id, id, builds.get(1).groups.get(i), parallelism.get(id));
         }
         Fence fence = Fence.of(job);
-        FetchAhead.noteRescale(layout, fence);
+        NextJob.noteRescale(layout, fence);
         return Map.of("parallelism", parallelism, "obstacle", fence != null && fence.setup.pooled ? "PooledIDs" : "");
     }
 
@@ -136,14 +134,10 @@ public final class CheckRescale {
     private static Built build(Configuration given, String[] command, int parallelism) throws Exception {
         Configuration config = new Configuration(given);
         config.set(CoreOptions.DEFAULT_PARALLELISM, parallelism);
-        config.setString(Check.OPTION, "true");
-        try (PackagedProgram program =
-                UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length))) {
-            Pipeline[] pipeline = new Pipeline[1];
+        config.setString(UserCode.IS_CHECKED, "true");
+        try (PackagedProgram program = UserCode.open(config, command)) {
             // The output is not suppressed: that would take it from the running program too.
-            Exit.guard(() ->
-                    pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, false));
-            StreamGraph graph = (StreamGraph) pipeline[0];
+            StreamGraph graph = (StreamGraph) UserCode.build(program, config, parallelism, false);
             Built built = new Built(graph);
             AddedTaskManagers.noteCode(
                     NeededCode.of(graph).withReferences(program.getMainClassName(), program.getUserCodeClassLoader()));

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.submit.Checker;
 import java.util.Arrays;
 
 /**
@@ -10,6 +11,6 @@ public final class CheckState {
     private CheckState() {}
 
     public static void main(String[] args) throws Exception {
-        Check.check(Arrays.copyOfRange(args, 1, args.length), args[0]);
+        Checker.check(Arrays.copyOfRange(args, 1, args.length), args[0]);
     }
 }

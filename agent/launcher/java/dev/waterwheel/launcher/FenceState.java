@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.ProgramFit;
 import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.tool.Answer;
@@ -27,7 +28,7 @@ public final class FenceState {
 
     private static Map<String, Object> describe(Fence fence) {
         if (fence == null) {
-            return Map.of("limits", List.of(JobManager.unfenced != null ? JobManager.unfenced : "FlinkBuild"));
+            return Map.of("limits", List.of(Cluster.unfenced != null ? Cluster.unfenced : "FlinkBuild"));
         }
         boolean on = fence.nextNumber != null; // Flink has asked for the job's counter
         List<String> limits = new ArrayList<>(fence.setup.unfit);

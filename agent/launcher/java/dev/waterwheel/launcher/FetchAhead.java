@@ -3,10 +3,8 @@ package dev.waterwheel.launcher;
 import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
 
 import dev.waterwheel.internals.Misfit;
-import dev.waterwheel.launcher.fence.Fence;
-import dev.waterwheel.launcher.fence.FenceSetup;
+import dev.waterwheel.launcher.fence.NextJob;
 import dev.waterwheel.launcher.files.Fetch;
-import dev.waterwheel.launcher.files.Layout;
 import dev.waterwheel.launcher.files.OwnFiles;
 import dev.waterwheel.launcher.session.FencedSession;
 import dev.waterwheel.launcher.state.Metadata;
@@ -20,14 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
 import org.apache.flink.runtime.executiongraph.AccessExecutionVertex;
 import org.apache.flink.runtime.taskmanager.TaskManagerLocation;
-import org.apache.flink.streaming.api.graph.StreamGraph;
-import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,43 +34,17 @@ import org.slf4j.LoggerFactory;
 public final class FetchAhead {
     private static final Logger LOG = LoggerFactory.getLogger(FetchAhead.class);
 
-    /** Null: no check has built a job that this class can read. */
-    private static volatile FetchAhead checked;
-
-    private final Layout layout;
-    private final FenceSetup setup;
-
-    private FetchAhead(Layout layout, FenceSetup setup) {
-        this.layout = layout;
-        this.setup = setup;
-    }
-
-    /** Never fails: a check must not depend on it. */
-    static void noteChecked(StreamGraph graph, Configuration config, String directory, Map<String, String> savedIds) {
-        checked = null;
-        try {
-            Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
-            checked = new FetchAhead(
-                    Layout.of(graph, ids, config).withStateUnder(savedIds),
-                    FenceSetup.ofChecked(graph, config, directory));
-        } catch (IOException | RuntimeException | LinkageError e) {
-            LOG.warn("The state of this job is not fetched ahead", e);
-        }
-    }
-
-    static void noteRescale(Layout layout, Fence running) {
-        checked = running == null ? null : new FetchAhead(layout, running.setup);
-    }
+    private FetchAhead() {}
 
     public static void main(String[] args) throws Exception {
-        FetchAhead job = checked;
+        NextJob job = NextJob.checked;
         if (job == null || !job.setup.files.isEmpty()) {
             Answer.give(Map.of("obstacle", job == null ? "Unchecked" : job.setup.files));
             return;
         }
         Map<String, Object> answer = new HashMap<>(Map.of("commits", job.setup.commits));
         try {
-            answer.putAll(job.fetch(args[0], args.length > 1 ? tasksOf(args[1]) : Map.of()));
+            answer.putAll(fetch(job, args[0], args.length > 1 ? tasksOf(args[1]) : Map.of()));
         } catch (Misfit | NullPointerException | ClassCastException | LinkageError e) {
             LOG.warn("No state can be fetched with this build of Flink", e);
             answer.put("obstacle", "FlinkBuild");
@@ -86,10 +55,12 @@ public final class FetchAhead {
         Answer.give(answer);
     }
 
-    private Map<String, Object> fetch(String checkpoint, Map<String, List<String>> present) throws Exception {
+    private static Map<String, Object> fetch(NextJob job, String checkpoint, Map<String, List<String>> present)
+            throws Exception {
         Collection<OperatorState> state = Metadata.read(checkpointAt(checkpoint), FetchAhead.class.getClassLoader())
                 .getOperatorStates();
-        return Fetch.start(FencedSession.resourceManager(), new OwnFiles(setup.directory), state, layout, present);
+        return Fetch.start(
+                FencedSession.resourceManager(), new OwnFiles(job.setup.directory), state, job.layout, present);
     }
 
     private static String checkpointAt(String address) throws IOException {

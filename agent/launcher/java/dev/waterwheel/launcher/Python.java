@@ -34,10 +34,6 @@ public final class Python {
 
     private Python() {}
 
-    public static Path files() {
-        return Path.of(System.getenv(UserCode.FILES));
-    }
-
     public static void main(String[] args) throws Throwable {
         Path work = Files.createTempDirectory("waterwheel-python");
         Path runner = work.resolve(RUNNER);
@@ -45,8 +41,8 @@ public final class Python {
         try (InputStream in = Python.class.getResourceAsStream(RUNNER)) {
             Files.copy(in, runner);
         }
-        String check = StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration().toMap().getOrDefault(Check.OPTION, "false");
-        List<String> all = new ArrayList<>(List.of("-py", runner.toString(), failure.toString(), check, files().resolve(PROGRAM).toString()));
+        String check = StreamExecutionEnvironment.getExecutionEnvironment().getConfiguration().toMap().getOrDefault(UserCode.IS_CHECKED, "false");
+        List<String> all = new ArrayList<>(List.of("-py", runner.toString(), failure.toString(), check, Path.of(System.getenv(UserCode.FILES), PROGRAM).toString()));
         all.addAll(Arrays.asList(args));
         try {
             RUN_PYTHON.invoke(RUN_PYTHON.ownerIn(Thread.currentThread().getContextClassLoader()), (Object) all.toArray(new String[0]));

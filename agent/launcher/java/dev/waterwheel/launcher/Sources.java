@@ -1,13 +1,13 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
 import dev.waterwheel.launcher.connectors.AskedSource;
 import dev.waterwheel.launcher.connectors.Restore;
 import dev.waterwheel.launcher.connectors.kafka.TopicNotes;
 import dev.waterwheel.launcher.connectors.kafka.TopicSource;
 import dev.waterwheel.launcher.connectors.kafka.WatchClients;
-import dev.waterwheel.launcher.submit.Jobs;
 import dev.waterwheel.launcher.tool.Answer;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.OperatorState;
@@ -110,12 +109,8 @@ public final class Sources {
     }
 
     /** Takes a job before it starts. */
-    public static void expect(Pipeline pipeline, Configuration config, String checkpoints, ClassLoader classes) {
-        if (!(pipeline instanceof StreamGraph) || JobManager.unfenced != null) {
-            return;
-        }
+    public static void expect(StreamGraph graph, Configuration config, String checkpoints, ClassLoader classes) {
         try {
-            StreamGraph graph = (StreamGraph) pipeline;
             Map<Integer, byte[]> hashes = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
             Map<String, AskedSource> all = new LinkedHashMap<>();
             TopicNotes notes = new TopicNotes(checkpoints);
@@ -131,7 +126,7 @@ public final class Sources {
             }
             boolean hasSavepoint =
                     SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
-            OF_JOBS.putIfAbsent(Jobs.idOf(config), new Sources(all, notes, hasSavepoint, classes));
+            OF_JOBS.putIfAbsent(JobIds.idOf(config), new Sources(all, notes, hasSavepoint, classes));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("It will not be known whether the sources of this job still have their positions", e);
         }

@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
  * answer are flink.UploadQuery and flink.UploadsFound.
  */
 public final class Uploads {
-    /** In the job's directory. */
-    public static final String KEPT_IN = "jars/uploads";
-
     private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
     /** So many of the jars that the agent does not need stay for rollbacks. */
     private static final int UNUSED = 10;
@@ -43,7 +40,7 @@ public final class Uploads {
     }
 
     static Map<String, Object> find(Configuration config, JsonNode query) throws IOException {
-        KeptFiles kept = new KeptFiles(config, KEPT_IN);
+        KeptFiles kept = new KeptFiles(config, KeptFiles.UPLOADS);
         List<String> missing = new ArrayList<>();
         List<Jar> found = new ArrayList<>();
         for (JsonNode json : query.path("jars")) {
@@ -64,7 +61,7 @@ public final class Uploads {
         found.forEach(jar -> needed.add(jar.file()));
         kept.prune(needed, UNUSED);
 
-        KeptFiles now = new KeptFiles(config, KEPT_IN); // a failed write or delete is only logged
+        KeptFiles now = new KeptFiles(config, KeptFiles.UPLOADS); // a failed write or delete is only logged
         List<String> complete = new ArrayList<>();
         for (Jar jar : found) {
             if (now.size(jar.file()) == Files.size(fileOf(jar))) {

@@ -1,8 +1,8 @@
 package dev.waterwheel.launcher;
 
 import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.storage.Storage;
-import dev.waterwheel.launcher.submit.Jobs;
 import dev.waterwheel.launcher.warmup.AddedTaskManagers;
 import dev.waterwheel.launcher.warmup.Preparation;
 import dev.waterwheel.launcher.warmup.TaskManagerWarmUp;
@@ -55,7 +55,7 @@ public final class WarmUp {
         Cluster cluster = new Cluster(env);
         TaskManagerWarmUp forRescale = AddedTaskManagers.warmUp();
         if (args.length == 0 && forRescale != null) {
-            runSmallJob(cluster, Jobs.idOf((Configuration) env.getConfiguration()), env.getParallelism(), forRescale);
+            runSmallJob(cluster, JobIds.idOf((Configuration) env.getConfiguration()), env.getParallelism(), forRescale);
             return;
         }
         if (args.length == 0) {
@@ -69,7 +69,7 @@ public final class WarmUp {
         int slots = Integer.parseInt(config.getString(SLOTS, "1"));
         config.removeKey(FOR_JOB);
         config.removeKey(SLOTS);
-        runSmallJob(cluster, Jobs.idOf(config), slots, Preparation.prepare(cluster, config, job, args));
+        runSmallJob(cluster, JobIds.idOf(config), slots, Preparation.prepare(cluster, config, job, args));
         System.gc(); // else the classes of the check can cause a full collection, in the middle of the start
     }
 
@@ -85,7 +85,7 @@ public final class WarmUp {
             addKeyedSum(env.fromSequence(1, slots).map(task, Types.LONG));
             StreamGraph graph = env.getStreamGraph();
             graph.setJobName(NAME);
-            Jobs.name(graph, id);
+            JobIds.name(graph, id);
             env.executeAsync(graph);
         }
         try {

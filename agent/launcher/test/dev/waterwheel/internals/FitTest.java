@@ -51,11 +51,11 @@ class FitTest {
                 "table.api.internal.TableEnvironmentImpl | execEnv | refuses {SQL=[TableEnvironmentImpl.execEnv]}",
                 "connector.file.src.AbstractFileSource | inputPaths | passes {STATE_CHECK=[FileSource.inputPaths]}",
                 // Compiled links.
-                "client.ClientUtils | executeProgram | refuses {START=[ClientUtils.executeProgram], TRY=[ClientUtils.executeProgram]}",
+                "client.ClientUtils | executeProgram | refuses {START=[ClientUtils.executeProgram]}",
                 "runtime.util.JvmShutdownSafeguard | installAsShutdownHook | passes {FENCE=[JvmShutdownSafeguard.installAsShutdownHook]}",
                 "table.catalog.CatalogManager | getTableOrError | refuses {SQL=[CatalogManager.getTableOrError]}",
                 // A method that one of our classes would have to implement.
-                "core.execution.PipelineExecutorFactory | isCompatibleWith | refuses {START=[PipelineExecutorFactory._sCompatibleWith], TRY=[PipelineExecutorFactory._sCompatibleWith]}"
+                "core.execution.PipelineExecutorFactory | isCompatibleWith | refuses {START=[PipelineExecutorFactory._sCompatibleWith]}"
             })
     void aRenamedMemberRefusesTheStartOrTurnsItsFeatureOff(String owner, String member, String want) throws Exception {
         assertEquals(want, new Renaming(owner, member).run(CheckOfSql.class));

@@ -46,6 +46,9 @@ public final class Cluster {
     private static final ScheduledExecutor TIMER = new ScheduledExecutorServiceAdapter(
             Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "waterwheel-timer")));
 
+    /** Why no job of this JobManager has a fence, as a flink.Limit; null: they have one. */
+    public static volatile String unfenced;
+
     public final PipelineExecutorServiceLoader loader;
     /** Ids of the jobs that this call handed in: the first is the call's answer. */
     public final Collection<JobID> submitted;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -34,12 +33,8 @@ public final class Outline {
     public List<String> ids = new ArrayList<>();
 
     /** Gives a job its outline. If that fails, the job gets another parallelism only by a new run. */
-    public static void attach(Pipeline pipeline) {
-        if (!(pipeline instanceof StreamGraph)) {
-            return;
-        }
+    public static void attach(StreamGraph graph) {
         try {
-            StreamGraph graph = (StreamGraph) pipeline;
             Outline outline = new Outline();
             outline.shape = shapeOf(graph);
             Map<Integer, byte[]> hashes = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);

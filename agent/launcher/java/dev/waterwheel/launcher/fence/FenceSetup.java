@@ -1,13 +1,13 @@
 package dev.waterwheel.launcher.fence;
 
-import dev.waterwheel.launcher.JobManager;
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.connectors.Sinks;
 import dev.waterwheel.launcher.connectors.files.FileSinks;
 import dev.waterwheel.launcher.connectors.kafka.OldTransactions;
 import dev.waterwheel.launcher.files.Backend;
 import dev.waterwheel.launcher.state.StateOptions;
 import dev.waterwheel.launcher.stop.Reprocessing;
-import dev.waterwheel.launcher.submit.Jobs;
 import dev.waterwheel.launcher.tool.Answer;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.EntropyInjector;
 import org.apache.flink.core.fs.Path;
@@ -75,12 +74,8 @@ public final class FenceSetup {
     public String speed = "";
 
     /** Gives a job its setup. If that fails, the job runs without a fence, and its status says so. */
-    public static void attach(Pipeline pipeline, Configuration given, String directory, ClassLoader classes) {
-        if (!(pipeline instanceof StreamGraph)) {
-            return;
-        }
+    public static void attach(StreamGraph graph, Configuration given, String directory, ClassLoader classes) {
         try {
-            StreamGraph graph = (StreamGraph) pipeline;
             Configuration config = new Configuration(given);
             config.addAll(graph.getJobConfiguration());
             FenceSetup setup = new FenceSetup();
@@ -123,9 +118,9 @@ public final class FenceSetup {
 
     /** The result is whether the job gets the {@link Backend}. */
     private boolean readFiles(StreamGraph graph, Configuration config) throws IOException {
-        if (JobManager.unfenced != null) {
+        if (Cluster.unfenced != null) {
             files = "FlinkBuild";
-        } else if (!fits() || Jobs.isLater(config)) {
+        } else if (!fits() || JobIds.isLater(config)) {
             files = "OtherStorage";
         } else {
             files = Backend.obstacleTo(graph, config, directory);

@@ -4,9 +4,9 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_NAME;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_UID;
 
 import dev.waterwheel.launcher.Restorable;
+import dev.waterwheel.launcher.state.SnapshotView;
 import dev.waterwheel.launcher.state.StateHeaders;
 import org.apache.flink.runtime.checkpoint.OperatorState;
-import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 
 /** What a snapshot holds of one operator. */
 public final class Held {
@@ -38,7 +38,7 @@ public final class Held {
                 ? null
                 : state.getCoordinatorState().getData();
         bytes = state.getStateSize();
-        hasState = hasState(state);
+        hasState = SnapshotView.hasState(state);
         fromFlink1 = Restorable.isFromFlink1(state);
     }
 
@@ -51,11 +51,6 @@ public final class Held {
         bytes = 0;
         hasState = false;
         fromFlink1 = false;
-    }
-
-    public static boolean hasState(OperatorState state) {
-        return state.getCoordinatorState() != null
-                || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState);
     }
 
     private static String label(OperatorState state) {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
@@ -45,16 +44,13 @@ public final class KeyGroups {
     private KeyGroups() {}
 
     /** A failure leaves the choice to Flink, which keeps the number of all state. */
-    public static void choose(Pipeline pipeline, Configuration config, ClassLoader classes) {
-        if (!(pipeline instanceof StreamGraph)) {
-            return;
-        }
+    public static void choose(StreamGraph graph, Configuration config, ClassLoader classes) {
         SavepointRestoreSettings start = SavepointRestoreSettings.fromConfiguration(config);
         try {
             if (start.restoreSavepoint()) {
-                continueFrom((StreamGraph) pipeline, State.maxParallelisms(start.getRestorePath(), classes));
+                continueFrom(graph, State.maxParallelisms(start.getRestorePath(), classes));
             } else {
-                set((StreamGraph) pipeline, Integer.parseInt(config.getString(WANTED, "0")), Map.of());
+                set(graph, Integer.parseInt(config.getString(WANTED, "0")), Map.of());
             }
         } catch (IOException | RuntimeException | LinkageError e) {
             LoggerFactory.getLogger(KeyGroups.class).warn("Flink chooses the key groups of new operators", e);

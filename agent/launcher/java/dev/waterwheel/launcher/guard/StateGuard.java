@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher.guard;
 
-import dev.waterwheel.launcher.IdleState;
 import dev.waterwheel.launcher.State;
 import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
 import dev.waterwheel.launcher.state.DamagedSnapshot;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.StateRecoveryOptions;
@@ -83,12 +81,11 @@ public final class StateGuard {
     }
 
     /** Throws {@link StateRefused} or {@link DamagedSnapshot}, or prepares the restore of the run's first job and saves its graph. */
-    public void start(Pipeline pipeline, Configuration given, ClassLoader classes) throws IOException {
-        if (!applies() || !(pipeline instanceof StreamGraph)) {
+    public void start(StreamGraph graph, Configuration given, ClassLoader classes) throws IOException {
+        if (!applies()) {
             return;
         }
         long began = System.nanoTime();
-        StreamGraph graph = (StreamGraph) pipeline;
         SavepointRestoreSettings restore = SavepointRestoreSettings.fromConfiguration(given);
         ProgramGraph now = null;
         CheckpointMetadata metadata = null;
@@ -101,7 +98,7 @@ public final class StateGuard {
                 // The id of a change must not depend on how fast the storage is.
                 Duration patience = consent.id.isEmpty() ? START_PATIENCE : CHECK_PATIENCE;
                 comparison = new Comparison(before, now, held(metadata, before, now, classes, patience), consent);
-                IdleState.inherit(comparison.restored(), before != null && before.isSameProgram(now));
+                IdleStates.inherit(comparison.restored(), before != null && before.isSameProgram(now));
             }
         } catch (DamagedSnapshot e) {
             throw e; // Flink would fail too, with an error that names neither the file nor the checkpoint before it
@@ -165,7 +162,7 @@ public final class StateGuard {
         List<Held> held = new ArrayList<>();
         Map<Held, CompletableFuture<StateHeaders>> reading = new HashMap<>();
         for (OperatorState state : metadata.getOperatorStates()) {
-            if (Held.hasState(state) || state.isFullyFinished()) {
+            if (SnapshotView.hasState(state) || state.isFullyFinished()) {
                 Held next = new Held(state, before);
                 held.add(next);
                 if (!sameProgram) {
@@ -189,7 +186,7 @@ public final class StateGuard {
         List<OperatorState> differing = new ArrayList<>();
         for (OperatorState state : metadata.getOperatorStates()) {
             String id = state.getOperatorID().toHexString();
-            boolean counts = Held.hasState(state) || state.isFullyFinished();
+            boolean counts = SnapshotView.hasState(state) || state.isFullyFinished();
             if (counts && !Objects.equals(ids.get(id), taken.contains(id) ? id : null)) {
                 differing.add(state);
             }

@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher.guard;
 
-import dev.waterwheel.launcher.IdleState;
 import dev.waterwheel.launcher.Restorable;
 import dev.waterwheel.launcher.connectors.kafka.LeftTopics;
 import dev.waterwheel.launcher.guard.Pairing.Basis;
@@ -118,7 +117,7 @@ public final class StateRules {
         if (left.isEmpty()) {
             return Optional.empty();
         }
-        String reads = "no longer names " + IdleState.list(left) + ", but with its state goes on reading that";
+        String reads = "no longer names " + IdleStates.list(left) + ", but with its state goes on reading that";
         return hasOtherInput ? refusal(Kind.DOUBTFUL, "which " + reads) : Optional.of(Verdict.notKnown("it " + reads));
     }
 
@@ -202,10 +201,10 @@ public final class StateRules {
         if (!state.headers.unknown.isEmpty()) {
             return Verdict.notKnown(state.headers.unknown);
         }
-        Set<String> abandoned = IdleState.abandoned(state, operator);
+        Set<String> abandoned = IdleStates.abandoned(state, operator);
         if (!abandoned.isEmpty()) {
             return Verdict.notKnown(
-                    "its code no longer names the state " + IdleState.list(abandoned) + ", and may never read it");
+                    "its code no longer names the state " + IdleStates.list(abandoned) + ", and may never read it");
         }
         if (old.table || operator.mayBeOfTable()) {
             // The planner's descriptions can show that a query differs, but never that it is the same.
@@ -246,7 +245,7 @@ public final class StateRules {
         undeclared.removeAll(operator.declared.keySet());
         undeclared.remove(MERGED_WINDOWS);
         if (!undeclared.isEmpty()) {
-            return Verdict.notKnown("only its running code declares the state " + IdleState.list(undeclared));
+            return Verdict.notKnown("only its running code declares the state " + IdleStates.list(undeclared));
         }
         if (operator.declared.isEmpty()) {
             return Verdict.notKnown("the graph does not declare its state");

@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher.jars;
 
-import dev.waterwheel.launcher.Uploads;
 import dev.waterwheel.launcher.tool.Answer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -111,7 +110,7 @@ public final class Jars {
         Path file = Files.createDirectories(DIRECTORY).resolve(jar.file());
         synchronized (jar.file().intern()) {
             if (!JarCache.touch(file)) { // this JobManager has replaced the one that the agent supplied
-                fetch(jar, new KeptFiles(config, Uploads.KEPT_IN), file);
+                fetch(jar, new KeptFiles(config, KeptFiles.UPLOADS), file);
             }
         }
         return file;

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * so a failure to list, write or delete is only logged.
  */
 public final class KeptFiles {
+    /** The name of the directory for uploaded jars. */
+    public static final String UPLOADS = "jars/uploads";
+
     private static final Logger LOG = LoggerFactory.getLogger(KeptFiles.class);
 
     /** Null: the job has no state storage, or it does not answer. */

@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher.program;
 
-import dev.waterwheel.launcher.Python;
 import dev.waterwheel.launcher.connectors.kafka.KafkaHandlers;
 import dev.waterwheel.launcher.connectors.kafka.KafkaLogins;
 import dev.waterwheel.launcher.jars.Derived;
@@ -10,11 +9,15 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.program.PackagedProgram;
+import org.apache.flink.client.program.PackagedProgramUtils;
+import org.apache.flink.client.program.ProgramInvocationException;
 import org.apache.flink.configuration.ConfigUtils;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
@@ -27,7 +30,27 @@ public final class UserCode {
     /** Names the directory of the job's files. It is not set for a job without files. */
     public static final String FILES = "WATERWHEEL_FILES";
 
+    /** Is "true" in the configuration of a program that is being checked. */
+    public static final String IS_CHECKED = "waterwheel.check";
+
+    private static final String PYTHON = "dev.waterwheel.launcher.Python";
+
     private UserCode() {}
+
+    /** Runs main() up to its first execute(), and starts nothing. */
+    public static Pipeline build(PackagedProgram program, Configuration config, int parallelism, boolean hidesOutput) throws Exception {
+        Pipeline[] pipeline = new Pipeline[1];
+        Exit.guard(() -> pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, hidesOutput));
+        if (pipeline[0] == null) {
+            throw new ProgramInvocationException("The program contains no execute() calls: it called System.exit(0) before.");
+        }
+        return pipeline[0];
+    }
+
+    /** The command is the entry class, followed by the arguments. */
+    public static PackagedProgram open(Configuration config, String[] command) throws Exception {
+        return program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
+    }
 
     /** Opens the program with a class loader of its own, and has the TaskManagers load the same code. */
     public static PackagedProgram program(Configuration config, String entryClass, String[] args) throws Exception {
@@ -38,8 +61,8 @@ public final class UserCode {
         if (usrlib != null && !usrlib.isEmpty()) {
             beside.addAll(jars(Path.of(usrlib)));
         }
-        if (entryClass.equals(Python.class.getName())) {
-            beside.add(PyFlink.jar(config, Python.files()));
+        if (entryClass.equals(PYTHON)) {
+            beside.add(PyFlink.jar(config, Path.of(System.getenv(FILES))));
         }
         ApplicationProperties amazon = new ApplicationProperties(System.getenv(FILES));
         List<URL> libraries = urls(amazon.redirect(named.libraries));

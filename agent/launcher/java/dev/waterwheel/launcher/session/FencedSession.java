@@ -18,6 +18,7 @@ import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.Sources;
 import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
 import dev.waterwheel.launcher.departure.Departures;
 import dev.waterwheel.launcher.fence.Fence;
@@ -27,7 +28,6 @@ import dev.waterwheel.launcher.fence.LeaseGate;
 import dev.waterwheel.launcher.files.JobCheckpoints;
 import dev.waterwheel.launcher.files.Placement;
 import dev.waterwheel.launcher.storage.FirstLogin;
-import dev.waterwheel.launcher.submit.Jobs;
 import dev.waterwheel.launcher.submit.Program;
 import dev.waterwheel.launcher.warmup.AddedTaskManagers;
 import dev.waterwheel.launcher.warmup.StandbyWarmUp;
@@ -136,7 +136,7 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
             if (Outline.of(job) != null) {
                 AddedTaskManagers.noteJob(job, graph);
             }
-            Fence.register(job, FenceSetup.of(config), !start.restoreSavepoint() && !Jobs.isLater(config));
+            Fence.register(job, FenceSetup.of(config), !start.restoreSavepoint() && !JobIds.isLater(config));
         }
         return result;
     }

@@ -2,7 +2,6 @@ package dev.waterwheel.launcher.state;
 
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
 
-import dev.waterwheel.launcher.guard.Held;
 import dev.waterwheel.launcher.storage.Snapshots;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.runtime.state.filesystem.AbstractFsCheckpointStorageAccess;
@@ -36,7 +36,7 @@ public final class SnapshotView {
             String id = state.getOperatorID().toHexString();
             if (ids.containsKey(id)) {
                 states.put(ids.get(id), state);
-            } else if (!Held.hasState(state) && !state.isFullyFinished() && !ids.containsValue(id)) {
+            } else if (!hasState(state) && !state.isFullyFinished() && !ids.containsValue(id)) {
                 states.put(id, state);
             }
         }
@@ -76,5 +76,10 @@ public final class SnapshotView {
         return state.getStates().stream()
                 .anyMatch(subtask -> subtask.getInputChannelState().hasState()
                         || subtask.getResultSubpartitionState().hasState());
+    }
+
+    public static boolean hasState(OperatorState state) {
+        return state.getCoordinatorState() != null
+                || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState);
     }
 }

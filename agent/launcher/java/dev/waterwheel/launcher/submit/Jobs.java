@@ -1,17 +1,12 @@
 package dev.waterwheel.launcher.submit;
 
 import static dev.waterwheel.internals.FlinkMembers.REQUEST_STATUS;
-import static dev.waterwheel.internals.FlinkMembers.SET_JOB_ID;
 
-import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.cluster.Cluster;
-import dev.waterwheel.launcher.connectors.kafka.Seek;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.guard.StateGuard;
-import dev.waterwheel.launcher.guard.StateRefused;
 import dev.waterwheel.launcher.program.Environment;
-import dev.waterwheel.launcher.state.DamagedSnapshot;
-import dev.waterwheel.launcher.stop.OtherFormat;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -37,11 +32,8 @@ import org.apache.flink.util.ExceptionUtils;
  * later one starts without state, under an id that follows from the first.
  */
 public final class Jobs extends Submitter {
-    private static final String LATER = "waterwheel.later-job";
-
     private final JobID run;
     private final boolean again;
-    private final StateGuard guard;
     private final CompletableFuture<JobID> first;
     private final Runnable begun;
     private final List<JobID> ids = new CopyOnWriteArrayList<>();
@@ -49,24 +41,11 @@ public final class Jobs extends Submitter {
 
     /** With again the first job must be there. Each job that began calls begun. */
     Jobs(Cluster cluster, JobID run, boolean again, StateGuard guard, CompletableFuture<JobID> first, Runnable begun) {
-        super(cluster);
+        super(cluster, guard, first::completeExceptionally);
         this.run = run;
         this.again = again;
-        this.guard = guard;
         this.first = first;
         this.begun = begun;
-    }
-
-    /** The id that the agent gave the run's job. */
-    public static JobID idOf(Configuration config) {
-        return config.getOptional(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID)
-                .map(JobID::fromHexString)
-                .orElseGet(JobID::new);
-    }
-
-    /** Whether the job with this configuration follows the run's own. Its empty start says nothing of the run's state. */
-    public static boolean isLater(Configuration job) {
-        return job.containsKey(LATER);
     }
 
     List<JobID> ids() {
@@ -126,46 +105,19 @@ public final class Jobs extends Submitter {
             id = new JobID(run.getLowerPart() + ids.size(), run.getUpperPart());
             SavepointRestoreSettings.toConfiguration(SavepointRestoreSettings.none(), config);
             if (pipeline instanceof StreamGraph) {
-                ((StreamGraph) pipeline).getJobConfiguration().setString(LATER, "true");
+                ((StreamGraph) pipeline).getJobConfiguration().setString(JobIds.LATER, "true");
             }
         }
         config.set(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID, id.toHexString());
-        name(pipeline, id);
-        // A JobManager that came back has the job already, without main(): the program is attached to it.
-        if (!cluster.knows(id)) {
-            if (again && ids.isEmpty()) {
-                throw new IllegalStateException(
-                        "The first job of the program has ended, and this JobManager was restarted since");
-            }
-            submitGuarded(pipeline, config, classes);
+        if (again && ids.isEmpty() && !cluster.knows(id)) {
+            throw new IllegalStateException(
+                    "The first job of the program has ended, and this JobManager was restarted since");
         }
+        super.execute(pipeline, config, classes).get();
         ids.add(id);
         begun.run();
         first.complete(id);
         return CompletableFuture.completedFuture(client(id, classes));
-    }
-
-    /** The agent gets a refusal as it is, whatever main() or Python makes of the exception. */
-    private void submitGuarded(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
-        try {
-            if (ids.isEmpty()) {
-                guard.start(pipeline, config, classes);
-            }
-            if (ids.isEmpty() && pipeline instanceof StreamGraph) {
-                new Seek(config).start((StreamGraph) pipeline, config, classes);
-            }
-            super.execute(pipeline, config, classes).get();
-        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused e) {
-            first.completeExceptionally(e);
-            throw e;
-        }
-    }
-
-    /** Since Flink 2 the graph has an id of its own, which comes before the configured one. */
-    public static void name(Pipeline pipeline, JobID id) {
-        if (SET_JOB_ID.isExpectedIn(pipeline)) {
-            SET_JOB_ID.call(pipeline, id);
-        }
     }
 
     /**

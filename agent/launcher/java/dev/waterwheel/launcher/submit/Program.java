@@ -1,11 +1,11 @@
 package dev.waterwheel.launcher.submit;
 
 import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.program.Exit;
 import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.warmup.Preparation;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -60,10 +60,10 @@ public final class Program {
      * the agent asks again when it missed an answer. The command is the entry class, followed by the arguments.
      */
     public static synchronized Program start(Cluster cluster, Configuration config, String[] command, boolean again) throws Exception {
-        JobID run = Jobs.idOf(config);
+        JobID run = JobIds.idOf(config);
         if (last == null || !last.run.equals(run) || last.first.isCompletedExceptionally()) {
             Program next = new Program(cluster, config, run, command, again);
-            PackagedProgram opened = UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
+            PackagedProgram opened = UserCode.open(config, command);
             Preparation prepared = Preparation.take(cluster, config, run, command[0]);
             PackagedProgram program = prepared == null ? opened : prepared.programFor(opened);
             next.jobs.uploaded = prepared == null ? null : prepared.jars;

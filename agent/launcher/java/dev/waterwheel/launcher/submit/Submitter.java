@@ -4,71 +4,117 @@ import static dev.waterwheel.internals.FlinkMembers.CHAIN_HEADS;
 
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
-import dev.waterwheel.launcher.Sources;
+import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.cluster.Cluster;
-import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.ProgramFit;
-import dev.waterwheel.launcher.connectors.iceberg.IcebergCommitters;
-import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
-import dev.waterwheel.launcher.connectors.kafka.RecordWatch;
-import dev.waterwheel.launcher.fence.FenceSetup;
-import dev.waterwheel.launcher.guard.KeyGroups;
-import dev.waterwheel.launcher.state.OptionsFile;
-import dev.waterwheel.launcher.state.StateOptions;
-import dev.waterwheel.launcher.stop.FormatGuard;
+import dev.waterwheel.launcher.guard.StateGuard;
+import dev.waterwheel.launcher.guard.StateRefused;
+import dev.waterwheel.launcher.program.UserCode;
+import dev.waterwheel.launcher.state.DamagedSnapshot;
+import dev.waterwheel.launcher.stop.OtherFormat;
 import dev.waterwheel.launcher.warmup.FirstCheckpoints;
 import dev.waterwheel.launcher.warmup.UploadedJars;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.dag.Pipeline;
+import org.apache.flink.client.ClientUtils;
+import org.apache.flink.client.program.PackagedProgram;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.PipelineExecutor;
 import org.apache.flink.core.execution.PipelineExecutorFactory;
 import org.apache.flink.core.execution.PipelineExecutorServiceLoader;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 
-/** Stands between a program and the JobManager's executor: each job passes through {@link #execute}. */
+/** Stands between a program and the JobManager's executor. It is the only way on which a program's job reaches Flink. */
 public class Submitter implements PipelineExecutorServiceLoader, PipelineExecutorFactory {
-    public final Cluster cluster;
+    final Cluster cluster;
 
     /** Null: no jars were uploaded ahead. */
     UploadedJars uploaded;
 
-    public Submitter(Cluster cluster) {
+    /** Null for a try. It has no state, no checkpoints and no sink of the user's, so no step applies to it. */
+    private final StateGuard guard;
+
+    /** The agent gets a refusal as it is, whatever main() or Python makes of the exception. */
+    private final Consumer<Exception> refused;
+
+    Submitter(Cluster cluster, StateGuard guard, Consumer<Exception> refused) {
         this.cluster = cluster;
+        this.guard = guard;
+        this.refused = refused;
     }
 
-    public CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration config, ClassLoader classes) throws Exception {
-        KeyGroups.choose(pipeline, config, classes);
-        if (pipeline instanceof StreamGraph && !Jobs.isLater(((StreamGraph) pipeline).getJobConfiguration())) {
-            StateOptions options = StateOptions.of((StreamGraph) pipeline, config);
-            FormatGuard.admit(options, config, classes);
-            OptionsFile.writeSoon(cluster.checkpoints, options);
+    /** Runs main() as Flink's own call to run a jar does: it can start one job, and cannot wait for it. */
+    public static void startOneJob(String[] command, boolean isTry) throws Exception {
+        StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+        Configuration config = new Configuration((Configuration) env.getConfiguration());
+        AtomicReference<Exception> refusal = new AtomicReference<>();
+        Submitter submitter =
+                new Submitter(new Cluster(env), isTry ? null : new StateGuard(config, command), refusal::set);
+        try (PackagedProgram program = UserCode.open(config, command)) {
+            ClientUtils.executeProgram(submitter, config, program, true, true);
+        } catch (Exception e) {
+            refusal.compareAndSet(null, e);
         }
-        FenceSetup.attach(pipeline, config, cluster.checkpoints, classes);
-        boolean checkpointsEarly = FirstCheckpoints.areWanted(pipeline, config);
-        Outline.attach(pipeline);
-        Sources.expect(pipeline, config, cluster.checkpoints, classes);
-        ProgramFit.noteStart(Jobs.idOf(config), classes);
-        if (pipeline instanceof StreamGraph) {
-            RecordWatch.attach((StreamGraph) pipeline, config, classes);
+        if (refusal.get() != null) {
+            throw refusal.get();
         }
-        if (Fit.has(Feature.COMMIT_CHECK)) {
-            KafkaSinks.wrap(pipeline, config, cluster.checkpoints);
-            IcebergCommitters.wrap(pipeline, config, classes);
+    }
+
+    /**
+     * The JobManager can have the job already: the agent asks again when it missed an answer, and a takeover brings a job back with
+     * all that its steps have done. The program is then attached to that job.
+     */
+    CompletableFuture<JobClient> execute(Pipeline pipeline, Configuration given, ClassLoader classes) throws Exception {
+        Configuration config = new Configuration(given);
+        JobID id = JobIds.idOf(config);
+        JobIds.name(pipeline, id);
+        if (cluster.knows(id)) {
+            cluster.submitted.add(id);
+            return CompletableFuture.completedFuture(cluster.client(id, classes));
         }
+        try {
+            boolean checkpointsEarly = guard != null && passSteps(pipeline, config, classes);
+            CompletableFuture<JobClient> accepted = submit(pipeline, config, classes);
+            if (checkpointsEarly) {
+                long interval = ((StreamGraph) pipeline).getCheckpointConfig().getCheckpointInterval();
+                accepted.thenAccept(job -> FirstCheckpoints.start(cluster, id, interval));
+            }
+            return accepted;
+        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused e) {
+            refused.accept(e);
+            throw e;
+        }
+    }
+
+    /** Returns whether the job is to take its first checkpoints early. */
+    private boolean passSteps(Pipeline pipeline, Configuration config, ClassLoader classes) throws IOException {
+        ProgramFit.noteStart(JobIds.idOf(config), classes);
+        if (!(pipeline instanceof StreamGraph)) {
+            Step.passNone(config);
+            return false;
+        }
+        Passage job = new Passage((StreamGraph) pipeline, config, classes, guard, cluster.checkpoints);
+        Step.passAll(job);
         forgetChainHeads(pipeline);
-        CompletableFuture<JobClient> accepted = uploaded != null && uploaded.areThoseOf(config)
-                ? uploaded.submit(cluster, pipeline, config, classes)
-                : cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
+        return job.checkpointsEarly;
+    }
+
+    private CompletableFuture<JobClient> submit(Pipeline pipeline, Configuration config, ClassLoader classes)
+            throws Exception {
+        UploadedJars ahead = uploaded;
         uploaded = null;
-        if (checkpointsEarly) {
-            long interval = ((StreamGraph) pipeline).getCheckpointConfig().getCheckpointInterval();
-            accepted.thenAccept(job -> FirstCheckpoints.start(cluster, job.getJobID(), interval));
-        }
-        return accepted;
+        return ahead != null && ahead.areThoseOf(config)
+                ? ahead.submit(cluster, pipeline, config, classes)
+                : cluster.loader.getExecutorFactory(config).getExecutor(config).execute(pipeline, config, classes);
     }
 
     /**

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
@@ -49,17 +48,16 @@ public final class FirstCheckpoints {
     private FirstCheckpoints() {}
 
     /** Must see the graph before Flink does, which takes it apart. Flink keeps a least pause before the first checkpoint too. */
-    public static boolean areWanted(Pipeline pipeline, Configuration config) {
-        if (!(pipeline instanceof StreamGraph)
-                || !SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint()) {
+    public static boolean areWanted(StreamGraph graph, Configuration config) {
+        if (!SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint()) {
             return false;
         }
-        CheckpointConfig checkpoints = ((StreamGraph) pipeline).getCheckpointConfig();
+        CheckpointConfig checkpoints = graph.getCheckpointConfig();
         if (!checkpoints.isCheckpointingEnabled() || checkpoints.getMinPauseBetweenCheckpoints() > 0) {
             return false;
         }
         try {
-            return Sinks.mayWaitForCheckpoints((StreamGraph) pipeline);
+            return Sinks.mayWaitForCheckpoints(graph);
         } catch (RuntimeException | LinkageError e) {
             return false; // the fence has logged that
         }

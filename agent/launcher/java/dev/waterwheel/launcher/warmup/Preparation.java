@@ -6,20 +6,16 @@ import static dev.waterwheel.internals.FlinkMembers.SHARED_SERVICES;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.jars.Derived;
-import dev.waterwheel.launcher.program.Exit;
 import dev.waterwheel.launcher.program.UserCode;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.client.program.PackagedProgram;
-import org.apache.flink.client.program.PackagedProgramUtils;
 import org.apache.flink.configuration.ConfigUtils;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
@@ -66,8 +62,7 @@ public final class Preparation {
     public static synchronized TaskManagerWarmUp prepare(
             Cluster cluster, Configuration config, JobID job, String[] command) {
         try {
-            PackagedProgram program =
-                    UserCode.program(config, command[0], Arrays.copyOfRange(command, 1, command.length));
+            PackagedProgram program = UserCode.open(config, command);
             List<Object> inputs = inputsOf(cluster, config, job, command[0]);
             Preparation ready = WAITING.get();
             if (ready == null || !ready.inputs.equals(inputs)) {
@@ -103,11 +98,8 @@ public final class Preparation {
         Configuration config = new Configuration(given);
         config.setString(PLAN_AHEAD, "true");
         int parallelism = config.get(CoreOptions.DEFAULT_PARALLELISM);
-        Pipeline[] pipeline = new Pipeline[1];
         try {
-            Exit.guard(() ->
-                    pipeline[0] = PackagedProgramUtils.getPipelineFromProgram(program, config, parallelism, true));
-            return NeededCode.of((StreamGraph) pipeline[0]);
+            return NeededCode.of((StreamGraph) UserCode.build(program, config, parallelism, true));
         } catch (Exception e) {
             LOG.info("The SQL is planned only at the start", e); // which reports what is wrong with it
             return new NeededCode();

@@ -5,8 +5,8 @@ import static dev.waterwheel.internals.FlinkMembers.BLOB_SERVER;
 import static dev.waterwheel.internals.FlinkMembers.SUBMIT_JOB;
 
 import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
-import dev.waterwheel.launcher.submit.Jobs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -59,7 +59,7 @@ public final class UploadedJars {
 
     /** False for a later job of the program, and if the program has added jars. */
     public boolean areThoseOf(Configuration config) {
-        return job.equals(Jobs.idOf(config)) && addresses.equals(addressesOf(config));
+        return job.equals(JobIds.idOf(config)) && addresses.equals(addressesOf(config));
     }
 
     /** Submits the job as Flink's executor does, with these jars. */

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.Export;
-import dev.waterwheel.launcher.IdleState;
 import dev.waterwheel.launcher.Restorable;
 import dev.waterwheel.launcher.SharedCases;
 import dev.waterwheel.launcher.tool.Answer;
@@ -291,7 +290,7 @@ class StateGuardTest {
     @CsvSource({"hashmap, CANONICAL", "rocksdb, NATIVE"})
     void aRenamedStateIsNamed(String backend, SavepointFormatType format) throws Exception {
         String first = run(edit(e -> e.backend = backend), null, format);
-        assertEquals(Map.of("operators", List.of(), "final", true), IdleState.answer(first));
+        assertEquals(Map.of("operators", List.of(), "final", true), IdleStates.answer(first));
 
         Edit renamed = edit(e -> e.state = "cart");
         renamed.backend = backend;
@@ -299,7 +298,7 @@ class StateGuardTest {
 
         assertEquals(
                 List.of(Map.of("name", "Map (uid fill)", "states", "basket", "added", "cart", "abandoned", true)),
-                IdleState.answer(second).get("operators"));
+                IdleStates.answer(second).get("operators"));
     }
 
     @Test

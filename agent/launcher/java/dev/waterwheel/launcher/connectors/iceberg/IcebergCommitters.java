@@ -5,7 +5,6 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_FACTORY;
 
 import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
 import java.util.List;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
@@ -39,12 +38,9 @@ public final class IcebergCommitters<T> extends AbstractStreamOperatorFactory<T>
     }
 
     /** A job with such a sink takes this jar to its TaskManagers. Operators, their ids and their state stay the same. */
-    public static void wrap(Pipeline pipeline, Configuration config, ClassLoader classes) {
-        if (!(pipeline instanceof StreamGraph)) {
-            return;
-        }
+    public static void wrap(StreamGraph graph, Configuration config, ClassLoader classes) {
         try {
-            for (StreamNode node : ((StreamGraph) pipeline).getStreamNodes()) {
+            for (StreamNode node : graph.getStreamNodes()) {
                 StreamOperatorFactory<?> factory = node.getOperatorFactory();
                 if (makesCommitter(factory)) {
                     // Fails here, and not in the job.

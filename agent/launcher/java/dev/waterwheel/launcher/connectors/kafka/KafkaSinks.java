@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
-import org.apache.flink.api.dag.Pipeline;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
@@ -39,13 +38,10 @@ public final class KafkaSinks implements InvocationHandler, Serializable {
     }
 
     /** A job with such a sink takes this jar to its TaskManagers. Other jobs are not touched. */
-    public static void wrap(Pipeline pipeline, Configuration config, String checkpoints) {
-        if (!(pipeline instanceof StreamGraph)) {
-            return;
-        }
+    public static void wrap(StreamGraph graph, Configuration config, String checkpoints) {
         try {
             CommitRecord record = new CommitRecord(checkpoints, SavepointRestoreSettings.fromConfiguration(config).getRestorePath());
-            for (StreamNode node : ((StreamGraph) pipeline).getStreamNodes()) {
+            for (StreamNode node : graph.getStreamNodes()) {
                 Object factory = node.getOperatorFactory();
                 Object sink = factory instanceof CommitterOperatorFactory ? COMMITTED_SINK.get(factory) : null;
                 if (sink != null && sink.getClass().getName().toLowerCase(Locale.ROOT).contains("kafka")) {

@@ -38,7 +38,7 @@ public final class Seek {
     public final String to;
 
     /** Places. */
-    final List<String> skips;
+    public final List<String> skips;
 
     /** A check is to answer with what the seek would do. */
     public final boolean isShown;

@@ -1,0 +1,149 @@
+package dev.waterwheel.launcher.submit;
+
+import dev.waterwheel.internals.Feature;
+import dev.waterwheel.internals.Fit;
+import dev.waterwheel.launcher.SeekRefused;
+import dev.waterwheel.launcher.Sources;
+import dev.waterwheel.launcher.cluster.Cluster;
+import dev.waterwheel.launcher.cluster.JobIds;
+import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.connectors.iceberg.IcebergCommitters;
+import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
+import dev.waterwheel.launcher.connectors.kafka.RecordWatch;
+import dev.waterwheel.launcher.connectors.kafka.Seek;
+import dev.waterwheel.launcher.fence.FenceSetup;
+import dev.waterwheel.launcher.fence.NextJob;
+import dev.waterwheel.launcher.guard.KeyGroups;
+import dev.waterwheel.launcher.state.OptionsFile;
+import dev.waterwheel.launcher.state.StateOptions;
+import dev.waterwheel.launcher.stop.CompareOptions;
+import dev.waterwheel.launcher.stop.FormatGuard;
+import dev.waterwheel.launcher.warmup.FirstCheckpoints;
+import dev.waterwheel.launcher.warmup.Preparation;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.configuration.Configuration;
+
+/**
+ * The steps that each job passes on its way to Flink, in their order: in its own Flink or a shared one, as SQL, a jar or Python. A
+ * check passes the same steps. There a step writes nothing, and says what it would do or refuse.
+ */
+public enum Step {
+    /** Decides which operator takes which state. */
+    GUARD(job -> job.guard.start(job.graph, job.config, job.classes), Step::checkState),
+    KEY_GROUPS(job -> KeyGroups.choose(job.graph, job.config, job.classes), Step::checkKeyGroups),
+    SEEK(job -> new Seek(job.config).start(job.graph, job.config, job.classes), Step::checkSeek),
+    /** Refuses a snapshot whose format the job cannot read, and records the job's own. */
+    FORMAT(Step::admitFormat, job -> CompareOptions.noteChecked(job.checkpoints, job.stateOptions())),
+    /** Judges the sinks, and gives the job its fence and its state backend. */
+    FENCE(job -> FenceSetup.attach(job.graph, job.config, job.checkpoints, job.classes), Step::checkFence),
+    WARM_UP(Step::planFirstCheckpoints, job -> Preparation.noteChecked(job.graph)),
+    OUTLINE(job -> Outline.attach(job.graph)),
+    /** Watches whether the sources have their positions. A check has no position yet. */
+    SOURCES(job -> Sources.expect(job.graph, job.config, job.checkpoints, job.classes), job -> {}),
+    /** Names the record at which a job fails, and skips those that a person has chosen. */
+    RECORDS(job -> RecordWatch.attach(job.graph, job.config, job.classes)),
+    COMMITS(Step::watchCommits);
+
+    /** These concern the state that the agent named, which a later job of the program does not have. */
+    private static final Set<Step> OF_THE_RUNS_JOB = EnumSet.of(GUARD, SEEK, FORMAT);
+
+    private interface Action {
+        void run(Passage job) throws IOException;
+    }
+
+    private final Action atStart;
+    private final Action inCheck;
+
+    /** For a step that changes only the graph. */
+    Step(Action always) {
+        this(always, always);
+    }
+
+    Step(Action atStart, Action inCheck) {
+        this.atStart = atStart;
+        this.inCheck = inCheck;
+    }
+
+    /** The names of the steps that this JobManager can do, which is what the agent is told of its abilities. */
+    public static List<String> namePossible() {
+        return Stream.of(values())
+                .filter(Step::isPossible)
+                .map(step -> step.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toList());
+    }
+
+    static void passAll(Passage job) throws IOException {
+        boolean isLater = JobIds.isLater(job.graph.getJobConfiguration());
+        for (Step step : values()) {
+            if (step.isPossible() && !(isLater && OF_THE_RUNS_JOB.contains(step))) {
+                (job.isChecked ? step.inCheck : step.atStart).run(job);
+            }
+        }
+    }
+
+    /** A job of the old DataSet API has no graph for the steps. It may run without them, but a seek would do nothing. */
+    static void passNone(Configuration config) throws SeekRefused {
+        Seek seek = new Seek(config);
+        if (!seek.to.isEmpty() || !seek.skips.isEmpty()) {
+            throw new SeekRefused("a program of the DataSet API has no source that can be moved");
+        }
+    }
+
+    private boolean isPossible() {
+        if (this == SOURCES) {
+            return Cluster.unfenced == null;
+        }
+        return this != COMMITS || Fit.has(Feature.COMMIT_CHECK);
+    }
+
+    private static void checkState(Passage job) throws IOException {
+        if (job.snapshot != null && job.guard.applies()) {
+            job.answerWith(job.guard.check(job.snapshot, job.graph, job.classes));
+        }
+    }
+
+    /** For a jar or Python, the guard has compared them under the ids that the state is going to have. */
+    private static void checkKeyGroups(Passage job) {
+        if (job.snapshot != null && !job.guard.applies()) {
+            job.graph.setJobName(KeyGroups.withMismatch(job.graph, job.snapshot, job.classes));
+        }
+    }
+
+    private static void checkSeek(Passage job) throws IOException {
+        Seek seek = new Seek(job.config);
+        boolean movesState = !seek.to.isEmpty() && job.snapshot != null;
+        if (seek.isShown || movesState) {
+            List<String> lines = seek.check(job.graph, job.snapshot, job.guard.savedIds, job.classes);
+            if (seek.isShown) {
+                job.answerWith(Map.of("statements", lines));
+            }
+        }
+    }
+
+    private static void admitFormat(Passage job) throws IOException {
+        StateOptions options = job.stateOptions();
+        FormatGuard.admit(options, job.config, job.classes);
+        OptionsFile.writeSoon(job.checkpoints, options);
+    }
+
+    private static void checkFence(Passage job) {
+        FenceSetup.noteChecked(job.graph, job.checkpoints);
+        NextJob.noteChecked(job.graph, job.config, job.checkpoints, job.guard.savedIds);
+    }
+
+    private static void planFirstCheckpoints(Passage job) {
+        job.checkpointsEarly = FirstCheckpoints.areWanted(job.graph, job.config);
+    }
+
+    private static void watchCommits(Passage job) {
+        KafkaSinks.wrap(job.graph, job.config, job.checkpoints);
+        IcebergCommitters.wrap(job.graph, job.config, job.classes);
+    }
+}
