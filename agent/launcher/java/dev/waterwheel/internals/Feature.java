@@ -56,23 +56,8 @@ public enum Feature {
     private static final String RUNNER = "dev/waterwheel/sql/";
 
     /** The runner's classes for `waterwheel try` and `waterwheel test`. */
-    private static final List<String> RUNNER_OF_TRIES = List.of(
-            "Try",
-            "trial/TryDetour",
-            "detour/DetourSink",
-            "trial/RowSender",
-            "cases/Case",
-            "cases/CaseFile",
-            "Cases",
-            "cases/FileDetour",
-            "cases/FileSource",
-            "cases/FileTable",
-            "cases/ConnectorCheck",
-            "cases/FixedClock",
-            "cases/LateRows",
-            "cases/RecordFormat",
-            "cases/SerialRun",
-            "cases/Values");
+    private static final String RUNNER_OF_TRIES =
+            "Try|Cases|(trial|cases)/.*|detour/DetourSink|connectors/files/CsvFiles";
 
     /** As in flink.LauncherFeatures, and in the manual. */
     public final String id;
@@ -96,7 +81,7 @@ public enum Feature {
             return EXPORT;
         }
         if (outer.startsWith(RUNNER)) {
-            return RUNNER_OF_TRIES.contains(outer.substring(RUNNER.length())) ? TRY : SQL;
+            return outer.substring(RUNNER.length()).matches(RUNNER_OF_TRIES) ? TRY : SQL;
         }
         for (Feature feature : values()) {
             if (outer.startsWith(LAUNCHER) && feature.classes.contains(outer.substring(LAUNCHER.length()))) {

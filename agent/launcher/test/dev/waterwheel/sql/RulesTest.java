@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
+import dev.waterwheel.sql.connectors.Identity;
 import dev.waterwheel.sql.keep.Verdict;
 import dev.waterwheel.sql.plan.Plan;
 import java.io.IOException;
@@ -128,12 +128,12 @@ class RulesTest {
         Edit edit = new Edit(OTHER_BROKERS);
         assertTrue(edit.refusal().contains("'properties.bootstrap.servers' differs"), edit.refusal());
 
-        edit.before.steps.get(0).kafka = kafka("cluster", "topic");
-        edit.after.steps.get(0).kafka = kafka("cluster", "topic");
+        edit.before.steps.get(0).identity = kafka("cluster", "topic");
+        edit.after.steps.get(0).identity = kafka("cluster", "topic");
         assertEquals("", edit.refusal());
 
-        for (KafkaIdentity other : List.of(kafka("cluster", "another topic"), kafka("another cluster", "topic"))) {
-            edit.after.steps.get(0).kafka = other;
+        for (Identity other : List.of(kafka("cluster", "another topic"), kafka("another cluster", "topic"))) {
+            edit.after.steps.get(0).identity = other;
             assertTrue(edit.refusal().contains("belongs to another Kafka"), edit.refusal());
             assertTrue(new Verdict(edit.matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT).refuses());
         }
@@ -144,13 +144,14 @@ class RulesTest {
         Verdict verdict = new Verdict(new Edit(OTHER_BROKERS).matching(), Edit.UNCHANGED, Map.of(), Edit.NO_CONSENT);
 
         assertFalse(verdict.refuses());
-        assertEquals("source orders", verdict.premises.unproven.get(0).label);
+        assertEquals(
+                "source orders", verdict.premises.unproven.keySet().iterator().next().label);
     }
 
-    private static KafkaIdentity kafka(String cluster, String topicId) {
-        KafkaIdentity identity = new KafkaIdentity();
+    private static Identity kafka(String cluster, String topicId) {
+        Identity identity = new Identity();
         identity.cluster = cluster;
-        identity.topics.put("orders", topicId);
+        identity.parts.put("orders", topicId);
         return identity;
     }
 }

@@ -9,13 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.StatementException;
 import dev.waterwheel.sql.connectors.Finding;
-import dev.waterwheel.sql.connectors.Server;
+import dev.waterwheel.sql.connectors.UsedTable;
 import dev.waterwheel.sql.connectors.jdbc.DatabaseServer;
 import dev.waterwheel.sql.connectors.jdbc.Dialect;
 import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
 import dev.waterwheel.sql.connectors.kafka.KafkaServer;
 import dev.waterwheel.sql.plan.Plan;
-import dev.waterwheel.sql.planning.UsedTable;
 import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Statement;
 import java.net.ConnectException;
@@ -49,7 +48,7 @@ class QuestionsTest {
     private static final class TopicAuthorizationException extends AuthorizationException {}
 
     private static UsedTable table(String name, boolean sink, Map<String, String> options) {
-        return new UsedTable(ObjectIdentifier.of("c", "d", name), options, sink, List.of("n"), SCRIPT);
+        return new UsedTable(ObjectIdentifier.of("c", "d", name), options, sink, List.of("n"), "orders"::equals);
     }
 
     private static UsedTable kafka(String brokers, String protocol) {
@@ -63,7 +62,7 @@ class QuestionsTest {
     private static Plan using(UsedTable table) {
         Plan plan = new Plan();
         plan.addresses =
-                Server.of(table).addresses().stream().map(Digests::digest).collect(Collectors.toSet());
+                table.findServer().addresses().stream().map(Digests::digest).collect(Collectors.toSet());
         return plan;
     }
 
@@ -75,7 +74,7 @@ class QuestionsTest {
     }
 
     private static List<String> judgeSilence(UsedTable table, Plan before) {
-        return Questions.judge(List.of(Finding.silent(table, "'x'", "it")), before);
+        return Questions.judge(List.of(Finding.silent(table, "'x'", "it")), before, SCRIPT);
     }
 
     @Test
@@ -119,7 +118,7 @@ class QuestionsTest {
                 List.of(Finding.refused(kafka("k", "SSL"), "'x'", "no"), Finding.refused(jdbc(""), "'y'", "never"));
         assertEquals(
                 "spec.sql: line 1, column 1: table a, option 'x': no. Line 2: table b, option 'y': never",
-                assertThrows(StatementException.class, () -> Questions.judge(findings, new Plan()))
+                assertThrows(StatementException.class, () -> Questions.judge(findings, new Plan(), SCRIPT))
                         .getMessage());
     }
 
@@ -133,7 +132,7 @@ class QuestionsTest {
                 "jdbc:mysql:replication://db/shop | db:3306"
             })
     void theAddressOfADatabaseHasNoLogin(String url, String address) {
-        assertEquals(Set.of(address), Server.of(jdbc(url)).addresses());
+        assertEquals(Set.of(address), jdbc(url).findServer().addresses());
     }
 
     @ParameterizedTest
@@ -159,7 +158,7 @@ class QuestionsTest {
                 KafkaServer.notDescribed(topic, "orders", new ExecutionException(new TopicAuthorizationException()))
                         .kind);
         UsedTable table = jdbc("jdbc:postgresql://db/shop");
-        DatabaseServer database = new DatabaseServer(table.options);
+        DatabaseServer database = (DatabaseServer) table.findServer();
         assertEquals(Finding.Kind.REFUSED, database.notConnected(table, new SQLException("", "28P01")).kind);
         assertEquals(Finding.Kind.NOT_KNOWN, database.notSelected(table, "n", new SQLException("", "42501")).kind);
     }
@@ -167,7 +166,7 @@ class QuestionsTest {
     @Test
     void aDatabaseThatIsStartingHasAnswered() {
         UsedTable table = jdbc("jdbc:postgresql://db/shop");
-        DatabaseServer database = new DatabaseServer(table.options);
+        DatabaseServer database = (DatabaseServer) table.findServer();
         assertEquals(Finding.Kind.NOT_KNOWN, database.notConnected(table, new SQLException("", "57P03")).kind);
         assertEquals(
                 Finding.Kind.SILENT,
@@ -189,7 +188,7 @@ class QuestionsTest {
     void aConnectionThatMayCreateADatabaseIsNotMade(String url, String why) throws InterruptedException {
         UsedTable table = jdbc(url);
         Finding finding =
-                Server.of(table).ask(List.of(table), Duration.ofSeconds(1)).get(0);
+                table.findServer().ask(List.of(table), Duration.ofSeconds(1)).get(0);
         assertTrue(finding.kind == Finding.Kind.NOT_KNOWN && finding.text.endsWith(why), finding.text);
     }
 

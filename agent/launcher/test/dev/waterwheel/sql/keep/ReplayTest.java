@@ -28,7 +28,8 @@ class ReplayTest {
     private static final String ONE_MORE_AGGREGATE = CARTS + String.format(LARGEST, "{|+ COUNT(*)}");
 
     private static Edit over(String topic, Edit edit) {
-        Past past = new Past(topic.equals("silent") ? Past.Kind.SILENT : Past.Kind.TOPICS);
+        Past past = new Past(topic.equals("silent") ? Past.Kind.SILENT : Past.Kind.LOG);
+        past.system = "Kafka";
         past.addPartition("carts-0", 0, topic.equals("aged") ? 40 : 0, 9000, topic.equals("huge") ? 1L << 40 : 100);
         if (topic.equals("spread")) {
             past.addPartition("carts-1", 0, 0, 7000, 5);

@@ -3,7 +3,9 @@ package dev.waterwheel.sql.planning;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.waterwheel.sql.Scripts;
+import dev.waterwheel.sql.connectors.UsedTable;
 import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.script.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,13 +15,18 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.junit.jupiter.api.Test;
 
 class UsedTableTest {
-    private static UsedTable orders(String... script) {
+    private static UsedTable orders(List<Statement> script) {
         return new UsedTable(
                 ObjectIdentifier.of("c", "d", "orders"),
                 Map.of(),
                 false,
                 List.of(),
-                Scripts.of(Map.of("TOPICS", "one;two"), script));
+                text -> UsedTables.spells(script, text));
+    }
+
+    private static int findLine(String... statements) {
+        List<Statement> script = Scripts.of(statements);
+        return UsedTables.findStatement(orders(script), script).line;
     }
 
     @Test
@@ -34,7 +41,7 @@ class UsedTableTest {
                 CatalogChanges.dryRun(Set.of()));
         assertEquals(
                 List.of("table a false [x]", "table b true [u, v, w]"),
-                UsedTable.of(session).stream()
+                UsedTables.of(session).stream()
                         .map(table -> table.label() + " " + table.sink + " " + table.columns)
                         .collect(Collectors.toList()));
     }
@@ -43,26 +50,19 @@ class UsedTableTest {
     void theStatementIsTheOneThatDefinesTheTable() {
         assertEquals(
                 2,
-                orders(
-                                "CREATE TABLE orders_old (n INT)",
-                                "create temporary table if not exists d.`orders` (n INT)",
-                                "CREATE TABLE old_orders (n INT)",
-                                "INSERT INTO t SELECT * FROM orders")
-                        .statement()
-                        .line);
-        assertEquals(
-                2,
-                orders("CREATE TABLE orders (n INT)", "ALTER TABLE orders SET ('topic' = 'a')")
-                        .statement()
-                        .line);
-        assertEquals(
-                2,
-                orders("USE CATALOG shop", "INSERT INTO t SELECT * FROM orders").statement().line);
+                findLine(
+                        "CREATE TABLE orders_old (n INT)",
+                        "create temporary table if not exists d.`orders` (n INT)",
+                        "CREATE TABLE old_orders (n INT)",
+                        "INSERT INTO t SELECT * FROM orders"));
+        assertEquals(2, findLine("CREATE TABLE orders (n INT)", "ALTER TABLE orders SET ('topic' = 'a')"));
+        assertEquals(2, findLine("USE CATALOG shop", "INSERT INTO t SELECT * FROM orders"));
     }
 
     @Test
     void noPartOfAVariableIsShown() {
-        UsedTable table = orders("CREATE TABLE orders (n INT) WITH ('topic' = 'plain;$(TOPICS)')");
+        UsedTable table = orders(Scripts.of(
+                Map.of("TOPICS", "one;two"), "CREATE TABLE orders (n INT) WITH ('topic' = 'plain;$(TOPICS)')"));
         assertEquals("topic plain", table.named("topic", "plain"));
         assertEquals("such topic", table.named("topic", "two"));
     }

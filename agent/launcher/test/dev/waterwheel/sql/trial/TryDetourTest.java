@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.StatementException;
-import dev.waterwheel.sql.Try;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ class TryDetourTest {
 
     /** Each output by its name, and whether it changes. */
     private static String outputsOf(String... script) {
-        TryDetour detour = new TryDetour(new Try.Request());
+        TryDetour detour = new TryDetour(new Request());
         detour.plan(new Configuration(), Scripts.of(script));
         return detour.outputs.stream()
                 .map(output -> output.name + " " + output.changes)

@@ -1,6 +1,5 @@
 package dev.waterwheel.sql.cases;
 
-import dev.waterwheel.sql.Cases;
 import dev.waterwheel.sql.detour.Cells;
 import dev.waterwheel.sql.detour.HeldRows;
 import dev.waterwheel.sql.detour.Output;
@@ -21,7 +20,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 
 /** Runs one case of a test. Its files are numbered: first the tables that are read, then those that are written. */
 public final class Case {
-    private final Cases cases;
+    private final TestedScript script;
     private final SerialRun run;
     private final Values values;
 
@@ -44,21 +43,21 @@ public final class Case {
         final Map<Integer, List<Object>> elements = new HashMap<>();
     }
 
-    public Case(Cases cases, SerialRun run) {
-        this.cases = cases;
+    public Case(TestedScript script, SerialRun run) {
+        this.script = script;
         this.run = run;
-        values = new Values(cases.zone);
+        values = new Values(script.zone);
     }
 
     /** See outcome in internal/sqlcases. */
     public Map<String, Object> answer(JsonNode contents) {
-        for (FileTable table : cases.detour.tables.values()) {
+        for (FileTable table : script.detour.tables.values()) {
             CaseFile file = nextFile(contents, table.types);
             file.readInput(table);
             table.rows = file.rows;
         }
         List<Object> expected = new ArrayList<>();
-        for (List<Output> inserts : cases.written.values()) {
+        for (List<Output> inserts : script.written.values()) {
             List<LogicalType> types = inserts.get(0).types;
             CaseFile file = nextFile(contents, types);
             file.readRows();
@@ -79,9 +78,10 @@ public final class Case {
             files.forEach(file -> notes.addAll(file.notes));
             return Map.of("expected", expected, "results", results, "notes", notes);
         } catch (SerialRun.NeedsClock e) {
-            String why = "waits for processing time, " + Cases.NEEDS_CLOCK;
+            String why = "waits for processing time, " + TestedScript.NEEDS_CLOCK;
             return Map.of(
-                    "error", Cases.refusal(cases.outputAfter(run.node), why).getMessage());
+                    "error",
+                    TestedScript.refusal(script.outputAfter(run.node), why).getMessage());
         } catch (Exception | LinkageError e) {
             return Map.of("failure", failure(e));
         }
@@ -91,7 +91,7 @@ public final class Case {
         if (run.node == null) {
             return fault(current.file, current.number, -1, "the watermark fails: " + Cause.telling(cause));
         }
-        String text = Cases.refusal(cases.outputAfter(run.node), "fails: " + Cause.telling(cause))
+        String text = TestedScript.refusal(script.outputAfter(run.node), "fails: " + Cause.telling(cause))
                 .getMessage();
         InputRow row = run.step >= 0 && run.step < order.size() ? order.get(run.step) : null;
         return row == null ? fault(-1, -1, -1, text) : fault(row.file, row.number, -1, text);
@@ -111,7 +111,7 @@ public final class Case {
         FixedClock.restartRandomNumbers();
         run.begin(events);
         List<List<List<String>>> results = new ArrayList<>();
-        for (List<Output> inserts : cases.written.values()) {
+        for (List<Output> inserts : script.written.values()) {
             results.add(finalTable(inserts));
         }
         return results;
@@ -119,9 +119,9 @@ public final class Case {
 
     /** Many queries take late rows like others. So a note needs a second run, in which no row is late, to give other tables. */
     private void noteLateRows(Map<Integer, List<Event>> events, List<List<List<String>>> results) {
-        PlannedJob job = cases.session.job();
+        PlannedJob job = script.session.job();
         List<SortedSet<Integer>> stepsOfTables = new ArrayList<>();
-        for (FileTable table : cases.detour.tables.values()) {
+        for (FileTable table : script.detour.tables.values()) {
             LateRows late = new LateRows(run, job.graph, job::ownerOf);
             table.scans.keySet().stream()
                     .filter(id -> job.graph.getStreamNode(id) != null)
@@ -167,7 +167,7 @@ public final class Case {
     private Map<Integer, List<Event>> eventsOfSources() {
         Map<Integer, List<Event>> events = new HashMap<>();
         int file = 0;
-        for (FileTable table : cases.detour.tables.values()) {
+        for (FileTable table : script.detour.tables.values()) {
             table.scans.keySet().forEach(id -> events.put(id, new ArrayList<>()));
             scan(table, file++);
         }
@@ -212,7 +212,7 @@ public final class Case {
     private List<List<String>> finalTable(List<Output> inserts) throws Exception {
         List<Event> events = new ArrayList<>();
         for (Output insert : inserts) {
-            events.addAll(run.eventsInto(cases.operatorOf(insert)));
+            events.addAll(run.eventsInto(script.operatorOf(insert)));
         }
         events.sort(Comparator.comparingInt(event -> event.step));
         HeldRows held = new HeldRows(inserts.get(0).key, Integer.MAX_VALUE, Long.MAX_VALUE);

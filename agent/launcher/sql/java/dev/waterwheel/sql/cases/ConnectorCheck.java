@@ -1,5 +1,9 @@
 package dev.waterwheel.sql.cases;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.OptionRole;
+import dev.waterwheel.sql.connectors.SourceConnector;
+import dev.waterwheel.sql.connectors.Trait;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -24,16 +28,6 @@ import org.apache.flink.util.ExceptionUtils;
  * it make a reader or a writer. The rules for primary keys also hold without the jar.
  */
 public final class ConnectorCheck {
-    /** Their factories open no connection and no file. Flink itself refuses a table that names none. */
-    private static final Set<String> ASKED =
-            Set.of("kafka", "upsert-kafka", "jdbc", "filesystem", "datagen", "print", "blackhole", "");
-
-    private static final Set<String> APPENDING_FORMATS =
-            Set.of("json", "csv", "raw", "avro", "avro-confluent", "protobuf");
-
-    /** A factory takes any text for these options, so a placeholder is never why it refuses. */
-    private static final String FREE_TEXTS = "properties\\..*|topic|path|username|password|table-name|.*-prefix";
-
     private static final Pattern OPTION = Pattern.compile("'([\\w.-]++)'\\s*=\\s*'([^']*+)'");
 
     /** The names of the tables that no connector has judged. */
@@ -49,13 +43,14 @@ public final class ConnectorCheck {
         for (Matcher option = OPTION.matcher(statement); option.find(); ) {
             String value = option.group(2);
             boolean isUnknown = variables.stream().anyMatch(name -> value.contains("$(" + name + ")"));
-            if (isUnknown && !option.group(1).matches(FREE_TEXTS)) {
+            if (isUnknown && !OptionRole.FREE_TEXT.includes(option.group(1))) {
                 unknownOptions.add(option.group(1));
             }
         }
     }
 
     public void source(Context table, boolean batch) {
+        checkKey(table, false);
         Object source = ask(
                 table,
                 () -> FactoryUtil.createDynamicTableSource(
@@ -75,29 +70,18 @@ public final class ConnectorCheck {
                         ? ((SupportsReadingMetadata) source).listReadableMetadata()
                         : Map.of(),
                 false);
-        if (connectorOf(table).equals("kafka")) {
-            checkOffsets(table, batch);
-        }
-    }
-
-    /** Kafka's connector sees these only when it makes its reader. */
-    private void checkOffsets(Context table, boolean batch) {
+        // A connector sees these faults only when it makes its reader.
         Map<String, String> options = table.getCatalogTable().getOptions();
-        if (batch && options.getOrDefault("scan.bounded.mode", "unbounded").equalsIgnoreCase("unbounded")) {
-            throw refusal(table, "a batch job needs an end of the topic. Set 'scan.bounded.mode'");
-        }
-        boolean needsGroup =
-                options.getOrDefault("scan.startup.mode", "group-offsets").equalsIgnoreCase("group-offsets");
-        if (needsGroup && !options.containsKey("properties.group.id")) {
+        SourceConnector connector = Connectors.findSource(connectorOf(table));
+        refuseFault(table, batch ? connector.findBatchFault(options) : "");
+        if (connector.lacksGroup(options)) {
             withoutGroup.add(nameOf(table));
         }
     }
 
     /** Call this after planning, which tells whether the sink gets updates. */
     public void sink(Context table, boolean getsUpdates) {
-        if (getsUpdates && connectorOf(table).equals("jdbc") && !hasKey(table)) {
-            throw refusal(table, "the query updates rows, so the table needs a key. Add PRIMARY KEY (…) NOT ENFORCED");
-        }
+        checkKey(table, getsUpdates);
         Object sink = ask(
                 table,
                 () -> FactoryUtil.createDynamicTableSink(
@@ -124,9 +108,10 @@ public final class ConnectorCheck {
 
     /** Returns what the factory makes; null: its answer is not known. */
     private Object ask(Context table, Supplier<Object> factory) {
-        checkKey(table);
         try {
-            if (ASKED.contains(connectorOf(table))) {
+            // Flink itself refuses a table that names no connector.
+            if (connectorOf(table).isEmpty()
+                    || Connectors.find(connectorOf(table)).has(Trait.QUIET_FACTORY)) {
                 return factory.get();
             }
         } catch (RuntimeException | LinkageError e) {
@@ -156,13 +141,16 @@ public final class ConnectorCheck {
         return first.getMessage() + (last == first ? "" : " " + last.getMessage());
     }
 
-    private static void checkKey(Context table) {
-        String format = RecordFormat.nameIn(table.getCatalogTable().getOptions());
-        boolean onlyAppends = connectorOf(table).equals("kafka") && APPENDING_FORMATS.contains(format);
-        if (onlyAppends && hasKey(table)) {
-            throw refusal(table, "the format " + format + " allows no PRIMARY KEY. Remove it, or use 'upsert-kafka'");
-        } else if (connectorOf(table).equals("upsert-kafka") && !hasKey(table)) {
-            throw refusal(table, "it needs a key. Add PRIMARY KEY (…) NOT ENFORCED");
+    private static void checkKey(Context table, boolean getsUpdates) {
+        Map<String, String> options = table.getCatalogTable().getOptions();
+        refuseFault(
+                table,
+                Connectors.of(options).findKeyFault(options, table.getPrimaryKeyIndexes().length > 0, getsUpdates));
+    }
+
+    private static void refuseFault(Context table, String fault) {
+        if (!fault.isEmpty()) {
+            throw refusal(table, fault);
         }
     }
 
@@ -186,10 +174,6 @@ public final class ConnectorCheck {
                         table, "its metadata '" + key + "' is " + offered.get(key) + ", not " + column.getDataType());
             }
         }
-    }
-
-    private static boolean hasKey(Context table) {
-        return table.getPrimaryKeyIndexes().length > 0;
     }
 
     private static String connectorOf(Context table) {

@@ -1,11 +1,13 @@
 package dev.waterwheel.sql.cases;
 
-import dev.waterwheel.sql.Cases;
+import dev.waterwheel.sql.connectors.Changes;
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Formats;
+import dev.waterwheel.sql.connectors.Trait;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.flink.table.catalog.Column;
@@ -19,10 +21,6 @@ import org.apache.flink.types.RowKind;
 
 /** A table that a test reads from a file. */
 public final class FileTable {
-    private static final Set<String> UPSERTING = Set.of("upsert-kafka", "upsert-pulsar", "mongodb-cdc");
-    private static final Set<String> LAKES = Set.of("paimon", "fluss");
-    private static final String FORMATS_OF_CHANGES = "(debezium|canal|maxwell|ogg|changelog)-.*";
-
     final ObjectIdentifier id;
     final ResolvedSchema schema;
     final Map<String, String> options;
@@ -70,30 +68,26 @@ public final class FileTable {
     }
 
     /** What the table's own connector would tell the planner. */
-    public static ChangelogMode changesOf(Map<String, String> options, boolean streamsByKey) {
-        String connector = options.getOrDefault("connector", "");
-        String format = RecordFormat.nameIn(options);
-        boolean upserts = UPSERTING.contains(connector)
-                || LAKES.contains(connector) && streamsByKey
-                || "upsert".equalsIgnoreCase(options.get("changelog-mode"));
-        if (upserts) {
+    static ChangelogMode changesOf(Map<String, String> options, boolean streamsByKey) {
+        Changes given = Connectors.findSource(Connectors.nameIn(options)).giveChanges(streamsByKey);
+        if (given == Changes.UPSERTS || "upsert".equalsIgnoreCase(options.get("changelog-mode"))) {
             return ChangelogMode.newBuilder()
                     .addContainedKind(RowKind.UPDATE_AFTER)
                     .addContainedKind(RowKind.DELETE)
                     .build();
         }
-        return connector.endsWith("-cdc") || format.matches(FORMATS_OF_CHANGES)
+        return given == Changes.ALL || Formats.nameIn(options).matches(Formats.OF_CHANGES)
                 ? ChangelogMode.all()
                 : ChangelogMode.insertOnly();
     }
 
     boolean canBeLookedUp() {
-        return !options.getOrDefault("connector", "").matches("(upsert-)?kafka|filesystem|datagen|.*-cdc");
+        return !Connectors.of(options).has(Trait.NO_LOOKUPS);
     }
 
     /** See table in internal/sqlcases. */
     public Map<String, Object> describe() {
-        Map<String, Object> about = new LinkedHashMap<>(Cases.describe(id.getObjectName(), names, types));
+        Map<String, Object> about = new LinkedHashMap<>(TestedScript.describe(id.getObjectName(), names, types));
         about.put("format", format.describe());
         about.put("key", key);
         about.put("time", time < 0 ? "" : names.get(time));

@@ -2,9 +2,11 @@ package dev.waterwheel.sql.cases;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Formats;
+import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.WholeFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.connector.file.src.FileSourceSplit;
-import org.apache.flink.connector.file.src.reader.BulkFormat;
-import org.apache.flink.connector.file.src.util.Utils;
-import org.apache.flink.connector.file.table.factories.BulkReaderFormatFactory;
 import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.metrics.groups.UnregisteredMetricsGroup;
 import org.apache.flink.table.api.DataTypes;
@@ -35,9 +33,6 @@ import org.apache.flink.util.UserCodeClassLoader;
 
 /** Reads records with Flink's own format, and with the options of their table. */
 public final class RecordFormat implements DeserializationSchema.InitializationContext {
-    /** Flink brings these, and their records are text. */
-    private static final String READABLE = "csv|raw|((debezium|canal|maxwell|ogg)-)?json";
-
     /** Empty: a test cannot read records of the table. */
     public final String name;
 
@@ -47,6 +42,7 @@ public final class RecordFormat implements DeserializationSchema.InitializationC
     private final DynamicTableFactory.Context table;
     private final List<Column> all;
     private final Map<String, String> options = new HashMap<>();
+    private final WholeFiles wholeFiles;
     private DeserializationSchema<RowData> decoder;
 
     /** Each row that it returns has all these columns. */
@@ -54,8 +50,9 @@ public final class RecordFormat implements DeserializationSchema.InitializationC
         this.table = table;
         this.all = all;
         Map<String, String> ofTable = table.getCatalogTable().getOptions();
-        String named = nameIn(ofTable);
-        name = named.matches(READABLE) ? named : "";
+        String named = Formats.nameIn(ofTable);
+        name = named.matches(Formats.OF_TEXT) ? named : "";
+        wholeFiles = Connectors.findSource(Connectors.nameIn(ofTable)).findFileReader(name);
         String prefix = (ofTable.containsKey("value.format") ? "value." : "") + name + ".";
         ofTable.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
@@ -68,10 +65,6 @@ public final class RecordFormat implements DeserializationSchema.InitializationC
                 columns.add(i);
             }
         }
-    }
-
-    public static String nameIn(Map<String, String> options) {
-        return options.getOrDefault("value.format", options.getOrDefault("format", ""));
     }
 
     private List<String> storedElsewhere(ResolvedCatalogTable declared) {
@@ -95,12 +88,11 @@ public final class RecordFormat implements DeserializationSchema.InitializationC
     }
 
     public boolean isOfFiles() {
-        return "filesystem".equals(table.getCatalogTable().getOptions().get("connector"));
+        return Connectors.of(table.getCatalogTable().getOptions()).has(Trait.DIRECTORY);
     }
 
-    /** Flink has another reader for files in CSV than for messages. The two differ in quotes, and after an error. */
     public boolean readsWholeFiles() {
-        return isOfFiles() && name.equals("csv");
+        return wholeFiles != null;
     }
 
     /** A record can give no row, or several. */
@@ -128,22 +120,9 @@ public final class RecordFormat implements DeserializationSchema.InitializationC
     }
 
     public List<GenericRowData> readFile(String text) throws IOException {
-        BulkFormat<RowData, FileSourceSplit> format = FactoryUtil.discoverFactory(
-                        table.getClassLoader(), BulkReaderFormatFactory.class, name)
-                .createDecodingFormat(table, Configuration.fromMap(options))
-                .createRuntimeDecoder(ScanRuntimeProviderContext.INSTANCE, type());
-        Path file = Files.createTempFile("records", null);
-        try {
-            long size = Files.size(Files.writeString(file, text));
-            FileSourceSplit whole =
-                    new FileSourceSplit("", new org.apache.flink.core.fs.Path(file.toUri()), 0, size, 0, size);
-            List<GenericRowData> rows = new ArrayList<>();
-            Utils.forEachRemaining(
-                    format.createReader(new Configuration(), whole), row -> rows.add(withAllColumns(row)));
-            return rows;
-        } finally {
-            Files.delete(file);
-        }
+        List<GenericRowData> rows = new ArrayList<>();
+        wholeFiles.read(table, Configuration.fromMap(options), type(), text, row -> rows.add(withAllColumns(row)));
+        return rows;
     }
 
     private DataType type() {

@@ -1,15 +1,17 @@
 package dev.waterwheel.sql.check;
 
 import dev.waterwheel.sql.StatementException;
+import dev.waterwheel.sql.connectors.Background;
+import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.Finding;
-import dev.waterwheel.sql.connectors.Server;
+import dev.waterwheel.sql.connectors.UsedTable;
 import dev.waterwheel.sql.plan.Identities;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.planning.Session;
-import dev.waterwheel.sql.planning.UsedTable;
-import dev.waterwheel.sql.script.Background;
+import dev.waterwheel.sql.planning.UsedTables;
+import dev.waterwheel.sql.script.Statement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 
 /**
- * Asks Kafka and databases about the tables that an edit adds or changes. No old address is asked, so a
+ * Asks other systems about the tables that an edit adds or changes. No old address is asked, so a
  * system that is away never blocks the edit that leaves it.
  */
 public final class Questions {
@@ -44,17 +46,20 @@ public final class Questions {
     /** Returns lines for the report, or throws the refusal. */
     public static List<String> ask(Configuration config, Session session, Matching matching, PlanStore store)
             throws IOException, InterruptedException {
+        List<UsedTable> all = UsedTables.of(session);
+        for (UsedTable table : all) {
+            Connectors.of(table.options).checkPlugin(table.options);
+        }
         if (!config.getString(OF_EDIT, "").equals("true")) {
             return List.of();
         }
-        List<UsedTable> used = UsedTable.of(session).stream()
-                .filter(table -> Server.of(table) != null)
-                .collect(Collectors.toList());
+        List<UsedTable> used =
+                all.stream().filter(table -> table.findServer() != null).collect(Collectors.toList());
         boolean takesNoState = matching.before.tables.isEmpty();
         Plan before = takesNoState && !used.isEmpty() ? store.newest() : matching.before;
         Plan after = new Plan(); // with the key of that plan
         after.tables = session.batch ? Map.of() : Identities.identify(session.tablesUsed(), before);
-        return judge(findings(changed(used, before, after), session.classes()), before);
+        return judge(findings(changed(used, before, after), session.classes()), before, session.script);
     }
 
     /** A table that only has another name is not among them. The plan of a batch job has no tables, so all of its tables are. */
@@ -70,12 +75,12 @@ public final class Questions {
     private static List<Finding> findings(List<UsedTable> tables, ClassLoader classes) throws InterruptedException {
         Collection<List<UsedTable>> connections = tables.stream()
                 .collect(Collectors.groupingBy(
-                        table -> Server.of(table).connection(), LinkedHashMap::new, Collectors.toList()))
+                        table -> table.findServer().connection(), LinkedHashMap::new, Collectors.toList()))
                 .values();
         long deadline = System.nanoTime() + FOR_ALL.toNanos();
         Map<List<UsedTable>, Future<List<Finding>>> answers = new LinkedHashMap<>();
         connections.forEach(group -> answers.put(
-                group, Background.start(classes, () -> Server.of(group.get(0)).ask(group, FOR_ONE_ANSWER))));
+                group, Background.start(classes, () -> group.get(0).findServer().ask(group, FOR_ONE_ANSWER))));
         List<Finding> findings = new ArrayList<>();
         for (List<UsedTable> group : connections) {
             try {
@@ -88,17 +93,18 @@ public final class Questions {
         return findings;
     }
 
-    static List<String> judge(List<Finding> findings, Plan before) {
-        Map<String, UsedTable> refusals = new LinkedHashMap<>();
+    static List<String> judge(List<Finding> findings, Plan before, List<Statement> script) {
+        Map<String, Statement> refusals = new LinkedHashMap<>();
         Set<String> lines = new LinkedHashSet<>();
         for (Finding finding : findings) {
             UsedTable table = finding.table;
+            Statement statement = UsedTables.findStatement(table, script);
             String fault = table.label() + ", option " + finding.options + ": " + finding.text;
-            String line = "line " + table.statement().line + ", " + table.label() + ": " + finding.text;
+            String line = "line " + statement.line + ", " + table.label() + ": " + finding.text;
             if (finding.kind == Finding.Kind.REFUSED) {
-                refusals.put(fault, table);
+                refusals.put(fault, statement);
             } else if (finding.kind == Finding.Kind.SILENT && hasNewAddress(table, before)) {
-                refusals.put(fault + " at this new address", table);
+                refusals.put(fault + " at this new address", statement);
             } else {
                 lines.add(finding.kind == Finding.Kind.PASSED ? line : "not known: " + line);
             }
@@ -112,15 +118,15 @@ public final class Questions {
     /** False if the plan does not tell. One of several brokers or hosts is enough to make it the old system. */
     private static boolean hasNewAddress(UsedTable table, Plan before) {
         return before.addresses != null
-                && Collections.disjoint(before.addresses, Server.of(table).digests());
+                && Collections.disjoint(before.addresses, UsedTables.digestAddresses(List.of(table)));
     }
 
-    private static StatementException refuse(Map<String, UsedTable> refusals) {
+    private static StatementException refuse(Map<String, Statement> refusals) {
         List<String> faults = refusals.keySet().stream().limit(MOST_REFUSALS).collect(Collectors.toList());
         String others = faults.stream()
                 .skip(1)
-                .map(fault -> ". Line " + refusals.get(fault).statement().line + ": " + fault)
+                .map(fault -> ". Line " + refusals.get(fault).line + ": " + fault)
                 .collect(Collectors.joining());
-        return refusals.get(faults.get(0)).statement().refuse(faults.get(0) + others);
+        return refusals.get(faults.get(0)).refuse(faults.get(0) + others);
     }
 }

@@ -1,8 +1,5 @@
 package dev.waterwheel.sql.connectors;
 
-import dev.waterwheel.sql.planning.UsedTable;
-import dev.waterwheel.sql.script.Background;
-
 /** What another system has said about a table. It never has the words of a client library, which can repeat a part of a login. */
 public final class Finding {
     public enum Kind {

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 /** What a source still has of the rows that were ever written to it. Times are in milliseconds since 1970. */
 public final class Past {
     public enum Kind {
-        TOPICS,
+        /** It has partitions, with an offset for each record. */
+        LOG,
         /** A directory that is watched. */
         FILES,
         /** It has only its present rows: a database, or files that are read once. */
@@ -21,12 +22,24 @@ public final class Past {
         NOT_KNOWN
     }
 
-    public final Kind kind;
+    public Kind kind;
+
+    /** The name of a log's system, for people. */
+    public String system = "";
+
+    /** Why the source would not read all that it has; empty: it would. */
+    public String obstacle = "";
+
+    /** Compaction removes rows of it. In another log it removes only earlier versions. */
+    public boolean ofEvents;
+
+    /** It has the newest row of each key, so it takes back no row that was not read. */
+    public boolean ofUpserts;
 
     /** The time from which the owner wants it read; -1: all of it. */
     public long since = -1;
 
-    /** Of topics: the first offset of a replay and its end, by partition. */
+    /** Of a log: the first offset of a replay and its end, by partition. */
     public final Map<String, long[]> ranges = new TreeMap<>();
 
     /** Offsets that retention has taken from what a replay should read, and the time since which all partitions are whole. */
@@ -55,7 +68,7 @@ public final class Past {
 
     /** Offsets also count the marks of transactions, and what compaction has removed. -1: not known. */
     public long records() {
-        return kind != Kind.TOPICS
+        return kind != Kind.LOG
                 ? -1
                 : ranges.values().stream()
                         .mapToLong(range -> range[1] - range[0])

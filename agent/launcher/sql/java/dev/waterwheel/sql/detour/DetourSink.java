@@ -1,10 +1,11 @@
 package dev.waterwheel.sql.detour;
 
+import dev.waterwheel.sql.connectors.Changes;
+import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.script.StandIn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
@@ -59,21 +60,11 @@ public final class DetourSink extends StandIn implements DataStreamSinkProvider 
 
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
-        if (alwaysUpserts()) { // Flink 2.3 then asks for ON CONFLICT, also where rows are only appended
+        Changes taken = Connectors.findSink(Connectors.nameIn(options)).takeChanges(options, !output.key.isEmpty());
+        if (taken == Changes.UPSERTS) { // Flink 2.3 then asks for ON CONFLICT, also where rows are only appended
             return ChangelogMode.upsert();
         }
-        return onlyAppends() ? ChangelogMode.insertOnly() : super.getChangelogMode(requested);
-    }
-
-    private boolean alwaysUpserts() {
-        return !output.key.isEmpty() && Set.of("upsert-kafka", "jdbc").contains(options.getOrDefault("connector", ""));
-    }
-
-    private boolean onlyAppends() {
-        String format = options.getOrDefault("value.format", options.getOrDefault("format", ""));
-        return Set.of("kafka", "filesystem").contains(options.getOrDefault("connector", ""))
-                && Set.of("json", "csv", "raw", "avro", "avro-confluent", "protobuf", "parquet", "orc")
-                        .contains(format);
+        return taken == Changes.INSERTS ? ChangelogMode.insertOnly() : super.getChangelogMode(requested);
     }
 
     @Override

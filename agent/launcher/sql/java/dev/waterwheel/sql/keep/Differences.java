@@ -67,7 +67,7 @@ public final class Differences {
             if (difference.meaning == Difference.Meaning.REFUSED) {
                 stepsOf(difference).forEach(step -> doubts.add(new Doubt(step, after.steps.get(step), difference)));
             } else if (difference.meaning == Difference.Meaning.FROM_NOW_ON) {
-                note(fromNowOn, table, difference.isOfWhereKafkaBegins() ? START_IS_IGNORED : difference.text);
+                note(fromNowOn, table, difference.isOfAnIgnoredStart() ? START_IS_IGNORED : difference.text);
             } else if (difference.meaning == Difference.Meaning.NOT_KNOWN) {
                 note(notKnown, table, "whether it reads the same data, since " + difference.text);
             }

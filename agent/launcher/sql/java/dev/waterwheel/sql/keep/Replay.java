@@ -1,6 +1,8 @@
 package dev.waterwheel.sql.keep;
 
+import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.Past;
+import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.planning.Readers;
 import dev.waterwheel.sql.replay.ReplayProof;
@@ -17,9 +19,6 @@ import java.util.stream.Collectors;
 
 /** Decides which statements start empty and read again, and in which plan the others can keep their state meanwhile. */
 public final class Replay {
-    /** A job can have two readers of these. Two of change capture would share one replication slot. */
-    private static final String READ_TWICE = "kafka|upsert-kafka|filesystem|jdbc";
-
     /** The identities of the tables that are written again. */
     public final Set<String> tables = new TreeSet<>();
 
@@ -111,7 +110,8 @@ public final class Replay {
         for (int size = 0; size < tied.size(); ) {
             size = tied.size();
             for (Plan.Step step : whole.matching.after.steps) {
-                boolean hasOneReader = step.options != null && !step.shape.matches(READ_TWICE);
+                boolean hasOneReader =
+                        step.options != null && !Connectors.find(step.shape).has(Trait.TWO_READERS);
                 if (hasOneReader && !Collections.disjoint(step.tables, tied)) {
                     tied.addAll(step.tables);
                 }

@@ -7,7 +7,6 @@ import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.Statement;
-import dev.waterwheel.sql.tree.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -311,10 +310,11 @@ public final class Report {
 
     private String notKnown(String table) {
         Set<String> questions = new TreeSet<>(verdict.differences.notKnown.getOrDefault(table, Set.of()));
-        verdict.premises.unproven.stream()
-                .filter(source -> source.tables.contains(table))
-                .forEach(source -> questions.add(
-                        "whether " + source.label + " reads the same data with its new '" + Option.BROKERS + "'"));
+        verdict.premises.unproven.forEach((source, key) -> {
+            if (source.tables.contains(table)) {
+                questions.add("whether " + source.label + " reads the same data with its new '" + key + "'");
+            }
+        });
         return questions.isEmpty() ? "" : "; not known: " + String.join(", ", questions);
     }
 }

@@ -2,6 +2,8 @@ package dev.waterwheel.sql.plain;
 
 import static dev.waterwheel.internals.GraphMembers.MAX_PARALLELISM;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.plain.PlainObstacle.Kind;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
@@ -30,9 +32,6 @@ import org.apache.flink.util.StringUtils;
  * tables, and each operator that needs state must get one. All else is an obstacle.
  */
 final class PlainOperators {
-    /** Two readers that start from one position get the same rows, and do not disturb each other. */
-    private static final Set<String> OF_MANY_READERS = Set.of("kafka", "upsert-kafka", "filesystem");
-
     public final List<Restored> restored = new ArrayList<>();
     public final List<PlainObstacle> obstacles = new ArrayList<>();
 
@@ -77,8 +76,7 @@ final class PlainOperators {
         boolean lacksState = operator.stateful && !savedIds.containsKey(operator);
         return lacksState
                 && kindOf(operator, plain) == Kind.SOURCE
-                && OF_MANY_READERS.contains(
-                        plain.steps.get(operator.step).options.getOrDefault("connector", ""));
+                && Connectors.of(plain.steps.get(operator.step).options).has(Trait.SHARED_POSITION);
     }
 
     /** A reader takes the position of the only one that has read its source for any of its tables. */

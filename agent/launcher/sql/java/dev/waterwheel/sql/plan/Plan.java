@@ -1,6 +1,7 @@
 package dev.waterwheel.sql.plan;
 
-import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
+import dev.waterwheel.sql.connectors.Beginning;
+import dev.waterwheel.sql.connectors.Identity;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.tree.Comparison;
 import dev.waterwheel.sql.tree.OldKeys;
@@ -138,8 +139,9 @@ public final class Plan {
         /** The names of the columns that it holds; empty for one that Flink has named. */
         public List<String> fields = new ArrayList<>();
 
-        /** Of a source that reads Kafka; null: not known. */
-        public KafkaIdentity kafka;
+        /** Of a source; null: not known. */
+        @JsonProperty("kafka")
+        public Identity identity;
 
         /** Of a source: the replay from whose beginning it has read; null: none. */
         public Beginning replay;

@@ -1,14 +1,18 @@
 package dev.waterwheel.sql.plan;
 
-import dev.waterwheel.sql.connectors.kafka.KafkaIdentity;
-import dev.waterwheel.sql.tree.Option;
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Identity;
+import dev.waterwheel.sql.connectors.OptionRole;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The second condition for keeping state, which only the optimized plan shows. Each pair of {@link Matching} has the same
@@ -22,7 +26,8 @@ public final class Premises {
     /** Whether entries of the state have a time stamp. */
     public static final String TTL = "ttl";
 
-    public static final String BROKERS = "option:" + Option.BROKERS;
+    /** The key of an option with an address follows it. */
+    public static final String OPTION = "option:";
 
     /** The value of {@link #CHANGES} for a normalizer that has a filter. */
     static final String FILTERED = "filtered";
@@ -32,8 +37,8 @@ public final class Premises {
 
     public final List<Doubt> doubts = new ArrayList<>();
 
-    /** The sources whose address has changed without an edit, and whose Kafka has not told its ids. */
-    public final List<Plan.Step> unproven = new ArrayList<>();
+    /** The sources whose address has changed without an edit, and whose system has not told its ids, each with that option. */
+    public final Map<Plan.Step, String> unproven = new LinkedHashMap<>();
 
     /** For each new step, the old one whose state it takes; null: none. */
     private final List<Plan.Step> predecessors;
@@ -148,7 +153,7 @@ public final class Premises {
                         .anyMatch(inserts -> inserts != null && inserts.standIn);
     }
 
-    private static boolean differs(String premise, Plan.Step old, Plan.Step now) {
+    static boolean differs(String premise, Plan.Step old, Plan.Step now) {
         return !Objects.equals(old.premises.get(premise), now.premises.get(premise));
     }
 
@@ -182,31 +187,44 @@ public final class Premises {
                     "whose state this Flink cannot restore when a TTL (table.exec.state.ttl, STATE_TTL) is added or removed",
                     Doubt.Kind.UNREADABLE);
         }
-        if (differs(BROKERS, old, now)) {
-            compareKafka(number, old.kafka, now.kafka);
+        String key = findAddressKey(now, old);
+        if (differs(OPTION + key, old, now)) {
+            compareIdentities(number, key, old.identity, now.identity);
         }
     }
 
-    /** Images of Kafka come with a fixed id for the cluster, so only the ids of topics prove that two addresses are one Kafka. */
-    private void compareKafka(int number, KafkaIdentity old, KafkaIdentity now) {
-        Set<String> common = new HashSet<>(old == null ? Set.of() : old.topics.keySet());
-        common.retainAll(now == null ? Set.of() : now.topics.keySet());
-        boolean otherTopics =
-                common.stream().anyMatch(topic -> !old.topics.get(topic).equals(now.topics.get(topic)));
-        if (otherTopics || old != null && now != null && !Objects.equals(old.cluster, now.cluster)) {
+    /** Returns the key of the option that has the address of these sources, or nothing. */
+    public static String findAddressKey(Plan.Step... sources) {
+        return Stream.of(sources)
+                .flatMap(source -> source.premises.keySet().stream())
+                .filter(premise -> premise.startsWith(OPTION))
+                .map(premise -> premise.substring(OPTION.length()))
+                .filter(OptionRole.ADDRESS::includes)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Images come with a fixed id for the cluster, so only the ids of parts prove that two addresses are one system. */
+    private void compareIdentities(int number, String key, Identity old, Identity now) {
+        Set<String> common = new HashSet<>(old == null ? Set.of() : old.parts.keySet());
+        common.retainAll(now == null ? Set.of() : now.parts.keySet());
+        boolean otherParts =
+                common.stream().anyMatch(part -> !old.parts.get(part).equals(now.parts.get(part)));
+        if (otherParts || old != null && now != null && !Objects.equals(old.cluster, now.cluster)) {
             doubt(
                     number,
-                    "whose position belongs to another Kafka than the one at '" + Option.BROKERS + "'",
+                    "whose position belongs to another "
+                            + Connectors.findByAddress(key).title() + " than the one at '" + key + "'",
                     Doubt.Kind.MEANING);
         } else if (common.isEmpty() && edited) {
             doubt(
                     number,
-                    "whose position may point into other data, since the option '" + Option.BROKERS + "' differs",
+                    "whose position may point into other data, since the option '" + key + "' differs",
                     Doubt.Kind.MEANING);
         } else if (common.isEmpty()) {
             // A Secret or a cluster has its own way to the data, and a restart or a failover must not wait for a
             // person.
-            unproven.add(steps.get(number));
+            unproven.put(steps.get(number), key);
         }
     }
 

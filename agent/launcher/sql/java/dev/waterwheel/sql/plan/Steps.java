@@ -12,6 +12,7 @@ import static dev.waterwheel.internals.PlannerMembers.STATES_OF_NODE;
 import static dev.waterwheel.internals.PlannerMembers.STATE_TTL;
 import static dev.waterwheel.internals.PlannerMembers.UNIQUE_KEYS;
 
+import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Settings;
 import dev.waterwheel.sql.script.Tables;
@@ -77,11 +78,10 @@ public final class Steps {
     private void describeSource(Flow flow, Plan.Step step) {
         step.options = Tables.options(flow.step.table);
         step.shape = step.options.getOrDefault("connector", "");
-        if (step.options.containsKey(Option.BROKERS)) {
-            step.premises.put(
-                    Premises.BROKERS,
-                    Digests.digest(String.join(",", Option.members(step.options.get(Option.BROKERS)))));
-        }
+        OptionRole.ADDRESS
+                .selectFrom(step.options)
+                .forEach((key, value) -> step.premises.put(
+                        Premises.OPTION + key, Digests.digest(String.join(",", Option.members(value)))));
     }
 
     /** Rows that are only appended stay in a table as they were written, so their sink takes nothing for granted. */

@@ -1,9 +1,10 @@
 package dev.waterwheel.sql.planning;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.script.Statement;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
@@ -17,9 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class KeptPlan {
     /** The launcher sets it for the warm-up. */
     public static final String PLAN_AHEAD = "waterwheel.plan-ahead";
-
-    /** To plan their tables reads nothing outside the JobManager. That of files lists partitions, for one. */
-    private static final Set<String> SELF_CONTAINED = Set.of("kafka", "upsert-kafka", "datagen", "print", "blackhole");
 
     /** Say how a job is submitted and what it starts from. No plan depends on them. */
     private static final List<String> OF_SUBMISSION = List.of(
@@ -41,8 +39,8 @@ public final class KeptPlan {
         if (session.batch || !session.functions.isEmpty() || !session.usesOnlyBuiltIns()) {
             return false;
         }
-        return UsedTable.of(session).stream()
-                .allMatch(table -> SELF_CONTAINED.contains(table.options.getOrDefault("connector", "")));
+        return UsedTables.of(session).stream()
+                .allMatch(table -> Connectors.of(table.options).has(Trait.PLANS_ALONE));
     }
 
     /** Takes a session that nothing has compared with a snapshot, since that changes its graph. */

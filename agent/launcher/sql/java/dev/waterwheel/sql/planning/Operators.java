@@ -2,7 +2,6 @@ package dev.waterwheel.sql.planning;
 
 import static dev.waterwheel.internals.GraphMembers.SET_UID;
 
-import dev.waterwheel.sql.connectors.Server;
 import dev.waterwheel.sql.plan.Chains;
 import dev.waterwheel.sql.plan.Flow;
 import dev.waterwheel.sql.plan.Identities;
@@ -65,7 +64,7 @@ public final class Operators {
         plan.key = before.key;
         plan.queries = Statement.queryDigest(session.script, plan.key);
         plan.tables = Identities.identify(session.tablesUsed(), before);
-        plan.addresses = Server.addressesOf(UsedTable.of(session));
+        plan.addresses = UsedTables.digestAddresses(UsedTables.of(session));
         session.inserts.forEach((statement, insert) -> {
             ContextResolvedTable table = insert.getContextResolvedTable();
             Plan.Inserts inserts = plan.inserts.computeIfAbsent(identity(table), name -> new Plan.Inserts());

@@ -99,10 +99,11 @@ public final class RebuiltPlan {
     }
 
     private static void keepWhatTheRunKnew(Plan.Step saved, Plan.Step rebuilt) {
-        rebuilt.kafka = saved.kafka;
+        rebuilt.identity = saved.identity;
         rebuilt.replay = saved.replay;
         rebuilt.premises.computeIfPresent(
-                Premises.BROKERS, (key, address) -> saved.premises.getOrDefault(key, address));
+                Premises.OPTION + Premises.findAddressKey(rebuilt),
+                (key, address) -> saved.premises.getOrDefault(key, address));
     }
 
     private static Configuration configOfWriter(Configuration current, Start start) {

@@ -1,21 +1,22 @@
 package dev.waterwheel.sql.replay;
 
+import dev.waterwheel.sql.connectors.Background;
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.connectors.files.FilesPast;
-import dev.waterwheel.sql.connectors.kafka.KafkaPast;
+import dev.waterwheel.sql.connectors.Reading;
+import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.plan.Lineage;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Snapshot;
-import dev.waterwheel.sql.script.Background;
 import dev.waterwheel.sql.script.Tables;
-import dev.waterwheel.sql.tree.Option;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -27,7 +28,7 @@ public final class Pasts implements Function<Plan.Step, Past> {
     private final Snapshot snapshot;
     private final long since;
     private final Map<List<Object>, Past> known = new HashMap<>();
-    private final Set<String> silent = new HashSet<>();
+    private final Set<List<Object>> silent = new HashSet<>();
 
     /** Takes {@code Consent.since}. */
     public Pasts(Plan before, Snapshot snapshot, long since) {
@@ -53,18 +54,20 @@ public final class Pasts implements Function<Plan.Step, Past> {
                 .filter(old -> old.step >= 0)
                 .map(old -> before.steps.get(old.step))
                 .collect(Collectors.toList());
-        Past past;
-        if (source.shape.matches("(upsert-)?kafka")) {
-            // Changing rows are read whole: otherwise a row would be taken back that was never read.
-            long from = source.flow.changing ? -1 : since;
-            past = answerOf(
-                    source.options.get(Option.BROKERS), () -> KafkaPast.ask(source.options, from, earlier, PATIENCE));
-        } else if (source.shape.equals("filesystem")) {
-            past = answerOf(source.options.get("path"), () -> FilesPast.ask(source.node, readers, snapshot));
-        } else if (source.shape.matches("jdbc|\\w+-cdc")) {
-            past = new Past(Past.Kind.TABLE);
-        } else {
-            past = new Past(readers.isEmpty() ? Past.Kind.NEW : Past.Kind.NOT_KNOWN);
+        Reading reading = new Reading();
+        reading.options = source.options;
+        reading.node = source.node;
+        // Changing rows are read whole: otherwise a row would be taken back that was never read.
+        reading.since = source.flow.changing ? -1 : since;
+        reading.patience = PATIENCE;
+        earlier.stream().map(old -> old.identity).filter(Objects::nonNull).forEach(reading.identities::add);
+        readers.stream()
+                .map(old -> snapshot.operators.get(old.id))
+                .filter(Objects::nonNull)
+                .forEach(reading.states::add);
+        Past past = answerOf(Connectors.findSource(source.shape), reading);
+        if (past.kind == Past.Kind.NOT_KNOWN && readers.isEmpty()) {
+            past.kind = Past.Kind.NEW;
         }
         for (Plan.Step old : earlier) {
             past.gone = past.gone.isEmpty() && old.replay != null ? old.replay.gone : past.gone;
@@ -76,9 +79,13 @@ public final class Pasts implements Function<Plan.Step, Past> {
         return !old.locations.isEmpty() && old.step >= 0 && source.shape.equals(before.steps.get(old.step).shape);
     }
 
-    private Past answerOf(String address, Callable<Past> question) {
+    private Past answerOf(SourceConnector connector, Reading reading) {
+        List<Object> address = List.of(
+                connector.title(),
+                OptionRole.SERVER.selectFrom(reading.options),
+                reading.options.getOrDefault("path", ""));
         long began = System.nanoTime();
-        Past past = silent.contains(address) ? null : Background.within(PATIENCE, question);
+        Past past = silent.contains(address) ? null : Background.within(PATIENCE, () -> connector.askPast(reading));
         if (past == null && System.nanoTime() - began >= PATIENCE.toNanos()) {
             silent.add(address);
         }

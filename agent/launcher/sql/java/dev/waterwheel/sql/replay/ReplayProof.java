@@ -116,7 +116,7 @@ public final class ReplayProof {
 
     /** Whether a source holds event time until its replay has ended. */
     static boolean holdsEventTime(Plan plan, Plan.Step source, Past past) {
-        boolean hasAnEnd = past.kind == Past.Kind.TOPICS || past.newestFile >= 0;
+        boolean hasAnEnd = past.kind == Past.Kind.LOG || past.newestFile >= 0;
         boolean keepsRows = plan.steps.stream()
                 .anyMatch(
                         step -> step.flow.upstream.contains(source.flow) && !step.flow.step.kind.matches(KEEP_TOTALS));
@@ -164,11 +164,8 @@ public final class ReplayProof {
                 refuse(source.label + " is not known to read its rows again");
             } else if (past.kind == Past.Kind.SILENT) {
                 refuse(source.label + " has not told which rows it still has");
-            } else if (source.shape.endsWith("-cdc")
-                    && !source.options
-                            .getOrDefault("scan.startup.mode", "initial")
-                            .equalsIgnoreCase("initial")) {
-                refuse(source.label + " must read its whole table. Set 'scan.startup.mode' = 'initial'");
+            } else if (!past.obstacle.isEmpty()) {
+                refuse(source.label + " " + past.obstacle);
             }
         });
     }
@@ -193,7 +190,7 @@ public final class ReplayProof {
         sources.forEach((source, past) -> {
             int known = losses.size();
             if (past.deleted > 0) {
-                losses.add("what came before " + Past.moment(past.wholeSince) + " (Kafka has deleted "
+                losses.add("what came before " + Past.moment(past.wholeSince) + " (" + past.system + " has deleted "
                         + Past.count(past.deleted, "record") + " of " + source.label + ")");
             } else if (past.since >= 0) {
                 wanted.add("what came before " + Past.moment(past.since) + " (the time that was given)");
@@ -202,11 +199,11 @@ public final class ReplayProof {
             if (!past.gone.isEmpty()) {
                 losses.add("earlier rows of " + source.label + " (" + past.gone + ")");
             }
-            if (source.shape.equals("kafka") && past.forgetsVersions()) {
+            if (past.ofEvents && past.forgetsVersions()) {
                 losses.add("what compaction has removed from " + source.label
-                        + (past.compacted == null ? " (Kafka did not tell whether it compacts)" : ""));
+                        + (past.compacted == null ? " (" + past.system + " did not tell whether it compacts)" : ""));
             }
-            boolean takesRowsBack = source.flow.changing && !source.shape.equals("upsert-kafka");
+            boolean takesRowsBack = source.flow.changing && !past.ofUpserts;
             if (losses.size() > known && takesRowsBack && operators().count() > 0) {
                 refuse(source.label + " lacks earlier changes, so rows would be taken back that were never counted");
             }
@@ -229,7 +226,7 @@ public final class ReplayProof {
             return;
         }
         sources.forEach((source, past) -> {
-            if (past.forgetsVersions() && !source.shape.equals("kafka")) {
+            if (past.forgetsVersions() && !past.ofEvents) {
                 losses.add("deletions in " + source.label
                         + " that the job has not read yet (their keys stay, unless the table is new)");
             }

@@ -1,20 +1,12 @@
 package dev.waterwheel.sql.replay;
 
-import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
-import static dev.waterwheel.internals.ConnectorMembers.FROM_EARLIEST;
-import static dev.waterwheel.internals.ConnectorMembers.FROM_TIMESTAMP;
-import static dev.waterwheel.internals.ConnectorMembers.STARTING_OFFSETS;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_FACTORY;
-import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
-import static dev.waterwheel.internals.GraphMembers.SOURCE_WATERMARKS;
 
+import dev.waterwheel.sql.connectors.Beginning;
+import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.HeldAssigner;
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.connectors.files.ReplayedFiles;
-import dev.waterwheel.sql.connectors.kafka.Account;
-import dev.waterwheel.sql.connectors.kafka.KafkaPast;
-import dev.waterwheel.sql.connectors.kafka.ReplayedTopics;
-import dev.waterwheel.sql.plan.Beginning;
+import dev.waterwheel.sql.connectors.Tally;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
@@ -25,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -58,17 +49,14 @@ public final class Rereading {
         }
     }
 
-    /** If a snapshot shows that all topics are replayed, this moves their accounts into its plan. Their sources are then Flink's own again. */
+    /** If a snapshot shows that all ranges are replayed, this moves their accounts into its plan. Their sources are then Flink's own again. */
     public static void close(Plan plan, Snapshot snapshot) throws IOException {
-        Map<Plan.Step, List<Account>> open = new HashMap<>();
+        Map<Plan.Step, List<Tally>> open = new HashMap<>();
         for (Plan.Operator operator : plan.operators) {
             Plan.Step source = operator.step < 0 ? null : plan.steps.get(operator.step);
             if (source != null && source.replay != null && !source.replay.ranges.isEmpty()) {
-                List<Account> closed = open.computeIfAbsent(source, step -> new ArrayList<>());
-                snapshot.splitsOf(operator.id).stream()
-                        .map(Account::behind)
-                        .filter(account -> account != null && account.isClosed())
-                        .forEach(closed::add);
+                open.computeIfAbsent(source, step -> new ArrayList<>())
+                        .addAll(Connectors.findSource(source.shape).countReplayed(snapshot.splitsOf(operator.id)));
             }
         }
         if (open.keySet().stream().anyMatch(source -> open.get(source).size() < source.replay.ranges.size())) {
@@ -80,8 +68,8 @@ public final class Rereading {
                     accounts.stream().mapToLong(account -> account.read).sum();
             source.replay.skipped =
                     accounts.stream().mapToLong(account -> account.skipped).sum();
-            String lost = Past.count(source.replay.skipped, "record") + " of " + source.label
-                    + " (Kafka deleted them during the replay)";
+            String lost = Past.count(source.replay.skipped, "record") + " of " + source.label + " ("
+                    + Connectors.find(source.shape).title() + " deleted them during the replay)";
             for (String table : source.replay.skipped > 0 ? source.tables : Set.<String>of()) {
                 plan.lacks.merge(table, lost, (earlier, more) -> earlier + ", and " + more);
             }
@@ -105,34 +93,11 @@ public final class Rereading {
     }
 
     private static void rewind(Plan.Step source) {
-        Beginning replay = source.replay;
-        Object operator = source.node.getOperatorFactory();
-        if (source.shape.equals("kafka")) {
-            startOver(REPLAYED_SOURCE.get(operator), source);
-        }
-        boolean holds = replay.holdsEventTime && source.assigners != null;
-        if (!replay.ranges.isEmpty()) {
-            ReplayedTopics topics = new ReplayedTopics(REPLAYED_SOURCE.get(operator), replay.ranges);
-            REPLAYED_SOURCE.set(operator, topics);
-            if (holds) {
-                SOURCE_WATERMARKS.set(operator, topics.held(SOURCE_WATERMARKS.get(operator)));
-            }
-        } else if (replay.newestFile >= 0 && REPLAYED_SOURCE.isExpectedIn(operator)) {
-            REPLAYED_SOURCE.set(operator, new ReplayedFiles(REPLAYED_SOURCE.get(operator), replay.newestFile));
-        }
+        boolean holds = source.replay.holdsEventTime && source.assigners != null;
+        Connectors.findSource(source.shape)
+                .rewind(source.node.getOperatorFactory(), source.options, source.replay, holds);
         for (StreamNode assigner : holds ? source.assigners : List.<StreamNode>of()) {
             OPERATOR_FACTORY.set(assigner, new HeldAssigner(OPERATOR_FACTORY.get(assigner)));
-        }
-    }
-
-    /** A replay reads just where retention deletes. Flink would then jump to the end or fail, as the table's own start implies. */
-    private static void startOver(Object kafka, Plan.Step source) {
-        CONSUMER_SETTINGS.<Properties>get(kafka).setProperty("auto.offset.reset", "earliest");
-        Class<?> initializers = FROM_EARLIEST.ownerIn(kafka.getClass().getClassLoader());
-        if (source.replay.since >= 0) {
-            STARTING_OFFSETS.set(kafka, FROM_TIMESTAMP.call(initializers, source.replay.since));
-        } else if (!KafkaPast.namesItsStart(source.options)) {
-            STARTING_OFFSETS.set(kafka, FROM_EARLIEST.call(initializers));
         }
     }
 

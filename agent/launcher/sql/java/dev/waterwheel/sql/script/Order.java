@@ -3,14 +3,13 @@ package dev.waterwheel.sql.script;
 import static dev.waterwheel.internals.PlannerMembers.CALCITE_TREE;
 import static dev.waterwheel.internals.PlannerMembers.EXPLAIN;
 
+import dev.waterwheel.sql.connectors.OptionRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.catalog.ContextResolvedTable;
@@ -107,7 +106,7 @@ public final class Order {
     }
 
     private static boolean isReadOnce(ContextResolvedTable table) {
-        return Tables.isFiles(table) && !Tables.options(table).containsKey("source.monitor-interval");
+        return Tables.isFiles(table) && OptionRole.WATCHING.selectFrom(Tables.options(table)).isEmpty();
     }
 
     private static boolean overlap(Map<String, String> a, Map<String, String> b) {
@@ -121,7 +120,7 @@ public final class Order {
             String other = Tables.withoutScheme(Tables.options(b).getOrDefault("path", "")) + "/";
             return one.startsWith(other) || other.startsWith(one);
         }
-        boolean server = Stream.of("url", "hostname", "properties.bootstrap.servers").allMatch(key -> Objects.equals(Tables.options(a).get(key), Tables.options(b).get(key)));
+        boolean server = OptionRole.SERVER.selectFrom(Tables.options(a)).equals(OptionRole.SERVER.selectFrom(Tables.options(b)));
         return a.getIdentifier().equals(b.getIdentifier()) || server && !Tables.locations(a).isEmpty() && Tables.locations(a).equals(Tables.locations(b));
     }
 }

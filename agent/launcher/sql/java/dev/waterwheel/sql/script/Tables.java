@@ -5,7 +5,9 @@ import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
 import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
 import static dev.waterwheel.internals.PlannerMembers.TABLE_OF_SPEC;
 
-import java.util.List;
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.OptionRole;
+import dev.waterwheel.sql.connectors.Trait;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,19 +16,6 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 
 /** Tells which table a node of the planner uses, and where its data is. */
 public final class Tables {
-    /** Options that say which data a source reads. A position in other data means nothing. */
-    static final List<String> LOCATION = List.of(
-            "topic",
-            "topics",
-            "path",
-            "stream",
-            "stream.arn",
-            "database-name",
-            "schema-name",
-            "table-name",
-            "collection",
-            "index");
-
     /** The catalog in the names of the tables that take the place of sinks in a try or a test. */
     public static final String OUTPUTS = "waterwheel";
 
@@ -48,18 +37,18 @@ public final class Tables {
     }
 
     public static boolean isFiles(ContextResolvedTable table) {
-        return "filesystem".equals(options(table).get("connector"));
+        return Connectors.of(options(table)).has(Trait.DIRECTORY);
     }
 
     public static boolean keepsNoRows(ContextResolvedTable table) {
-        return Set.of("print", "blackhole").contains(options(table).getOrDefault("connector", ""));
+        return Connectors.findSink(Connectors.nameIn(options(table))).keepsNoRows();
     }
 
     /** A digest for each topic, path and the like. */
     public static Set<String> locations(ContextResolvedTable table) {
         Set<String> all = new TreeSet<>();
         options(table).forEach((key, value) -> {
-            for (String one : LOCATION.contains(key) ? value.split(";") : new String[0]) {
+            for (String one : OptionRole.LOCATION.includes(key) ? value.split(";") : new String[0]) {
                 all.add(Digests.digest(key, withoutScheme(one.trim())));
             }
         });

@@ -1,5 +1,8 @@
 package dev.waterwheel.sql.speed;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Formats;
+import dev.waterwheel.sql.connectors.Trait;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -29,14 +32,6 @@ public final class Speed {
 
     private static final String OBJECT_REUSE = "pipeline.object-reuse";
     private static final String MINI_BATCH = "table.exec.mini-batch.";
-
-    /** None of them changes a row that it gets, or holds one without a copy. None but that of files looks at a watermark. */
-    private static final Set<String> KNOWN_CONNECTORS = names("kafka upsert-kafka filesystem datagen print blackhole"
-            + " json csv raw avro avro-confluent debezium-json canal-json maxwell-json ogg-json");
-
-    /** These sinks write at checkpoints or by the clock, whatever the watermark is. */
-    private static final Set<String> BLIND_TO_WATERMARKS =
-            names("jdbc elasticsearch-7 mongodb postgres-cdc mysql-cdc parquet orc protobuf");
 
     /** Their results do not depend on watermarks. {@link Traits} knows the exceptions. */
     private static final Set<String> TIMELESS = names(
@@ -116,12 +111,15 @@ public final class Speed {
         kinds.remove("LookupJoin");
         return job.readsWatermarks
                 || !TIMELESS.containsAll(kinds)
-                || !BLIND_TO_WATERMARKS.containsAll(unknownConnectors(job));
+                || !unknownConnectors(job).stream()
+                        .allMatch(name -> name.matches(Formats.BLIND_TO_WATERMARKS)
+                                || Connectors.find(name).has(Trait.BLIND_TO_WATERMARKS));
     }
 
     private Set<String> unknownConnectors(Traits job) {
         Set<String> unknown = new HashSet<>(job.connectors);
-        unknown.removeAll(KNOWN_CONNECTORS);
+        unknown.removeIf(name ->
+                name.matches(Formats.COPIES_ROWS) || Connectors.find(name).has(Trait.COPIES_ROWS));
         if (config.containsKey(ALSO_KNOWN)) {
             unknown.removeAll(names(config.getString(ALSO_KNOWN, "")));
         }

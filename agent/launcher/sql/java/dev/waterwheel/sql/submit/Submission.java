@@ -1,8 +1,6 @@
 package dev.waterwheel.sql.submit;
 
 import dev.waterwheel.sql.check.Questions;
-import dev.waterwheel.sql.connectors.files.FilePlugins;
-import dev.waterwheel.sql.connectors.kafka.KafkaSources;
 import dev.waterwheel.sql.keep.Consent;
 import dev.waterwheel.sql.keep.Replay;
 import dev.waterwheel.sql.keep.ReplayNotes;
@@ -13,13 +11,13 @@ import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.plan.SourceIdentities;
 import dev.waterwheel.sql.plan.Uids;
 import dev.waterwheel.sql.planning.KeptPlan;
 import dev.waterwheel.sql.planning.Operators;
 import dev.waterwheel.sql.planning.Readers;
 import dev.waterwheel.sql.planning.RebuiltPlan;
 import dev.waterwheel.sql.planning.Session;
-import dev.waterwheel.sql.planning.UsedTable;
 import dev.waterwheel.sql.replay.Pasts;
 import dev.waterwheel.sql.replay.Rereading;
 import dev.waterwheel.sql.script.CatalogChanges;
@@ -54,7 +52,7 @@ public final class Submission {
     private final List<Statement> script;
     private final Start start;
     private final Consent consent;
-    private final KafkaSources kafka = new KafkaSources();
+    private final SourceIdentities identities = new SourceIdentities();
     private final PlanStore store;
     private final Snapshot snapshot;
 
@@ -182,7 +180,7 @@ public final class Submission {
         Function<List<Integer>, Verdict> planner = readers -> {
             Operators operators = new Operators(session, before, readers);
             Matching matching = new Matching(before, operators.plan, compared);
-            kafka.identify(matching, checking);
+            identities.identify(matching, checking);
             Verdict verdict = new Verdict(matching, Likeness.of(before, script, start), unreadable(matching), consent);
             planned.put(verdict, operators);
             return verdict;
@@ -232,9 +230,6 @@ public final class Submission {
 
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
-        if (verdict != null) {
-            FilePlugins.check(UsedTable.of(session));
-        }
         List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
         String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
         StreamGraph graph;

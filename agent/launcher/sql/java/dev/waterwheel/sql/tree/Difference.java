@@ -1,5 +1,7 @@
 package dev.waterwheel.sql.tree;
 
+import dev.waterwheel.sql.connectors.OptionRole;
+import dev.waterwheel.sql.connectors.Trait;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -110,10 +112,14 @@ public final class Difference {
         return !now.is(Operation.OVER) || operator.matches(".*(Rank|Deduplicate|OverAggregate)");
     }
 
-    public boolean isOfWhereKafkaBegins() {
+    public boolean isOfAnIgnoredStart() {
         return kind == Kind.SOURCE
                 && isOption("scan\\.startup\\..*")
-                && Option.valueIn(now.table, "connector").equals("kafka");
+                && Option.connectorOf(now.table).has(Trait.SEEKABLE);
+    }
+
+    boolean isOption(OptionRole role) {
+        return role.includes(Option.keyOf(name));
     }
 
     boolean isOption(Pattern keys) {

@@ -1,5 +1,8 @@
 package dev.waterwheel.sql.tree;
 
+import static dev.waterwheel.internals.KafkaMembers.SETTING;
+
+import dev.waterwheel.sql.connectors.OptionRole;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +69,7 @@ public final class OldKeys {
         if (d.meaning == Difference.Meaning.AS_IF || d.meaning == Difference.Meaning.NOT_KNOWN) {
             return true;
         }
-        if (d.isOption(Option.OF_WATERMARKS) || d.isOption("properties\\.auto\\.offset\\.reset")) {
+        if (d.isOption(Option.OF_WATERMARKS) || d.isOption(OptionRole.LOST_POSITION)) {
             return true;
         }
         switch (d.kind) {
@@ -105,7 +108,7 @@ public final class OldKeys {
         } else if (d.isOption("scan\\.startup\\..*")) {
             return d.isOption("scan\\.startup\\.mode") || !d.now.table.fields.containsKey(d.name);
         }
-        return d.isOption("topic")
+        return d.isOption(OptionRole.PARTS)
                 ? Option.readsAllOf(d.old.table, d.now.table)
                 : d.isOption("(.*\\.)?ignore-parse-errors");
     }

@@ -17,6 +17,8 @@ import static dev.waterwheel.sql.tree.Difference.Meaning.AS_IF;
 import static dev.waterwheel.sql.tree.Difference.Meaning.FROM_NOW_ON;
 import static dev.waterwheel.sql.tree.Difference.Meaning.NOT_KNOWN;
 
+import dev.waterwheel.sql.connectors.OptionRole;
+import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.tree.Difference.Kind;
 import dev.waterwheel.sql.tree.Difference.Meaning;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,10 +89,10 @@ final class Rules {
                                 || Option.OF_WATERMARKS.matcher(d.name).matches())
                         .when(Rules::dependsOnWatermarks),
                 new Rule("login and speed", AS_IF, SOURCE, LOOKUP, SINK)
-                        .when(d -> d.kind == SINK || !d.isOption(Option.CHOOSES_ROWS))
-                        .when(d -> d.isOption(Option.LOGIN_OR_SPEED)
-                                || d.isOption(Option.OF_WRITING)
-                                || d.kind != SINK && d.isOption(Option.OF_READING)),
+                        .when(d -> d.kind == SINK || !d.isOption(OptionRole.CHOOSES_ROWS))
+                        .when(d -> d.isOption(OptionRole.LOGIN_OR_SPEED)
+                                || d.isOption(OptionRole.WRITING)
+                                || d.kind != SINK && d.isOption(OptionRole.READING)),
                 new Rule("a new INSERT over sources of its own", AS_IF, NEW_STATEMENT)
                         .when(d -> Collections.disjoint(d.sources(), d.insert().optimized.continuing)),
                 new Rule("a new INSERT", FROM_NOW_ON, NEW_STATEMENT),
@@ -99,27 +102,27 @@ final class Rules {
     private static List<Rule> ofSources() {
         return List.of(
                 new Rule("columns that are read by name", AS_IF, SOURCE, LOOKUP)
-                        .when(d -> d.isOfColumns() && isRead(d, Option.READ_BY_NAME))
+                        .when(d -> d.isOfColumns() && isRead(d, Option::isReadByName))
                         .needs(Rules::keepsTheTypesInState, OTHER_TYPE),
                 ofLastColumns("columns after those that are read", AS_IF).when(d -> !skipsOtherRecords(d)),
                 ofLastColumns("columns of a table that skips bad records", FROM_NOW_ON)
                         .needs(d -> d.old.onlyAppends() && d.now.onlyAppends(), READ_IN_ANOTHER_WAY),
-                new Rule("another address of the same Kafka", AS_IF, SOURCE).when(d -> d.isOption(Option.BROKERS)),
+                new Rule("another address of the same system", AS_IF, SOURCE).when(d -> d.isOption(OptionRole.ADDRESS)),
                 new Rule("another interval for watching files", AS_IF, SOURCE)
-                        .when(d -> d.isOption("source\\.monitor-interval"))
+                        .when(d -> d.isOption(OptionRole.WATCHING))
                         .needs(
                                 d -> d.old.table.fields.containsKey(d.name) && d.now.table.fields.containsKey(d.name),
                                 "only a source that watches its directory remembers the files that it has read"),
-                new Rule("one more topic", FROM_NOW_ON, SOURCE)
-                        .when(d -> d.isOption("topic"))
+                new Rule("one more part of a source", FROM_NOW_ON, SOURCE)
+                        .when(d -> d.isOption(OptionRole.PARTS))
                         .needs(d -> Option.readsAllOf(d.old.table, d.now.table), OTHER_DATA),
                 new Rule("an option that changes without an edit", NOT_KNOWN, SOURCE, LOOKUP)
                         .when(d -> d.name.startsWith(Option.PROPERTY)
                                 || !d.edit.comparison.edited
                                         && !Option.keyOf(d.name).isEmpty())
-                        .needs(d -> !d.isOption("topic-pattern"), OTHER_DATA),
+                        .needs(d -> !d.isOption(OptionRole.PATTERN_OF_PARTS), OTHER_DATA),
                 new Rule("where a source begins and ends", FROM_NOW_ON, SOURCE)
-                        .when(d -> d.isOption(Option.OF_LATER_ROWS)),
+                        .when(d -> d.isOption(OptionRole.LATER_ROWS)),
                 new Rule("the format of appended rows", FROM_NOW_ON, SOURCE)
                         .when(Rules::isOfTheFormat)
                         .needs(d -> d.old.onlyAppends() && d.now.onlyAppends(), READ_IN_ANOTHER_WAY),
@@ -145,8 +148,7 @@ final class Rules {
         return List.of(
                 new Rule("a sink that is checked at the start", AS_IF, SINK).when(d -> d.insert().optimized.standIn),
                 new Rule("an option of a sink that changes no row", AS_IF, SINK)
-                        .when(d -> d.isOption(
-                                        "scan\\..*|source\\..*|properties\\.isolation\\.level|(.*\\.)?ignore-parse-errors|print-identifier|standard-error")
+                        .when(d -> d.isOption(OptionRole.NOT_OF_WRITTEN_ROWS)
                                 || !d.edit.comparison.edited
                                         && !Option.keyOf(d.name).isEmpty()),
                 new Rule("the length of a text in a sink", AS_IF, SINK)
@@ -154,7 +156,8 @@ final class Rules {
                         .needs(d -> !d.insert().materialized, OTHER_TYPE),
                 new Rule("the sink of appended rows", FROM_NOW_ON, SINK, RESULT).when(d -> d.edit.appends()),
                 new Rule("another table with a key", FROM_NOW_ON, SINK)
-                        .when(d -> d.name.equals("name") || d.isOption(Option.DESTINATION) || d.isOption("value\\..*"))
+                        .when(d ->
+                                d.name.equals("name") || d.isOption(OptionRole.DESTINATION) || d.isOption("value\\..*"))
                         .needs(Rules::hasAKey, NO_KEY),
                 new Rule("columns outside the key", FROM_NOW_ON, SINK, RESULT)
                         .when(d -> d.kind == RESULT || d.isOfColumns())
@@ -227,15 +230,15 @@ final class Rules {
         return d.edit.comparison.sameQueries && !canBeSet && !followsFromOptions;
     }
 
-    private static boolean isRead(Difference d, Set<String> readers) {
-        return readers.contains(Option.readerOf(d.old.table)) && readers.contains(Option.readerOf(d.now.table));
+    private static boolean isRead(Difference d, Predicate<Node> way) {
+        return way.test(d.old.table) && way.test(d.now.table);
     }
 
     /** Whether all columns are the same, up to the last one that the old statement reads. */
     private static boolean keepsItsPositions(Difference d) {
         List<String> before = physicalColumns(d.old);
         List<String> after = physicalColumns(d.now);
-        int read = isRead(d, Option.READ_IN_ORDER) ? 0 : Math.max(before.size(), after.size());
+        int read = isRead(d, Option::isReadInOrder) ? 0 : Math.max(before.size(), after.size());
         List<String> used =
                 new ArrayList<>(List.of(d.old.table.field("PRIMARY KEY").split(", ")));
         d.old.read.forEach(column -> used.add(column.field("path")));
@@ -301,7 +304,7 @@ final class Rules {
 
     /** A source of files has its place within each file in state, so its format stays. */
     private static boolean isOfTheFormat(Difference d) {
-        boolean ofFiles = Option.valueIn(d.now.table, "connector").equals("filesystem");
+        boolean ofFiles = Option.connectorOf(d.now.table).has(Trait.DIRECTORY);
         boolean ofItsFormat = Stream.of(d.old.table, d.now.table)
                 .anyMatch(table -> Option.keyOf(d.name).startsWith(Option.valueIn(table, "format") + "."));
         return ofItsFormat || d.isOption("(key|value)\\..*") || d.isOption("format") && !ofFiles;

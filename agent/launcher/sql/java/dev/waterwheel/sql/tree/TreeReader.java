@@ -18,6 +18,7 @@ import static dev.waterwheel.internals.PlannerMembers.SCANNED_TABLE;
 import static dev.waterwheel.internals.PlannerMembers.TYPE_TEXT;
 
 import dev.waterwheel.internals.Fields;
+import dev.waterwheel.sql.connectors.Trait;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -293,8 +294,7 @@ public final class TreeReader {
         if (catalog != null) {
             catalog.forEach((key, value) -> Option.put(node, Option.CATALOG, key, value));
         }
-        if (catalog != null
-                || Option.valueIn(node, "connector").equals("iceberg")) { // which finds its table by this name
+        if (catalog != null || Option.connectorOf(node).has(Trait.FOUND_BY_NAME)) {
             node.fields.put(Option.PLACE, table.getIdentifier().toObjectPath().getFullName());
         }
         return keep(node);

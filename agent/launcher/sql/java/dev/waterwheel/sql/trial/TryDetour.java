@@ -1,6 +1,9 @@
 package dev.waterwheel.sql.trial;
 
-import dev.waterwheel.sql.Try;
+import dev.waterwheel.sql.connectors.Connector;
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.OptionRole;
+import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.detour.Detour;
 import dev.waterwheel.sql.detour.Output;
 import dev.waterwheel.sql.planning.Session;
@@ -8,12 +11,12 @@ import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.StandIn;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.table.api.ValidationException;
@@ -24,18 +27,15 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.FactoryUtil;
 
 /** Lets a try read only sources that are known to change nothing, and sends its rows to the JobManager. */
-public final class TryDetour extends Detour {
-    private static final List<String> CONNECTORS = List.of("kafka", "upsert-kafka", "filesystem", "jdbc", "datagen");
-    private static final Set<String> CATALOGS = Set.of("paimon", "iceberg", "jdbc");
-
-    private final Try.Request request;
+final class TryDetour extends Detour {
+    private final Request request;
     private final Set<ObjectIdentifier> allowed = new HashSet<>();
 
-    public TryDetour(Try.Request request) {
+    TryDetour(Request request) {
         this.request = request;
     }
 
-    public Session plan(Configuration config, List<Statement> script) {
+    Session plan(Configuration config, List<Statement> script) {
         Session session = new Session(config, script, CatalogChanges.dryRun(Set.of()), this);
         Statement first = session.inserts.keySet().iterator().next();
         session.changes.standIns.forEach((table, isRead) -> {
@@ -53,7 +53,7 @@ public final class TryDetour extends Detour {
         return session;
     }
 
-    public static List<ContextResolvedTable> sourcesOf(Session session) {
+    static List<ContextResolvedTable> sourcesOf(Session session) {
         return session.tablesUsed().stream().filter(table -> !isOutput(table)).collect(Collectors.toList());
     }
 
@@ -63,51 +63,53 @@ public final class TryDetour extends Detour {
                 session.optionsOfCatalog(table.getIdentifier().getCatalogName());
         String type = catalog == null ? "" : catalog.getOrDefault("type", "");
         String connector = Tables.options(table).getOrDefault("connector", type);
-        if (!CATALOGS.contains(type) || !connector.equals(type)) {
+        if (!Connectors.findSource(type).hasHarmlessCatalog() || !connector.equals(type)) {
             return "it is in a catalog of the type '" + type + "'";
         }
-        boolean savesItsPosition = Tables.options(table).containsKey("consumer-id")
-                || script.stream().anyMatch(step -> step.key.endsWith("consumer-id"));
-        return savesItsPosition ? "its option 'consumer-id' saves a position in the table" : "";
+        return Stream.concat(
+                        Tables.options(table).keySet().stream(), script.stream().map(step -> step.key))
+                .filter(OptionRole.SAVES_POSITION::includes)
+                .map(key -> "its option '" + key.replaceFirst(".*\\.", "") + "' saves a position in the table")
+                .findFirst()
+                .orElse("");
     }
 
     @Override
     public DynamicTableSource createDynamicTableSource(Context table) {
-        Map<String, String> options = new HashMap<>(table.getCatalogTable().getOptions());
-        String connector = options.getOrDefault("connector", "");
-        if (!statement.readsRows() && !CONNECTORS.contains(connector)) {
+        String name = Connectors.nameIn(table.getCatalogTable().getOptions());
+        SourceConnector connector = Connectors.findSource(name);
+        Map<String, String> harmless =
+                connector.makeHarmless(table.getCatalogTable().getOptions());
+        if (harmless == null && !statement.readsRows()) {
             return new StandIn(table); // for a view, which may stay unused
-        } else if (connector.endsWith("-cdc")) {
-            throw new ValidationException(refusal(
-                    table.getObjectIdentifier(),
-                    "its connector '" + connector + "' takes a replication slot or a server id"));
-        } else if (!CONNECTORS.contains(connector)) {
-            throw new ValidationException(refusal(
-                    table.getObjectIdentifier(), "its connector '" + connector + "' is not known to change nothing"));
+        } else if (harmless == null) {
+            String claim = connector.describeClaim();
+            String why = claim.isEmpty() ? "is not known to change nothing" : "takes " + claim;
+            throw new ValidationException(refusal(table.getObjectIdentifier(), "its connector '" + name + "' " + why));
         }
         allowed.add(table.getObjectIdentifier());
         return FactoryUtil.createDynamicTableSource(
                 null,
                 table.getObjectIdentifier(),
-                table.getCatalogTable().copy(connector.endsWith("kafka") ? onlyReading(options) : options),
+                table.getCatalogTable().copy(harmless),
                 Map.of(),
                 table.getConfiguration(),
                 table.getClassLoader(),
                 table.isTemporary());
     }
 
-    static Map<String, String> onlyReading(Map<String, String> kafka) {
-        Map<String, String> options = new HashMap<>(kafka);
-        options.put("properties.enable.auto.commit", "false");
-        options.put("properties.commit.offsets.on.checkpoint", "false");
-        options.put("properties.allow.auto.create.topics", "false");
-        return options;
-    }
-
     private static String refusal(ObjectIdentifier table, String why) {
-        return "a try does not read the table " + table.getObjectName() + ": " + why + ". It reads "
-                + String.join(", ", CONNECTORS) + ", and the catalogs of Paimon, Iceberg and JDBC."
-                + " Use `waterwheel test` with rows from a file";
+        String connectors = Connectors.list(SourceConnector.class)
+                .filter(source -> source.makeHarmless(Map.of()) != null)
+                .map(Connector::name)
+                .collect(Collectors.joining(", "));
+        String catalogs = Connectors.list(SourceConnector.class)
+                .filter(SourceConnector::hasHarmlessCatalog)
+                .map(Connector::title)
+                .collect(Collectors.joining(", "));
+        return "a try does not read the table " + table.getObjectName() + ": " + why + ". It reads " + connectors
+                + ", and the catalogs of " + catalogs.replaceFirst(", ([^,]*)$", " and $1")
+                + ". Use `waterwheel test` with rows from a file";
     }
 
     @Override

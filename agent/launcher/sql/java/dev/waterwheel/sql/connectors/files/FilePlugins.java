@@ -1,29 +1,22 @@
 package dev.waterwheel.sql.connectors.files;
 
-import dev.waterwheel.sql.planning.UsedTable;
-import dev.waterwheel.sql.script.Background;
+import dev.waterwheel.sql.connectors.Background;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.core.fs.UnsupportedFileSystemSchemeException;
 
 /** Finds a missing plugin in a check. Flink looks for that of a file sink only when its task runs, after the old run has stopped. */
-public final class FilePlugins {
+final class FilePlugins {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private FilePlugins() {}
 
     /** A file system that is slow, or fails in another way, has its plugin. */
-    public static void check(List<UsedTable> tables) throws UnsupportedFileSystemSchemeException {
-        for (UsedTable table : tables) {
-            if (table.connector().equals("filesystem")) {
-                UnsupportedFileSystemSchemeException lack =
-                        Background.within(LIMIT, () -> findLack(new Path(table.options.get("path"))));
-                if (lack != null) {
-                    throw lack;
-                }
-            }
+    static void check(String path) throws UnsupportedFileSystemSchemeException {
+        UnsupportedFileSystemSchemeException lack = Background.within(LIMIT, () -> findLack(new Path(path)));
+        if (lack != null) {
+            throw lack;
         }
     }
 

@@ -5,8 +5,6 @@ import static dev.waterwheel.internals.ConnectorMembers.INPUT_PATHS;
 import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
 
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.plan.Plan;
-import dev.waterwheel.sql.plan.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -22,11 +20,10 @@ import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.streaming.api.graph.StreamNode;
 
 /** Compares the files of a table with those that the job has read. */
-public final class FilesPast {
+final class FilesPast {
     private FilesPast() {}
 
-    /** Takes the table's source, and the operators that have read it so far. */
-    public static Past ask(StreamNode node, List<Plan.Operator> readers, Snapshot snapshot) throws IOException {
+    static Past ask(StreamNode node, List<OperatorState> readers) throws IOException {
         Object found = REPLAYED_SOURCE.ofAny(node.getOperatorFactory());
         if (!(found instanceof AbstractFileSource)) { // a table with partitions that has none
             return new Past(Past.Kind.TABLE);
@@ -46,8 +43,8 @@ public final class FilesPast {
             past.disorder = "reads " + node.getParallelism() + " files at once";
         }
         Set<Path> gone = new HashSet<>();
-        for (Plan.Operator reader : readers) {
-            gone.addAll(filesRead(source, snapshot.operators.get(reader.id)));
+        for (OperatorState reader : readers) {
+            gone.addAll(filesRead(source, reader));
         }
         gone.removeAll(times.keySet());
         past.gone = gone.isEmpty()
@@ -58,9 +55,7 @@ public final class FilesPast {
 
     /** A run without a snapshot does not tell. The start asks again, and has one. */
     private static Collection<Path> filesRead(AbstractFileSource<?, ?> source, OperatorState state) throws IOException {
-        if (state == null
-                || state.getCoordinatorState() == null
-                || state.getCoordinatorState().getStateSize() == 0) {
+        if (state.getCoordinatorState() == null || state.getCoordinatorState().getStateSize() == 0) {
             return List.of();
         }
         ByteBuffer saved = ByteBuffer.wrap(state.getCoordinatorState().getData());

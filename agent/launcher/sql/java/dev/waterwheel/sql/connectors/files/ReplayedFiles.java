@@ -27,7 +27,7 @@ public final class ReplayedFiles extends ReplayedSource<FileSourceSplit, Object>
     /** The time of the newest of those files. */
     private final long newest;
 
-    public ReplayedFiles(Source<Object, FileSourceSplit, Object> files, long newest) {
+    ReplayedFiles(Source<Object, FileSourceSplit, Object> files, long newest) {
         super(files);
         this.newest = newest;
     }

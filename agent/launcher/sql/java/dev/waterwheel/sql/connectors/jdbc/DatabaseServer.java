@@ -3,14 +3,11 @@ package dev.waterwheel.sql.connectors.jdbc;
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.sql.connectors.Finding;
 import dev.waterwheel.sql.connectors.Server;
-import dev.waterwheel.sql.connectors.postgres.PostgresLog;
-import dev.waterwheel.sql.planning.UsedTable;
+import dev.waterwheel.sql.connectors.UsedTable;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.URLEncoder;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
@@ -34,6 +31,7 @@ public final class DatabaseServer implements Server {
     private static final String DATABASE = "the database";
     private static final String TABLE = "'table-name'";
 
+    private final Log log;
     private final boolean captures;
     private final String url;
     private final String driver;
@@ -43,9 +41,16 @@ public final class DatabaseServer implements Server {
 
     private final Properties properties = new Properties();
 
-    public DatabaseServer(Map<String, String> options) {
-        captures = !options.get("connector").equals("jdbc");
-        url = captures ? urlOfCapture(options) : options.getOrDefault("url", "");
+    /** Asks a database whether its log has what change capture needs. */
+    public interface Log {
+        Finding ask(Connection connection, UsedTable table) throws SQLException;
+    }
+
+    /** Takes the log that the table reads, or null if it reads or writes rows. */
+    public DatabaseServer(Map<String, String> options, String url, Log log) {
+        this.url = url;
+        this.log = log;
+        captures = log != null;
         dialect = Dialect.of(url);
         driver = options.getOrDefault("driver", dialect == null ? "" : dialect.driver);
         options.forEach((key, value) -> {
@@ -56,13 +61,6 @@ public final class DatabaseServer implements Server {
                 properties.put(property, value);
             }
         });
-    }
-
-    private static String urlOfCapture(Map<String, String> options) {
-        Dialect dialect = options.get("connector").equals("mysql-cdc") ? Dialect.MYSQL : Dialect.POSTGRESQL;
-        String database = dialect == Dialect.MYSQL ? "" : options.getOrDefault("database-name", "");
-        return dialect.scheme + "//" + options.get("hostname") + ":" + options.getOrDefault("port", dialect.port) + "/"
-                + URLEncoder.encode(database, StandardCharsets.UTF_8);
     }
 
     @Override
@@ -162,9 +160,7 @@ public final class DatabaseServer implements Server {
 
     private Finding askCapture(Connection connection, UsedTable table) {
         try {
-            return dialect == Dialect.POSTGRESQL
-                    ? PostgresLog.ask(connection, table)
-                    : Finding.passed(table, "the database takes the login");
+            return log.ask(connection, table);
         } catch (SQLException e) {
             return unexplained(table, e);
         }

@@ -1,5 +1,7 @@
 package dev.waterwheel.sql.connectors.jdbc;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -86,6 +88,12 @@ public enum Dialect {
             }
         }
         return null;
+    }
+
+    /** Returns the URL of a database on the server that the options of change capture name. */
+    public String makeUrl(Map<String, String> options, String database) {
+        return scheme + "//" + options.get("hostname") + ":" + options.getOrDefault("port", port) + "/"
+                + URLEncoder.encode(database, StandardCharsets.UTF_8);
     }
 
     Fault faultOf(SQLException failure) {

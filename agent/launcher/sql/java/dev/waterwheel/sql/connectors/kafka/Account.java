@@ -1,18 +1,15 @@
 package dev.waterwheel.sql.connectors.kafka;
 
+import dev.waterwheel.sql.connectors.Tally;
 import java.nio.ByteBuffer;
 
 /**
  * How far a replay has come in one partition. It is saved behind the partition's split, where Kafka's connector does not look, so
  * it goes wherever the position goes.
  */
-public final class Account {
+final class Account extends Tally {
     private static final long MARK = 0x5757_5245_504c_4131L;
     private static final int BYTES = 8 * Long.BYTES;
-
-    public long read;
-    /** Offsets that Kafka had deleted when the reader came to them. */
-    public long skipped;
 
     long next;
     /** Of the partition when the replay began. */
@@ -30,7 +27,7 @@ public final class Account {
         this.end = end;
     }
 
-    public boolean isClosed() {
+    boolean isClosed() {
         return next >= end && doubted == 0;
     }
 
@@ -69,7 +66,7 @@ public final class Account {
     }
 
     /** Null: the split has none. */
-    public static Account behind(byte[] split) {
+    static Account behind(byte[] split) {
         if (split.length < BYTES || ByteBuffer.wrap(split).getLong(split.length - Long.BYTES) != MARK) {
             return null;
         }

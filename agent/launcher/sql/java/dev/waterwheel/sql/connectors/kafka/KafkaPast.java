@@ -7,9 +7,10 @@ import static dev.waterwheel.internals.KafkaMembers.OFFSET;
 import static dev.waterwheel.internals.KafkaMembers.PARTITION_NUMBER;
 import static dev.waterwheel.internals.KafkaMembers.TIMESTAMP;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Identity;
 import dev.waterwheel.sql.connectors.Past;
-import dev.waterwheel.sql.plan.Plan;
-import java.time.Duration;
+import dev.waterwheel.sql.connectors.Reading;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,18 +21,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Asks Kafka for the {@link Past} of a table's topics. */
-public final class KafkaPast {
+final class KafkaPast {
     private KafkaPast() {}
 
-    /** Takes the time that the owner has named, or -1, and the steps that have read the table so far. */
-    public static Past ask(Map<String, String> table, long since, List<Plan.Step> earlier, Duration limit)
-            throws Exception {
-        Past past = new Past(Past.Kind.TOPICS);
+    static Past ask(Reading reading) throws Exception {
+        Map<String, String> table = reading.options;
+        long since = reading.since;
+        Past past = new Past(Past.Kind.LOG);
+        past.system = KafkaServer.KAFKA;
+        past.ofUpserts = Connectors.nameIn(table).equals(UpsertKafkaConnector.NAME);
+        past.ofEvents = !past.ofUpserts;
         past.since = since;
         long time = since < 0 && startOf(table).equals("timestamp")
                 ? Long.parseLong(table.get("scan.startup.timestamp-millis"))
                 : since;
-        try (KafkaAdmin kafka = new KafkaAdmin(table, limit)) {
+        try (KafkaAdmin kafka = new KafkaAdmin(table, reading.patience)) {
             List<String> topics = kafka.topicsOf(table);
             List<Object> partitions = kafka.partitionsOf(table);
             Map<Object, Object> firsts = kafka.offsets(partitions, EARLIEST);
@@ -50,7 +54,7 @@ public final class KafkaPast {
                 past.addPartition(partition.toString(), wanted < 0 ? end : wanted, first, timeOfFirst, end);
             }
             past.compacted = kafka.compactsAny(topics);
-            past.gone = hasLostATopic(kafka.describe(topics), earlier)
+            past.gone = hasLostATopic(kafka.describe(topics), reading.identities)
                     ? "a topic that the job has read is gone, or was created again"
                     : "";
         }
@@ -58,7 +62,7 @@ public final class KafkaPast {
     }
 
     /** A fresh run would begin there too. */
-    public static boolean namesItsStart(Map<String, String> table) {
+    static boolean namesItsStart(Map<String, String> table) {
         return startOf(table).matches("timestamp|specific-offsets");
     }
 
@@ -72,11 +76,11 @@ public final class KafkaPast {
         return namesItsStart(table) && named.find() ? Long.parseLong(named.group(1)) : 0;
     }
 
-    private static boolean hasLostATopic(Map<String, Future<?>> topics, List<Plan.Step> earlier) throws Exception {
+    private static boolean hasLostATopic(Map<String, Future<?>> topics, List<Identity> earlier) throws Exception {
         Set<String> ids = new HashSet<>();
         for (Future<?> topic : topics.values()) {
             ids.add(KafkaAdmin.topicId(topic));
         }
-        return earlier.stream().anyMatch(old -> old.kafka != null && !ids.containsAll(old.kafka.topics.values()));
+        return earlier.stream().anyMatch(old -> !ids.containsAll(old.parts.values()));
     }
 }

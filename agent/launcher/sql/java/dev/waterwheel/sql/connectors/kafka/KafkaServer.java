@@ -1,10 +1,10 @@
 package dev.waterwheel.sql.connectors.kafka;
 
 import dev.waterwheel.internals.Misfit;
+import dev.waterwheel.sql.connectors.Background;
 import dev.waterwheel.sql.connectors.Finding;
 import dev.waterwheel.sql.connectors.Server;
-import dev.waterwheel.sql.planning.UsedTable;
-import dev.waterwheel.sql.script.Background;
+import dev.waterwheel.sql.connectors.UsedTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 
 /** Asks Kafka whether it takes a login and has the topics. */
 public final class KafkaServer implements Server {
-    private static final String KAFKA = "Kafka";
+    static final String KAFKA = "Kafka";
     private static final String BROKERS = "properties.bootstrap.servers";
     private static final String PROTOCOL = "properties.security.protocol";
     private static final String TOPIC = "'topic'";
 
     private final Map<String, String> options;
 
-    public KafkaServer(Map<String, String> options) {
+    KafkaServer(Map<String, String> options) {
         this.options = options;
     }
 

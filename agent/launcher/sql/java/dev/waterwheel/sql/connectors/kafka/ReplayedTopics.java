@@ -2,6 +2,8 @@ package dev.waterwheel.sql.connectors.kafka;
 
 import static dev.waterwheel.internals.ConnectorMembers.DESERIALIZE;
 import static dev.waterwheel.internals.ConnectorMembers.RECORD_FORMAT;
+import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
+import static dev.waterwheel.internals.GraphMembers.SOURCE_WATERMARKS;
 
 import dev.waterwheel.sql.connectors.ReplayedSource;
 import java.io.IOException;
@@ -35,9 +37,17 @@ public final class ReplayedTopics extends ReplayedSource<SourceSplit, Object> {
 
     private transient TopicReader reader;
 
-    public ReplayedTopics(Source<Object, SourceSplit, Object> kafka, Map<String, long[]> ranges) {
+    ReplayedTopics(Source<Object, SourceSplit, Object> kafka, Map<String, long[]> ranges) {
         super(kafka);
         this.ranges = ranges;
+    }
+
+    static void install(Object operator, Map<String, long[]> ranges, boolean holdsEventTime) {
+        ReplayedTopics topics = new ReplayedTopics(REPLAYED_SOURCE.get(operator), ranges);
+        REPLAYED_SOURCE.set(operator, topics);
+        if (holdsEventTime) {
+            SOURCE_WATERMARKS.set(operator, topics.held(SOURCE_WATERMARKS.get(operator)));
+        }
     }
 
     @Override
@@ -86,7 +96,7 @@ public final class ReplayedTopics extends ReplayedSource<SourceSplit, Object> {
     }
 
     /** The source's watermarks, which go into the accounts for as long as the reader holds event time. */
-    public WatermarkStrategy<Object> held(WatermarkStrategy<Object> watermarks) {
+    private WatermarkStrategy<Object> held(WatermarkStrategy<Object> watermarks) {
         return new WatermarkStrategy<>() {
             private static final long serialVersionUID = 1;
 

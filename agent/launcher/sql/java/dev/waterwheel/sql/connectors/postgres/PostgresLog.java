@@ -1,20 +1,20 @@
 package dev.waterwheel.sql.connectors.postgres;
 
 import dev.waterwheel.sql.connectors.Finding;
-import dev.waterwheel.sql.planning.UsedTable;
+import dev.waterwheel.sql.connectors.UsedTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
 /** Asks PostgreSQL whether its log has what change capture needs. */
-public final class PostgresLog {
+final class PostgresLog {
     private static final String WITHOUT_OLD_ROWS = "SELECT nspname, relname FROM pg_class JOIN pg_namespace n"
             + " ON n.oid = relnamespace WHERE relkind = 'r' AND relreplident <> 'f' ORDER BY 1, 2";
 
     private PostgresLog() {}
 
-    public static Finding ask(Connection connection, UsedTable table) throws SQLException {
+    static Finding ask(Connection connection, UsedTable table) throws SQLException {
         try (java.sql.Statement query = connection.createStatement()) {
             ResultSet level = query.executeQuery("SHOW wal_level");
             if (level.next() && !level.getString(1).equals("logical")) {

@@ -1,4 +1,4 @@
-package dev.waterwheel.sql.plan;
+package dev.waterwheel.sql.connectors;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +13,7 @@ public final class Beginning {
     /** How many it had to read; -1: not known. */
     public long records = -1;
 
-    /** These are as in {@code Past}. The ranges are dropped when a snapshot shows that the replay has ended. */
+    /** These are as in {@link Past}. The ranges are dropped when a snapshot shows that the replay has ended. */
     public Map<String, long[]> ranges = new TreeMap<>();
 
     public long newestFile = -1;

@@ -1,4 +1,4 @@
-package dev.waterwheel.sql.script;
+package dev.waterwheel.sql.connectors;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;

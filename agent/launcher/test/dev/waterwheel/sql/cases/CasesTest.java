@@ -1,11 +1,11 @@
-package dev.waterwheel.sql;
+package dev.waterwheel.sql.cases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.sql.cases.FileTable;
-import dev.waterwheel.sql.cases.Values;
+import dev.waterwheel.sql.Scripts;
+import dev.waterwheel.sql.StatementException;
 import dev.waterwheel.sql.detour.Cells;
 import java.time.ZoneId;
 import java.util.List;
@@ -95,13 +95,13 @@ class CasesTest {
         assertTrue(upserts.contains(RowKind.DELETE) && !upserts.contains(RowKind.UPDATE_BEFORE));
     }
 
-    private static Cases plan(String query) {
+    private static TestedScript plan(String query) {
         ObjectNode request = Cells.JSON.createObjectNode();
         request.putObject("config");
         request.putObject("variables");
         request.putObject("clock").put("time", "2025-01-01");
         request.set("steps", Scripts.steps(CLICKS, query));
-        return new Cases(request);
+        return new TestedScript(request);
     }
 
     private static String writing(String query) {

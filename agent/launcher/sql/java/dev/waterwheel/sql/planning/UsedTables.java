@@ -6,47 +6,26 @@ import static dev.waterwheel.internals.PlannerMembers.SINK_SPEC;
 import static dev.waterwheel.internals.PlannerMembers.SOURCE_ABILITIES;
 import static dev.waterwheel.internals.PlannerMembers.SOURCE_SPEC;
 
+import dev.waterwheel.sql.connectors.UsedTable;
+import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
-import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.types.logical.RowType;
 
-/** One use of a table by a job: as a source, for look-ups or as a sink. */
-public final class UsedTable {
-    /** As in {@code Plan.tables}. */
-    public final String fullName;
-
-    public final Map<String, String> options;
-    public final boolean sink;
-
-    /** The columns of the other system that the job reads or writes. One that is only declared need not exist there. */
-    public final List<String> columns;
-
-    private final String name;
-    private final List<Statement> script;
-
-    public UsedTable(
-            ObjectIdentifier identifier,
-            Map<String, String> options,
-            boolean sink,
-            List<String> columns,
-            List<Statement> script) {
-        fullName = identifier.asSummaryString();
-        name = identifier.getObjectName();
-        this.options = options;
-        this.sink = sink;
-        this.columns = columns;
-        this.script = script;
-    }
+/** Finds the tables of a planned job, and their places in the script. */
+public final class UsedTables {
+    private UsedTables() {}
 
     public static List<UsedTable> of(Session session) {
         List<UsedTable> used = new ArrayList<>();
@@ -55,7 +34,11 @@ public final class UsedTable {
             if (table != null && !session.changes.standIns.containsKey(table.getIdentifier())) {
                 boolean sink = SINK_SPEC.ofAny(node) != null;
                 used.add(new UsedTable(
-                        table.getIdentifier(), Tables.options(table), sink, columnsOf(node, table), session.script));
+                        table.getIdentifier(),
+                        Tables.options(table),
+                        sink,
+                        columnsOf(node, table),
+                        text -> spells(session.script, text)));
             }
         }
         return used;
@@ -80,17 +63,19 @@ public final class UsedTable {
                         .reduce((earlier, later) -> later);
     }
 
-    public String connector() {
-        return options.getOrDefault("connector", "");
-    }
-
-    public String label() {
-        return "table " + name;
+    /** Digests of the addresses that tables use, for {@code Plan.addresses}. */
+    public static Set<String> digestAddresses(List<UsedTable> tables) {
+        return tables.stream()
+                .map(UsedTable::findServer)
+                .filter(Objects::nonNull)
+                .flatMap(server -> server.addresses().stream())
+                .map(Digests::digest)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The statement that defines the table. For a table of a catalog, the first that names it. */
-    public Statement statement() {
-        String word = Pattern.quote(name.replaceAll("[\\s`]", "").toUpperCase(Locale.ROOT));
+    public static Statement findStatement(UsedTable table, List<Statement> script) {
+        String word = Pattern.quote(table.name.replaceAll("[\\s`]", "").toUpperCase(Locale.ROOT));
         Pattern defines = Pattern.compile(
                 "(CREATE|CREATEORREPLACE|REPLACE|ALTER)(TEMPORARY)?TABLE(IF(NOT)?EXISTS)?([\\w-]+\\.){0,2}" + word
                         + "(\\(|WITH\\(|COMMENT'|(PARTITIONED|DISTRIBUTED)(BY|INTO)|LIKE|SET\\()");
@@ -98,17 +83,12 @@ public final class UsedTable {
                 .filter(statement -> defines.matcher(statement.normalized()).lookingAt())
                 .reduce((earlier, later) -> later)
                 .or(() -> script.stream()
-                        .filter(statement -> !statement.does("set") && says(statement, name))
+                        .filter(statement -> !statement.does("set") && spells(List.of(statement), table.name))
                         .findFirst())
                 .orElse(script.get(0));
     }
 
-    /** Such as "topic orders". Only "such topic" if the script does not spell the value: a variable may hold a secret. */
-    public String named(String kind, String value) {
-        return script.stream().anyMatch(statement -> says(statement, value)) ? kind + " " + value : "such " + kind;
-    }
-
-    private static boolean says(Statement statement, String text) {
-        return statement.normalized().contains(text.toUpperCase(Locale.ROOT));
+    static boolean spells(List<Statement> script, String text) {
+        return script.stream().anyMatch(statement -> statement.normalized().contains(text.toUpperCase(Locale.ROOT)));
     }
 }

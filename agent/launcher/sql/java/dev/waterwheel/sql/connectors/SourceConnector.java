@@ -1,0 +1,66 @@
+package dev.waterwheel.sql.connectors;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The questions about a table that is read. Each default means "not known". */
+public interface SourceConnector extends Connector {
+    /** Which data is this? It returns null if the system has not told that within the limit. */
+    default Identity askIdentity(Map<String, String> options, Duration limit) {
+        return null;
+    }
+
+    /** What does it use alone? It returns that for people, or nothing if it is not known. */
+    default String describeClaim() {
+        return "";
+    }
+
+    /** Which rows does the system still have? It changes nothing there. */
+    default Past askPast(Reading reading) throws Exception {
+        return new Past(Past.Kind.NOT_KNOWN);
+    }
+
+    /** How does it read again? It changes the factory of Flink's operator to begin there, and to hold event time if it should. */
+    default void rewind(Object operator, Map<String, String> options, Beginning beginning, boolean holdsEventTime) {}
+
+    /** How far has a replay come? It returns a tally for each saved split whose range has ended. */
+    default List<Tally> countReplayed(List<byte[]> splits) {
+        return List.of();
+    }
+
+    /** Can `try` read it? It returns the options with which the source changes nothing, or null if none are known. */
+    default Map<String, String> makeHarmless(Map<String, String> options) {
+        return null;
+    }
+
+    /** Can `try` read the tables of its catalog? */
+    default boolean hasHarmlessCatalog() {
+        return false;
+    }
+
+    /** Where does `try` begin to read? It returns the words that trial.Job.WhyEmpty looks for, or nothing. */
+    default String describeStart(Map<String, String> options) {
+        return "";
+    }
+
+    /** Which changes does it give in `test`? It returns null if that is not known, or if the format decides. */
+    default Changes giveChanges(boolean streamsByKey) {
+        return null;
+    }
+
+    /** What does a batch job need? It returns what this table lacks, or nothing if no reason is known. */
+    default String findBatchFault(Map<String, String> options) {
+        return "";
+    }
+
+    /** Does it start from a consumer group that it does not name? */
+    default boolean lacksGroup(Map<String, String> options) {
+        return false;
+    }
+
+    /** How does `test` read a whole file? It returns null if that is not known: each record is then read alone. */
+    default WholeFiles findFileReader(String format) {
+        return null;
+    }
+}

@@ -1,0 +1,2 @@
+/** What holds for each connector of change capture. */
+package dev.waterwheel.sql.connectors.cdc;

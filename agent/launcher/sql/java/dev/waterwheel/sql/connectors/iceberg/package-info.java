@@ -1,0 +1,2 @@
+/** What is known of Iceberg. */
+package dev.waterwheel.sql.connectors.iceberg;

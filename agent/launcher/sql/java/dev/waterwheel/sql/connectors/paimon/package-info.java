@@ -1,0 +1,2 @@
+/** What is known of Paimon. */
+package dev.waterwheel.sql.connectors.paimon;
