@@ -152,7 +152,7 @@ func TestKafkaJarWithoutUIDsFromACheckpoint(t *testing.T) {
 
 func TestKafkaJarWithoutUIDsOfAReleasedAgent(t *testing.T) {
 	released := t.TempDir()
-	framework.Must(t, host.BuildRelease(t.Context(), released, lastRelease))
+	framework.Must(t, host.BuildRelease(t.Context(), released, releaseWithoutHistory))
 	t.Parallel()
 	env := host.New(t, released, flinkVersion)
 	job := newTakings(t, env, startKafka(t, env, kafka.Options{Topics: []string{"sales"}}), "sales", "one-writer")

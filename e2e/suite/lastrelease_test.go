@@ -13,7 +13,11 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/host"
 )
 
-const lastRelease = "eebb9ee4"
+const (
+	lastRelease = "744d0ad6"
+	// releaseWithoutHistory is 0.5.0. Its hubs and agents keep no history of a job, and its runs save less about their operators.
+	releaseWithoutHistory = "eebb9ee4"
+)
 
 func TestHistoryWithAReleasedAgent(t *testing.T) { upgradeInTurn(t, upgradeHub, upgradeAgents) }
 func TestHistoryWithAReleasedHub(t *testing.T)   { upgradeInTurn(t, upgradeAgents, upgradeHub) }
@@ -21,7 +25,7 @@ func TestHistoryWithAReleasedHub(t *testing.T)   { upgradeInTurn(t, upgradeAgent
 func upgradeInTurn(t *testing.T, first, second func(*testing.T, *framework.Env)) {
 	t.Helper()
 	released := t.TempDir()
-	framework.Must(t, host.BuildRelease(t.Context(), released, lastRelease))
+	framework.Must(t, host.BuildRelease(t.Context(), released, releaseWithoutHistory))
 	t.Parallel()
 	env := host.New(t, released, flinkVersion)
 	job := newCounts(t, env)

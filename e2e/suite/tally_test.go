@@ -32,6 +32,7 @@ type tally struct {
 	keys    int
 	program func(version int) string // fields of the spec; a negative version fails at each record
 	options []string                 // entries of flinkConfiguration
+	fields  []string                 // further lines of the spec
 	bucket  *bucket                  // has its state; nil: the cluster's storage does
 	newRows func(*testing.T) []string
 	version int
@@ -134,7 +135,7 @@ spec:
   connectors: [kafka]
 %s
   %s
-`, j.Name, j.Spec.Cluster, flinkVersion, storage, j.program(version)), "apply", "-f", "-")
+`, j.Name, j.Spec.Cluster, flinkVersion, storage, strings.Join(append(slices.Clone(j.fields), j.program(version)), "\n  ")), "apply", "-f", "-")
 }
 
 // start returns when each key has its state.
