@@ -155,7 +155,10 @@ public final class Edit {
 
     /** What a check prints for the statements. */
     public String lines(Consent consent) {
-        Verdict verdict = verdict(consent);
+        return lines(verdict(consent));
+    }
+
+    public String lines(Verdict verdict) {
         verdict.record();
         return String.join(
                 "\n",

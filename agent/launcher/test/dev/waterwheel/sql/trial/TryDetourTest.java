@@ -57,6 +57,18 @@ class TryDetourTest {
     }
 
     @Test
+    void aSourceIsReadOnlyIfItsConnectorSaysHow() {
+        String insert = "INSERT INTO sink SELECT n FROM numbers";
+        assertEquals("sink false", outputsOf(NUMBERS.replace("datagen", "diary"), SINK, insert));
+        assertRefused(
+                "its connector 'oracle' is not known to change nothing. It reads diary, kafka, upsert-kafka, filesystem, jdbc,"
+                        + " datagen, and the catalogs of Paimon, Iceberg and JDBC. Use `waterwheel test`",
+                NUMBERS.replace("datagen", "oracle"),
+                SINK,
+                insert);
+    }
+
+    @Test
     void aSinkThatOnlyAppendsRefusesUpdatesAsItsConnectorWould() {
         assertRefused(
                 "sink 'sink' doesn't support consuming update changes",

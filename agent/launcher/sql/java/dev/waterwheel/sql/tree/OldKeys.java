@@ -1,7 +1,5 @@
 package dev.waterwheel.sql.tree;
 
-import static dev.waterwheel.internals.KafkaMembers.SETTING;
-
 import dev.waterwheel.sql.connectors.OptionRole;
 import java.util.Comparator;
 import java.util.List;
