@@ -51,7 +51,7 @@
             **/fence/Heartbeat.java, **/jars/Jar.java, **/jars/JarCache.java, **/jars/JarMissing.java, **/jars/JarUnreachable.java,
             **/jars/Jars.java, **/program/JavaText.java, **/launcher/JobManager.java, **/kafka/KafkaCommits.java,
             **/kafka/KafkaLogins.java, **/kafka/KafkaSinks.java, **/jars/KeptFiles.java, **/fence/LastRun.java,
-            **/launcher/Launcher.java, **/launcher/Main.java, **/submit/MainRecord.java, **/launcher/Newest.java, **/kafka/OldTransactions.java,
+            **/launcher/Launcher.java, **/launcher/Main.java, **/submit/MainRecord.java, **/launcher/Newest.java, **/fence/OldTransactions.java,
             **/submit/Program.java, **/program/PyFlink.java, **/launcher/Python.java, **/launcher/PythonException.java,
             **/program/PythonMissing.java, **/launcher/Saved.java, **/launcher/Secrets.java,
             **/storage/Snapshots.java, **/jars/Source.java,

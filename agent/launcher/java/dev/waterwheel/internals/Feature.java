@@ -11,12 +11,17 @@ public enum Feature {
     SQL("sql"),
     FENCE("fence", "session/FencedSession", "fence/Heartbeat", "fence/Progress"),
     SINK_CHECK("sink-check", "connectors/Sinks", "connectors/files/FileSinks"),
-    SOURCE_CHECK("source-check", "connectors/AskedSource", "connectors/kafka/TopicSource", "connectors/cdc/LogSource"),
+    SOURCE_CHECK(
+            "source-check",
+            "connectors/AskedSource",
+            "connectors/kafka/TopicSource",
+            "connectors/cdc/LogSource",
+            "connectors/postgres/SlotSource",
+            "connectors/mysql/BinlogSource"),
     COMMIT_CHECK("commit-check", "connectors/kafka/KafkaCommits", "connectors/iceberg/IcebergCommitters"),
     STATE_CHECK(
             "state-check",
             "guard/GraphReader",
-            "guard/Connectors",
             "guard/Changelogs",
             "state/OldKryo",
             "state/StateHeaders",
@@ -25,7 +30,7 @@ public enum Feature {
             "code/Fingerprints",
             "code/Instructions",
             "code/TraitsReader",
-            "connectors/kafka/LeftTopics"),
+            "connectors/kafka/Subscription"),
     SQL_EDITS("sql-edits"),
     SWITCH(
             "quick-switch",

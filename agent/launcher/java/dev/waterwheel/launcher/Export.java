@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.connectors.kafka.CommitRecord;
+import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.SinkConnector;
 import dev.waterwheel.launcher.guard.GraphStore;
 import dev.waterwheel.launcher.state.Copies;
 import dev.waterwheel.launcher.state.Relocation;
@@ -146,7 +147,9 @@ public final class Export {
 
     private static void copyRecords(Path snapshot, Path to) throws IOException {
         copyPlanAndGraph(snapshot, to);
-        CommitRecord.export(snapshot, to);
+        for (SinkConnector connector : Connectors.SINKS) {
+            connector.exportCommits(snapshot, to);
+        }
     }
 
     /** State needs the plan or the graph of the run that wrote it: see {@link GraphStore}, and PlanStore in the runner of SQL. */

@@ -3,7 +3,8 @@ package dev.waterwheel.launcher;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.cluster.Cluster;
-import dev.waterwheel.launcher.connectors.kafka.KafkaSaslProvider;
+import dev.waterwheel.launcher.connectors.Connector;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.session.FencedSession;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.slf4j.LoggerFactory;
@@ -13,7 +14,7 @@ public final class JobManager {
     private JobManager() {}
 
     public static void main(String[] args) {
-        KafkaSaslProvider.install();
+        Connectors.ALL.forEach(Connector::prepareProcess);
         if ("off".equals(System.getProperty("waterwheel.fence"))) {
             Cluster.unfenced = "SwitchedOff";
         } else {

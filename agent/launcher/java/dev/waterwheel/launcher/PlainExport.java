@@ -5,7 +5,8 @@ import static dev.waterwheel.internals.GraphMembers.OPERATOR_ID;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_UID;
 import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 
-import dev.waterwheel.launcher.connectors.kafka.PendingCommits;
+import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.SinkConnector;
 import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.state.PlainOptions;
@@ -88,7 +89,9 @@ public final class PlainExport {
     private static synchronized CheckpointMetadata metadata(String snapshot) throws IOException {
         if (!SNAPSHOTS.containsKey(snapshot)) {
             CheckpointMetadata metadata = Metadata.read(snapshot, PlainExport.class.getClassLoader());
-            PendingCommits.dropProven(metadata, snapshot);
+            for (SinkConnector connector : Connectors.SINKS) {
+                connector.dropDoneCommits(metadata, snapshot);
+            }
             SNAPSHOTS.put(snapshot, metadata);
         }
         return SNAPSHOTS.get(snapshot);

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher;
 
-import dev.waterwheel.launcher.connectors.kafka.KafkaSaslProvider;
+import dev.waterwheel.launcher.connectors.Connector;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.departure.DeparturePort;
 import dev.waterwheel.launcher.departure.Leader;
 import dev.waterwheel.launcher.departure.Termination;
@@ -23,7 +24,7 @@ public final class TaskManager {
     private TaskManager() {}
 
     public static void main(String[] args) throws Exception {
-        KafkaSaslProvider.install();
+        Connectors.ALL.forEach(Connector::prepareProcess);
         Termination.ofPod().ifPresent(termination -> termination.putOff(killedAt -> stay(args, killedAt)));
         TaskManagerRunner.main(args);
     }

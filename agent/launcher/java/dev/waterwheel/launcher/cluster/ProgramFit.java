@@ -84,7 +84,7 @@ public final class ProgramFit {
         return last;
     }
 
-    private static List<URL> classPathOf(ClassLoader program) {
+    public static List<URL> classPathOf(ClassLoader program) {
         return program instanceof URLClassLoader ? List.of(((URLClassLoader) program).getURLs()) : List.of();
     }
 }

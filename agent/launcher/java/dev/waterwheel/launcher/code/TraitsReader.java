@@ -1,14 +1,15 @@
 package dev.waterwheel.launcher.code;
 
-import static dev.waterwheel.internals.ConnectorMembers.DESERIALIZER;
 import static dev.waterwheel.internals.GraphMembers.SOURCE;
 
 import dev.waterwheel.launcher.code.Fingerprints.Fingerprint;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.tool.Digest;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -40,10 +41,11 @@ public final class TraitsReader {
 
     /** Takes the node's operator or its factory, and the digest of what it reads, which may be empty. */
     public Traits read(StreamNode node, Object operator, String origin, boolean stateful) {
-        // The other settings of Kafka's source shape no row, and have a random id.
-        Object deserializer = origin.isEmpty() ? null : DESERIALIZER.ofAny(SOURCE.ofAny(operator));
+        Optional<Object> decoder = origin.isEmpty()
+                ? Optional.empty()
+                : Connectors.ask(Connectors.ALL, connector -> connector.findDecoder(SOURCE.ofAny(operator)));
         Object[] selectors = node.getStatePartitioners();
-        Fingerprint code = fingerprints.of(new Object[] {deserializer == null ? operator : deserializer, selectors});
+        Fingerprint code = fingerprints.of(new Object[] {decoder.orElse(operator), selectors});
         Set<String> rows = inputs(node, input -> input.rows);
         Traits traits = new Traits();
         traits.code = origin.isEmpty() ? orProgram(code.own) : origin;

@@ -1,10 +1,5 @@
 package dev.waterwheel.launcher.connectors;
 
-import dev.waterwheel.internals.Fields;
-import dev.waterwheel.launcher.Sources;
-import dev.waterwheel.launcher.connectors.cdc.LogSource;
-import dev.waterwheel.launcher.connectors.kafka.TopicNotes;
-import dev.waterwheel.launcher.connectors.kafka.TopicSource;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,16 +37,21 @@ public abstract class AskedSource {
     /** Whether the job has left that position. A system that lacks it now may still have had it then. */
     private volatile boolean isLate;
 
-    /** Null: the system of this source is not asked. Takes the factory of its operator. */
-    public static AskedSource of(Object factory, TopicNotes notes) {
-        for (Object part : Fields.find(factory, any -> TopicSource.fits(any) || LogSource.fits(any))) {
-            return TopicSource.fits(part) ? new TopicSource(part, notes) : LogSource.of(part);
-        }
-        return null;
+    /** Whether the job's start changes the answer, so that the start has to wait for it. */
+    public boolean isAskedFirst() {
+        return false;
     }
 
-    /** Whether the job's start changes the answer, so that the start has to wait for it. */
-    public abstract boolean isAskedFirst();
+    /** Whether it can find something new in a {@link #look}, so that the agent has to keep asking. */
+    public boolean isWatched() {
+        return false;
+    }
+
+    /** Looks at the system while the job runs. Takes the source's state in the newest checkpoint, and that checkpoint's number. */
+    public void look(OperatorState newest, long checkpoint) throws Exception {}
+
+    /** Says that the agent is about to get all that was told so far. */
+    public void noteReport() {}
 
     /** Changes nothing in the system. */
     public abstract void ask(Restore restore, ClassLoader classes) throws Exception;
@@ -60,7 +60,7 @@ public abstract class AskedSource {
     public abstract Object positionIn(OperatorState state) throws IOException;
 
     /** Asks about a restore, for the first time or again. Takes the newest state of the source. */
-    public final void tryAsking(Restore restore, OperatorState newest, ClassLoader classes) {
+    final void tryAsking(Restore restore, OperatorState newest, ClassLoader classes) {
         Unknown failure = null;
         try {
             boolean hasReadOn =
@@ -81,14 +81,14 @@ public abstract class AskedSource {
         }
     }
 
-    public final Restore unanswered() {
+    final Restore unanswered() {
         return unanswered;
     }
 
     /** Logs only the class of the failure: a message can repeat a part of the login. */
     public final void logSilence(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        LoggerFactory.getLogger(Sources.class)
+        LoggerFactory.getLogger(AskedSource.class)
                 .info("A question about {} got no answer: {}", facts().get("operator"), cause.getClass());
     }
 

@@ -13,7 +13,7 @@ public final class Restore {
     /** Whether the run began with this snapshot. */
     public final boolean isFirst;
 
-    public Restore(OperatorState saved, long checkpoint, boolean isFirst) {
+    Restore(OperatorState saved, long checkpoint, boolean isFirst) {
         this.saved = saved;
         this.checkpoint = checkpoint;
         this.isFirst = isFirst;

@@ -1,22 +1,18 @@
 package dev.waterwheel.launcher.connectors;
 
 import static dev.waterwheel.internals.ConnectorMembers.DELIVERY_GUARANTEE;
-import static dev.waterwheel.internals.ConnectorMembers.PRODUCER_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.SEMANTIC;
-import static dev.waterwheel.internals.ConnectorMembers.TRANSACTION_NAMING;
-import static dev.waterwheel.internals.ConnectorMembers.TRANSACTION_PREFIX;
 import static dev.waterwheel.internals.ConnectorMembers.WRAPPED_SINK;
+import static dev.waterwheel.launcher.connectors.Connectors.SINKS;
+import static dev.waterwheel.launcher.connectors.Connectors.ask;
 
 import dev.waterwheel.internals.DeclaredField;
 import dev.waterwheel.internals.Misfit;
-import dev.waterwheel.launcher.connectors.files.FileSinks;
-import dev.waterwheel.launcher.fence.FenceSetup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.connector.sink2.Sink;
@@ -34,38 +30,57 @@ public final class Sinks {
     public static final String UNKNOWN = "UnknownSink";
 
     private static final int MOST_NAMES = 10;
-    private static final String KAFKA_SINK = "org.apache.flink.connector.kafka.sink.KafkaSink";
+
+    /** What the gates cannot prevent, as flink.Limit. */
+    public final List<String> limits = new ArrayList<>();
+
+    /** The sinks that cause some of the limits, as flink.SinkLimit. */
+    public final List<Map<String, String>> limited = new ArrayList<>();
+
+    /** The names of the sinks without transactions. */
+    public final List<String> repeating = new ArrayList<>();
+
+    public final List<Transactions> transactions = new ArrayList<>();
+
+    /** By the writer of each sink that commits: all that decides where a restored commit goes. */
+    public final Map<StreamNode, String> destinations = new HashMap<>();
 
     private final StreamGraph graph;
-    private final FenceSetup setup;
-    private final List<Properties> kafkaClients = new ArrayList<>();
-    private final Map<StreamNode, String> destinations = new HashMap<>();
-    private boolean anyCommits;
+    private final int term;
 
-    private Sinks(StreamGraph graph, FenceSetup setup) {
-        this.graph = graph;
-        this.setup = setup;
+    /** What one sink commits to. */
+    public static final class Output {
+        private final StreamNode writer;
+        private final String name;
+        private final String destination;
+
+        /** The destination is compared with that of a run of another release, so its spelling must never change. */
+        public Output(StreamNode writer, String name, String destination) {
+            this.writer = writer;
+            this.name = name;
+            this.destination = destination;
+        }
+
+        public static Output ofSink(StreamNode node, Object server, Object target) {
+            return new Output(node, nameOf(node), sinkOf(node).getClass().getName() + " " + server + " " + target);
+        }
     }
 
-    /** Adds the sinks to a setup. The result are the client settings of the Kafka sinks with transactions. */
-    public static List<Properties> read(StreamGraph graph, FenceSetup setup) {
-        Sinks sinks = new Sinks(graph, setup);
-        graph.getStreamNodes().forEach(sinks::judgeNode);
-        return sinks.kafkaClients;
+    /** Takes the term in which the job runs. */
+    public Sinks(StreamGraph graph, int term) {
+        this.graph = graph;
+        this.term = term;
+        graph.getStreamNodes().forEach(this::judgeNode);
     }
 
     /** False if each sink is known to show its rows without a checkpoint. */
     public static boolean mayWaitForCheckpoints(StreamGraph graph) {
-        Sinks sinks = new Sinks(graph, new FenceSetup());
-        graph.getStreamNodes().forEach(sinks::judgeNode);
-        return sinks.anyCommits || sinks.setup.limits.contains(UNKNOWN);
+        Sinks sinks = new Sinks(graph, 0);
+        return !sinks.destinations.isEmpty() || sinks.limits.contains(UNKNOWN);
     }
 
-    /** The writers of the sinks that commit, with all that decides where a restored commit goes. */
-    public static Map<StreamNode, String> destinations(StreamGraph graph) {
-        Sinks sinks = new Sinks(graph, new FenceSetup());
-        graph.getStreamNodes().forEach(sinks::judgeNode);
-        return sinks.destinations;
+    public List<String> prefixes() {
+        return transactions.stream().map(Transactions::prefix).collect(Collectors.toList());
     }
 
     private void judgeNode(StreamNode node) {
@@ -86,7 +101,7 @@ public final class Sinks {
         if (isSink && code.getClass().getSimpleName().equals("DiscardingSink")) {
             inputsOf(graph, node).forEach(input -> judgeLastOperator(input, node));
         } else if (isSink) {
-            judgeSink(node, code);
+            judgeSink(node);
         } else if (node.getOutEdges().isEmpty()) {
             judgeLastOperator(node, node);
         } else if (isFunction(node) && code instanceof CheckpointListener) {
@@ -96,12 +111,8 @@ public final class Sinks {
 
     /** SQL's files and the lake formats commit in operators of their own, and end with a sink that discards. */
     private void judgeLastOperator(StreamNode last, StreamNode end) {
-        if (FileSinks.isPartOfTable(last)) {
-            anyCommits = true;
-            StreamNode writer = FileSinks.writerOfTable(graph, last);
-            String name = writer == null ? nameOf(last) : FileSinks.nameOfTable(writer);
-            destinations.put(writer == null ? last : writer, writer == null ? "" : FileSinks.directoryOfTable(writer));
-            FileSinks.limitsOfTable(graph, writer, last).forEach(limit -> addLimit(limit, name));
+        if (Connectors.isPartOfTable(codeOf(last))) {
+            judgeCommits(last);
         } else if (!last.getInEdges().isEmpty() && !isBlackhole(last, end)) {
             addLimit(UNKNOWN, nameOf(last));
         }
@@ -113,52 +124,31 @@ public final class Sinks {
         return planned || namedAsTable;
     }
 
-    private void judgeSink(StreamNode node, Object outer) {
-        Object wrapped = WRAPPED_SINK.ofAny(outer); // upsert-kafka with a buffer
-        Object sink = wrapped instanceof Sink ? wrapped : outer;
-        String name = nameOf(node);
-        if (!commits(sink)) {
-            if (setup.repeating.size() < MOST_NAMES) {
-                setup.repeating.add(name);
-            }
-            return;
-        }
-        anyCommits = true;
-        noteKafkaPrefix(sink);
-        destinations.put(node, destinationOf(sink));
-        if (FileSinks.isFileSink(sink)) {
-            FileSinks.limitsOf(sink).forEach(limit -> addLimit(limit, name));
-        } else if (!outer.getClass().getName().equals(KAFKA_SINK)) {
-            addLimit(UNKNOWN, name);
+    private void judgeSink(StreamNode node) {
+        if (commits(sinkOf(node))) {
+            judgeCommits(node);
+        } else if (repeating.size() < MOST_NAMES) {
+            repeating.add(nameOf(node));
         }
     }
 
-    /** The state of a file sink has the whole path of each file. */
-    private static String destinationOf(Object sink) {
-        Object client = PRODUCER_SETTINGS.ofAny(sink);
-        Object brokers = client instanceof Properties ? ((Properties) client).get("bootstrap.servers") : "";
-        return sink.getClass().getName() + " " + brokers + " " + TRANSACTION_PREFIX.ofAny(sink);
-    }
-
-    private void noteKafkaPrefix(Object sink) {
-        Object prefix = TRANSACTION_PREFIX.ofAny(sink);
-        Object client = PRODUCER_SETTINGS.ofAny(sink);
-        if (prefix instanceof String && client instanceof Properties) {
-            setup.prefixes.add((String) prefix);
-            kafkaClients.add((Properties) client);
-            boolean pooled =
-                    String.valueOf(TRANSACTION_NAMING.<Object>ofAny(sink)).equals("POOLING");
-            setup.pooled |= pooled;
-            if (!hasTerm((String) prefix, setup.term(), pooled)) {
-                addOnce(setup.limits, "KafkaPrefix");
-            }
-        }
+    private void judgeCommits(StreamNode node) {
+        ask(SINKS, connector -> connector.findTransactions(sinkOf(node))).ifPresent(found -> {
+            transactions.add(found);
+            found.limitsIn(term).forEach(limit -> addOnce(limits, limit));
+        });
+        Output output = ask(SINKS, connector -> connector.identifyOutput(graph, node))
+                .orElseGet(() -> Output.ofSink(node, "", null));
+        destinations.put(output.writer, output.destination);
+        ask(SINKS, connector -> connector.judgeFailover(graph, node))
+                .orElse(List.of(UNKNOWN))
+                .forEach(limit -> addLimit(limit, output.name));
     }
 
     private void addLimit(String limit, String sink) {
-        addOnce(setup.limits, limit);
-        if (setup.sinks.size() < MOST_NAMES) {
-            addOnce(setup.sinks, Map.of("name", sink, "limit", limit));
+        addOnce(limits, limit);
+        if (limited.size() < MOST_NAMES) {
+            addOnce(limited, Map.of("name", sink, "limit", limit));
         }
     }
 
@@ -168,14 +158,7 @@ public final class Sinks {
         }
     }
 
-    /**
-     * A number behind a letter, as in clicks-v1, is more likely a version. With POOLING, Flink aborts each transaction whose id
-     * begins with the prefix: that of term 1 must not begin that of term 12.
-     */
-    private static boolean hasTerm(String prefix, int term, boolean pooled) {
-        return prefix.matches("(.*[^0-9A-Za-z])?(t|term)?" + term + (pooled ? "[^0-9].*" : "([^0-9].*)?"));
-    }
-
+    /** Several connectors name their guarantee in the same way. */
     private static boolean commits(Object sink) {
         for (DeclaredField field : List.of(DELIVERY_GUARANTEE, SEMANTIC)) {
             Object promise = field.ofAny(sink);
@@ -186,12 +169,18 @@ public final class Sinks {
         return sink instanceof SupportsCommitter || sink instanceof CheckpointListener;
     }
 
-    private static String nameOf(StreamNode node) {
+    public static String nameOf(StreamNode node) {
         return node.getOperatorName().replaceFirst("^Sink: ", "").replaceFirst("(\\[[0-9]+])?(: Writer)?$", "");
     }
 
     public static List<StreamNode> inputsOf(StreamGraph graph, StreamNode node) {
         return node.getInEdges().stream().map(graph::getSourceVertex).collect(Collectors.toList());
+    }
+
+    /** The {@link #codeOf} a node, or the sink that it puts a buffer around. */
+    public static Object sinkOf(StreamNode node) {
+        Object wrapped = WRAPPED_SINK.ofAny(codeOf(node));
+        return wrapped instanceof Sink ? wrapped : codeOf(node);
     }
 
     /** What a node runs: its sink, function or operator, or else the factory of its operator. */

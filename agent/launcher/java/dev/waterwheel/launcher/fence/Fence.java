@@ -2,7 +2,6 @@ package dev.waterwheel.launcher.fence;
 
 import dev.waterwheel.launcher.Fenced;
 import dev.waterwheel.launcher.Saved;
-import dev.waterwheel.launcher.connectors.kafka.OldTransactions;
 import dev.waterwheel.launcher.storage.Address;
 import dev.waterwheel.launcher.storage.Elsewhere;
 import dev.waterwheel.launcher.storage.Snapshots;

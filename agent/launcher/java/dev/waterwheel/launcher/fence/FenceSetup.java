@@ -2,9 +2,9 @@ package dev.waterwheel.launcher.fence;
 
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Sinks;
-import dev.waterwheel.launcher.connectors.files.FileSinks;
-import dev.waterwheel.launcher.connectors.kafka.OldTransactions;
+import dev.waterwheel.launcher.connectors.Transactions;
 import dev.waterwheel.launcher.files.Backend;
 import dev.waterwheel.launcher.state.StateOptions;
 import dev.waterwheel.launcher.stop.Reprocessing;
@@ -80,9 +80,8 @@ public final class FenceSetup {
             config.addAll(graph.getJobConfiguration());
             FenceSetup setup = new FenceSetup();
             setup.read(graph, config, directory);
-            FileSinks.rollTablesAtCheckpoints(graph);
-            OldTransactions.expect(setup, Sinks.read(graph, setup), classes);
-            setup.readCommits(graph, false);
+            Connectors.ALL.forEach(connector -> connector.prepareForFence(graph));
+            OldTransactions.expect(setup, setup.readSinks(graph, false), classes);
             setup.reprocessing = Reprocessing.harmIn(graph);
             setup.speed =
                     config.getString("waterwheel.speed", "") + " " + config.getString("waterwheel.speed.of-plan", "");
@@ -102,18 +101,25 @@ public final class FenceSetup {
         config.addAll(graph.getJobConfiguration());
         FenceSetup setup = new FenceSetup();
         setup.read(graph, config, directory);
-        setup.readCommits(graph, true);
+        setup.readSinks(graph, true);
         setup.readFiles(graph, config);
         return setup;
     }
 
     /** A program may restore an operator from the state of another id. It saves that state under the operator's own. */
-    private void readCommits(StreamGraph graph, boolean asRestored) {
+    private List<Transactions> readSinks(StreamGraph graph, boolean asRestored) {
+        Sinks judged = new Sinks(graph, term());
+        limits.addAll(judged.limits);
+        sinks = judged.limited;
+        repeating = judged.repeating;
+        prefixes = judged.prefixes();
+        pooled = judged.transactions.stream().anyMatch(Transactions::arePooled);
         Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
-        Sinks.destinations(graph).forEach((node, destination) -> {
+        judged.destinations.forEach((node, destination) -> {
             String own = StringUtils.byteToHexString(ids.get(node.getId()));
             commits.add(Digest.of(asRestored && node.getUserHash() != null ? node.getUserHash() : own, destination));
         });
+        return judged.transactions;
     }
 
     /** The result is whether the job gets the {@link Backend}. */
@@ -135,14 +141,14 @@ public final class FenceSetup {
     /** Keeps the Kafka prefixes of a program that is only checked, for {@link #checkedPrefixes}. */
     public static void noteChecked(StreamGraph graph, String directory) {
         Matcher run = RUN.matcher(String.valueOf(directory));
-        FenceSetup setup = new FenceSetup();
+        List<String> prefixes;
         try {
-            Sinks.read(graph, setup);
+            prefixes = new Sinks(graph, 0).prefixes();
         } catch (RuntimeException | LinkageError e) {
             return; // its start will report that
         }
-        if (run.matches() && !setup.prefixes.isEmpty()) {
-            CHECKED.put(new Path(directory).getParent().getParent().getParent().getName(), setup.prefixes);
+        if (run.matches() && !prefixes.isEmpty()) {
+            CHECKED.put(new Path(directory).getParent().getParent().getParent().getName(), prefixes);
         }
     }
 

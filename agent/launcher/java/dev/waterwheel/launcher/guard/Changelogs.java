@@ -1,9 +1,8 @@
 package dev.waterwheel.launcher.guard;
 
-import static dev.waterwheel.internals.ConnectorMembers.UPSERT_MODE;
 import static dev.waterwheel.internals.GraphMembers.IS_INSERT_ONLY;
 
-import dev.waterwheel.internals.Fields;
+import dev.waterwheel.launcher.connectors.Connectors;
 import java.util.regex.Pattern;
 
 /** Tells whether an operator of the Table API may update or delete rows that it has sent. In doubt, it may. */
@@ -12,15 +11,10 @@ final class Changelogs {
     private static final Pattern APPENDING = Pattern.compile("\\w*(Calc|Correlate|Assigner|Window\\w*)|Expand|Match"
             + "|(Lookup|Interval|Temporal)Join|(Over|LocalGroup)Aggregate");
 
-    private static final Pattern APPENDING_SOURCE = Pattern.compile("(File|Kafka|DataGenerator|NumberSequence)Source");
-    private static final Pattern CHANGELOG_FORMAT =
-            Pattern.compile("(?i).*(debezium|canal|maxwell|\\.ogg|changelog).*");
-
     private Changelogs() {}
 
     static boolean sourceChangesRows(Object source) {
-        return !APPENDING_SOURCE.matcher(source.getClass().getSimpleName()).matches()
-                || Fields.all(source).stream().anyMatch(Changelogs::readsChanges);
+        return Connectors.SOURCES.stream().noneMatch(connector -> connector.onlyAppends(source));
     }
 
     /** Takes the first word of the operator's description, and the operator. */
@@ -29,10 +23,5 @@ final class Changelogs {
         return insertOnly != null
                 ? insertOnly.equals(false)
                 : !APPENDING.matcher(kind).matches();
-    }
-
-    private static boolean readsChanges(Object part) {
-        return CHANGELOG_FORMAT.matcher(part.getClass().getName()).matches()
-                || Boolean.TRUE.equals(UPSERT_MODE.ofAny(part));
     }
 }

@@ -1,5 +1,9 @@
 package dev.waterwheel.launcher.guard;
 
+import static dev.waterwheel.internals.ConnectorMembers.COMMITTABLE_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.ENUMERATOR_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.SPLIT_SERIALIZER;
+import static dev.waterwheel.internals.ConnectorMembers.WRITER_SERIALIZER;
 import static dev.waterwheel.internals.GraphMembers.ACCUMULATOR_TYPES;
 import static dev.waterwheel.internals.GraphMembers.EVICTING_WINDOW_STATE;
 import static dev.waterwheel.internals.GraphMembers.REDUCE_SERIALIZER;
@@ -10,11 +14,13 @@ import static dev.waterwheel.internals.GraphMembers.USER_FUNCTION;
 import static dev.waterwheel.internals.GraphMembers.WINDOW_ASSIGNER;
 import static dev.waterwheel.internals.GraphMembers.WINDOW_STATE;
 
+import dev.waterwheel.internals.DeclaredMethod;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.Restorable;
 import dev.waterwheel.launcher.code.TraitsReader;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
 import dev.waterwheel.launcher.guard.ProgramGraph.Role;
 import dev.waterwheel.launcher.tool.Digest;
@@ -37,6 +43,7 @@ import org.apache.flink.api.common.state.StateDescriptor;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.api.common.typeutils.TypeSerializerSnapshot;
 import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
+import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.core.memory.DataOutputSerializer;
 import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
@@ -69,6 +76,9 @@ final class GraphReader {
 
     /** The lineage of rows that come from DataStream operators alone. */
     private static final String STREAM = "stream";
+
+    private static final List<DeclaredMethod> SERIALIZERS =
+            List.of(SPLIT_SERIALIZER, ENUMERATOR_SERIALIZER, WRITER_SERIALIZER, COMMITTABLE_SERIALIZER);
 
     private static final int LONGEST_NAME = 80;
 
@@ -157,7 +167,7 @@ final class GraphReader {
 
     private static boolean isPlanned(StreamNode node) {
         boolean ofSink = PART_OF_SINK.matcher(node.getOperatorName()).matches();
-        return ofSink || PLANNED.matcher(description(node)).matches() || isOfFileTable(code(node));
+        return ofSink || PLANNED.matcher(description(node)).matches() || Connectors.isPartOfTable(code(node));
     }
 
     /** Some connectors, such as Kafka's, name a table's source themselves. Its rows reach the planner's operators unconverted. */
@@ -198,10 +208,13 @@ final class GraphReader {
         Object sink = SINK.ofAny(code);
         Object connector = node.getInEdges().isEmpty() ? SOURCE.ofAny(code) : sink;
         operator.connector = connector;
-        operator.commitsById = className(code).startsWith("IcebergFilesCommitter");
+        operator.commitsById = Connectors.SINKS.stream().anyMatch(known -> known.commitsById(code));
         if (node.getInEdges().isEmpty()) {
             operator.role = Role.SOURCE;
-            operator.origin = connector == null ? "" : Connectors.origin(connector);
+            operator.origin = connector == null
+                    ? ""
+                    : Connectors.ask(Connectors.SOURCES, known -> known.identifyInput(connector))
+                            .orElse("");
         } else if (sink != null || isPartOfSink(node, code)) {
             operator.role = Role.SINK;
         }
@@ -221,9 +234,9 @@ final class GraphReader {
         operator.stateful = operator.key != null
                 || operator.role == Role.SOURCE
                 || function instanceof CheckpointedFunction
-                || isOfFileTable(code);
+                || Connectors.isPartOfTable(code);
         if (connector != null) {
-            operator.layout = Connectors.layout(connector);
+            operator.layout = layoutOf(connector);
             operator.stateful |= !operator.layout.isEmpty();
             return;
         }
@@ -239,16 +252,31 @@ final class GraphReader {
         }
     }
 
+    /** A digest of the versions in which a connector writes its state; empty if that is not known. */
+    private static String layoutOf(Object connector) {
+        if (isUsers(connector.getClass())) {
+            return ""; // a check calls none of its methods
+        }
+        Map<String, Integer> versions = new TreeMap<>();
+        for (DeclaredMethod getter : SERIALIZERS) {
+            if (getter.isOfferedBy(connector)) {
+                try {
+                    versions.put(
+                            getter.name,
+                            getter.<SimpleVersionedSerializer<?>>call(connector).getVersion());
+                } catch (RuntimeException | LinkageError e) {
+                    return "";
+                }
+            }
+        }
+        return versions.isEmpty() ? "" : Digest.of(versions);
+    }
+
     /** Sinks of files and lakes commit in operators of their own. */
     private boolean isPartOfSink(StreamNode node, Object code) {
         return graph.getSinkIDs().contains(node.getId())
                 || description(node).matches("(?s)(\\[\\d+]:)?Sink\\(table=.*")
-                || isOfFileTable(code);
-    }
-
-    /** These operators of a table's sink have no description from the planner. */
-    private static boolean isOfFileTable(Object code) {
-        return code != null && code.getClass().getName().startsWith("org.apache.flink.connector.file.table.stream.");
+                || Connectors.isPartOfTable(code);
     }
 
     /** The operator, or its factory if only that exists yet. */

@@ -1,7 +1,7 @@
 package dev.waterwheel.launcher.guard;
 
 import dev.waterwheel.launcher.Restorable;
-import dev.waterwheel.launcher.connectors.kafka.LeftTopics;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.guard.Pairing.Basis;
 import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
 import dev.waterwheel.launcher.guard.ProgramGraph.Role;
@@ -62,18 +62,18 @@ public final class StateRules {
             if (!sameGraph || changedKey().isPresent()) {
                 return Verdict.notKnown("the same program has built another graph this time");
             }
-            return leftTopics().orElse(Verdict.KEEPS);
+            return leftInputs().orElse(Verdict.KEEPS);
         }
         Optional<Verdict> physical = physicalObstacle();
         if (physical.isPresent() && physical.get().kind != Kind.DOUBTFUL) {
             return physical.get();
         }
         // A consent must name each risk that it covers.
-        Optional<Verdict> topics = leftTopics();
-        return Stream.of(changedMeaning().or(() -> physical), match, changedKey(), topics.filter(Verdict::refuses))
+        Optional<Verdict> left = leftInputs();
+        return Stream.of(changedMeaning().or(() -> physical), match, changedKey(), left.filter(Verdict::refuses))
                 .flatMap(Optional::stream)
                 .reduce((first, next) -> new Verdict(first.kind, first.reason + ", and " + next.reason))
-                .or(() -> topics)
+                .or(() -> left)
                 .orElseGet(this::proof);
     }
 
@@ -98,21 +98,20 @@ public final class StateRules {
     }
 
     /** Only an edit of the source's input is refused. Each later check still names what is left. */
-    private Optional<Verdict> leftTopics() {
+    private Optional<Verdict> leftInputs() {
         boolean hasPositions = state.coordinator != null && (old == null || old.kind.equals(operator.kind));
-        if (!hasPositions || Pairing.isPlanned(state, operator) || !LeftTopics.areKnownOf(operator.connector)) {
+        if (!hasPositions || Pairing.isPlanned(state, operator) || operator.connector == null) {
             return Optional.empty();
         }
         boolean isEdit = old != null && !before.isSameProgram(now);
         boolean hasOtherInput = isEdit && !old.origin.equals(operator.origin);
         Set<String> left;
         try {
-            left = LeftTopics.of(operator.connector, state.coordinator);
-        } catch (IOException | RuntimeException e) {
-            return hasOtherInput
-                    ? refusal(
-                            Kind.DOUBTFUL, "which names other topics or servers, and may go on reading the old topics")
-                    : Optional.empty();
+            left = Connectors.ask(
+                            Connectors.SOURCES, known -> known.findLeftInputs(operator.connector, state.coordinator))
+                    .orElse(Set.of());
+        } catch (IOException e) {
+            return hasOtherInput ? refusal(Kind.DOUBTFUL, "which " + e.getMessage()) : Optional.empty();
         }
         if (left.isEmpty()) {
             return Optional.empty();

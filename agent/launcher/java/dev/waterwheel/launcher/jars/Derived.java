@@ -60,4 +60,12 @@ public final class Derived {
         }
         return files;
     }
+
+    public static List<URL> urls(List<Path> paths) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path path : paths) {
+            urls.add(path.toUri().toURL());
+        }
+        return urls;
+    }
 }

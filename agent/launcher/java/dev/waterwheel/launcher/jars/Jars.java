@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.slf4j.Logger;
@@ -57,6 +58,16 @@ public final class Jars {
         connectors = named.has("lock") ? locked(named.get("lock").asText(), named.get("connectors")) : List.of();
         if (own == null && named.size() > 0) {
             JarCache.prune(Files.createDirectories(DIRECTORY)); // jobs come and go in a shared Flink
+        }
+    }
+
+    /** Has a job take the launcher's jar to its TaskManagers. */
+    public static void addLauncher(Configuration config) {
+        String jar = Jars.class.getProtectionDomain().getCodeSource().getLocation().toString();
+        List<String> jars = new ArrayList<>(config.getOptional(PipelineOptions.JARS).orElse(List.of()));
+        if (!jars.contains(jar)) {
+            jars.add(jar);
+            config.set(PipelineOptions.JARS, jars);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher.program;
 
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.jars.Jar;
 import dev.waterwheel.launcher.jars.Jars;
 import dev.waterwheel.launcher.tool.Answer;
@@ -21,7 +22,6 @@ import org.apache.flink.configuration.Configuration;
 final class FilledFiles {
     private static final String FILES = "$(" + UserCode.FILES + ")";
     private static final String FILLED = "$(WATERWHEEL_FILLED)";
-    private static final String PIPELINE_RUNNERS = "org.apache.flink.cdc.cli.";
     private static final Pattern REFERENCE = Pattern.compile("(\\$?)\\$\\(([A-Za-z_]\\w*)\\)");
 
     /** A line of YAML whose value is one reference: what precedes it, its quote, the name, and what follows. */
@@ -70,7 +70,8 @@ final class FilledFiles {
 
     String argument(String given, String entryClass) throws IOException {
         String arg = given.replace(FILES, files.toString());
-        String marker = (arg.contains(FILLED) || !entryClass.startsWith(PIPELINE_RUNNERS) ? FILLED : files) + "/";
+        boolean fillsAll = Connectors.ALL.stream().anyMatch(connector -> connector.needsFilledFiles(entryClass));
+        String marker = (arg.contains(FILLED) || !fillsAll ? FILLED : files) + "/";
         int at = arg.indexOf(marker);
         return at < 0 ? arg : arg.substring(0, at) + copy(arg.substring(at + marker.length()));
     }

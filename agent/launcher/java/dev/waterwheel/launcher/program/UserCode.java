@@ -1,7 +1,9 @@
 package dev.waterwheel.launcher.program;
 
-import dev.waterwheel.launcher.connectors.kafka.KafkaHandlers;
-import dev.waterwheel.launcher.connectors.kafka.KafkaLogins;
+import static dev.waterwheel.launcher.jars.Derived.urls;
+
+import dev.waterwheel.launcher.connectors.Connector;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.jars.Jars;
 import java.io.IOException;
@@ -76,8 +78,9 @@ public final class UserCode {
         }
         if (!libraries.isEmpty()) {
             List<URL> searched = joined(urls(List.of(jar)), libraries, beside);
-            libraries.addAll(0, urls(KafkaHandlers.shaded(named.libraries, Derived.files(searched))));
-            libraries.addAll(urls(KafkaLogins.aliases(searched)));
+            for (Connector connector : Connectors.ALL) {
+                libraries = connector.fitLibraries(libraries, named.libraries, searched);
+            }
         }
         List<URL> all = joined(libraries, beside);
         PackagedProgram program = PackagedProgram.newBuilder()
@@ -124,13 +127,5 @@ public final class UserCode {
             found = all.filter(path -> path.toString().endsWith(".jar") && Files.isRegularFile(path)).sorted().collect(Collectors.toList());
         }
         return urls(found);
-    }
-
-    private static List<URL> urls(List<Path> paths) throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (Path path : paths) {
-            urls.add(path.toUri().toURL());
-        }
-        return urls;
     }
 }

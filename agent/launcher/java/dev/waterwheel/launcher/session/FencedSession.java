@@ -16,10 +16,10 @@ import static dev.waterwheel.launcher.cluster.Proxies.wrap;
 import dev.waterwheel.internals.DeclaredMethod;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
-import dev.waterwheel.launcher.Sources;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.connectors.SourceWatch;
 import dev.waterwheel.launcher.departure.Departures;
 import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.fence.FenceSetup;
@@ -175,11 +175,11 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
         return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
             Object result = flink.call();
             if (method.getName().equals("getLatestCheckpoint") && restoring()) {
-                Sources.beforeRestore(job, (CompletedCheckpoint) result);
+                SourceWatch.beforeRestore(job, (CompletedCheckpoint) result);
             } else if (method.getName().equals("addCheckpointAndSubsumeOldestOne")) {
-                Sources.noteCheckpoint(job, (CompletedCheckpoint) args[0]);
+                SourceWatch.noteCheckpoint(job, (CompletedCheckpoint) args[0]);
             } else if (method.getName().equals("shutdown") && Program.last() == null) {
-                Sources.forget(job);
+                SourceWatch.forget(job);
             }
             return result;
         });

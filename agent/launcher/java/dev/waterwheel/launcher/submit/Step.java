@@ -3,14 +3,12 @@ package dev.waterwheel.launcher.submit;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.SeekRefused;
-import dev.waterwheel.launcher.Sources;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
-import dev.waterwheel.launcher.connectors.iceberg.IcebergCommitters;
-import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
-import dev.waterwheel.launcher.connectors.kafka.RecordWatch;
-import dev.waterwheel.launcher.connectors.kafka.Seek;
+import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.connectors.SourceWatch;
 import dev.waterwheel.launcher.fence.FenceSetup;
 import dev.waterwheel.launcher.fence.NextJob;
 import dev.waterwheel.launcher.guard.KeyGroups;
@@ -46,9 +44,9 @@ public enum Step {
     WARM_UP(Step::planFirstCheckpoints, job -> Preparation.noteChecked(job.graph)),
     OUTLINE(job -> Outline.attach(job.graph)),
     /** Watches whether the sources have their positions. A check has no position yet. */
-    SOURCES(job -> Sources.expect(job.graph, job.config, job.checkpoints, job.classes), job -> {}),
+    SOURCES(job -> SourceWatch.expect(job.graph, job.config, job.checkpoints, job.classes), job -> {}),
     /** Names the record at which a job fails, and skips those that a person has chosen. */
-    RECORDS(job -> RecordWatch.attach(job.graph, job.config, job.classes)),
+    RECORDS(job -> Connectors.SOURCES.forEach(source -> source.watchRecords(job.graph, job.config, job.classes))),
     COMMITS(Step::watchCommits);
 
     /** These concern the state that the agent named, which a later job of the program does not have. */
@@ -143,7 +141,6 @@ public enum Step {
     }
 
     private static void watchCommits(Passage job) {
-        KafkaSinks.wrap(job.graph, job.config, job.checkpoints);
-        IcebergCommitters.wrap(job.graph, job.config, job.classes);
+        Connectors.SINKS.forEach(sink -> sink.guardCommits(job.graph, job.config, job.checkpoints, job.classes));
     }
 }

@@ -6,7 +6,7 @@ import static dev.waterwheel.internals.GraphMembers.GENERATED_SPLIT_CODE;
 
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.internals.Fields;
-import dev.waterwheel.launcher.connectors.kafka.KafkaClients;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -120,13 +120,13 @@ public final class NeededCode implements Serializable {
     }
 
     void loadForJobManager(ClassLoader loader) {
-        KafkaClients.rehearse(classes, loader, List.of(KafkaClients.Kind.ADMIN));
+        Connectors.ALL.forEach(connector -> connector.rehearse(classes, loader, false));
         link(loader, MOST_FOR_JOB_MANAGER);
     }
 
     void loadForTaskManager(ClassLoader loader) {
         generated.forEach((source, name) -> compile(loader, name, source));
-        KafkaClients.rehearse(classes, loader, List.of(KafkaClients.Kind.values()));
+        Connectors.ALL.forEach(connector -> connector.rehearse(classes, loader, true));
         if (classes.stream().anyMatch(name -> name.startsWith("org.apache.flink.formats.json."))) {
             rehearseJson();
         }

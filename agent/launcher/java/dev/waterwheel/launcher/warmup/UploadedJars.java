@@ -6,7 +6,7 @@ import static dev.waterwheel.internals.FlinkMembers.SUBMIT_JOB;
 
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
-import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
+import dev.waterwheel.launcher.jars.Jars;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -53,7 +53,7 @@ public final class UploadedJars {
     /** Only the graph tells whether a job needs the launcher's jar, so each gets it. */
     private static List<String> addressesOf(Configuration given) {
         Configuration config = new Configuration(given);
-        KafkaSinks.addThisJar(config);
+        Jars.addLauncher(config);
         return config.get(PipelineOptions.JARS);
     }
 

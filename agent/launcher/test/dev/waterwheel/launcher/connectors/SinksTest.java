@@ -3,8 +3,6 @@ package dev.waterwheel.launcher.connectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.waterwheel.internals.Renaming;
-import dev.waterwheel.launcher.connectors.files.FileSinks;
-import dev.waterwheel.launcher.fence.FenceSetup;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -50,16 +48,18 @@ class SinksTest {
 
     /** Each sink that is not exact, after its limit. */
     private static String judge(StreamExecutionEnvironment env) {
-        FenceSetup setup = new FenceSetup();
         StreamGraph graph = env.getStreamGraph();
-        FileSinks.rollTablesAtCheckpoints(graph);
-        Sinks.read(graph, setup);
+        Connectors.ALL.forEach(connector -> connector.prepareForFence(graph));
+        Sinks judged = new Sinks(graph, 0);
         assertEquals(
-                setup.sinks.stream().map(sink -> sink.get("limit")).distinct().collect(Collectors.toList()),
-                setup.limits);
+                judged.limited.stream()
+                        .map(sink -> sink.get("limit"))
+                        .distinct()
+                        .collect(Collectors.toList()),
+                judged.limits);
         return Stream.concat(
-                        setup.sinks.stream().map(sink -> sink.get("limit") + " " + sink.get("name")),
-                        setup.repeating.stream().map(name -> "repeats " + name))
+                        judged.limited.stream().map(sink -> sink.get("limit") + " " + sink.get("name")),
+                        judged.repeating.stream().map(name -> "repeats " + name))
                 .collect(Collectors.joining("; "));
     }
 

@@ -1,20 +1,18 @@
 package dev.waterwheel.launcher.connectors.cdc;
 
-import static dev.waterwheel.internals.ConnectorMembers.DATABASE_NAME;
 import static dev.waterwheel.internals.ConnectorMembers.DEBEZIUM_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.FUNCTION_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.HOSTNAME;
-import static dev.waterwheel.internals.ConnectorMembers.JDBC_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.PASSWORD;
 import static dev.waterwheel.internals.ConnectorMembers.PORT;
-import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
 import static dev.waterwheel.internals.ConnectorMembers.USERNAME;
 
 import dev.waterwheel.internals.Classes;
+import dev.waterwheel.internals.DeclaredField;
 import dev.waterwheel.launcher.connectors.AskedSource;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Restore;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -29,98 +27,74 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 
-/** A source of Flink CDC that reads the log of PostgreSQL or MySQL. It asks with the source's own login. */
-public final class LogSource extends AskedSource {
+/** A source of Flink CDC that reads the log of a database. It asks with the source's own login. */
+public abstract class LogSource extends AskedSource {
+    protected static final String DATABASE = "database.";
     private static final String FUNCTION = "DebeziumSourceFunction";
-    private static final String OF_POSTGRES = "PostgresSourceConfigFactory";
-    private static final String OF_MYSQL = "MySqlSourceConfigFactory";
-    private static final String DATABASE = "database.";
-    private static final String SLOT = "slot.name";
-
-    /** Works on a standby too, and on a server without the column wal_status. */
-    private static final String OF_SLOT = "SELECT s.confirmed_flush_lsn - '0/0', to_jsonb(s) ->> 'wal_status',"
-            + " CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'"
-            + " FROM (SELECT 1) one LEFT JOIN pg_replication_slots s ON s.slot_name = ?";
-
-    private static final String IS_UNUSED =
-            "SELECT total_txns = 0 AND stats_reset IS NULL FROM pg_stat_replication_slots WHERE slot_name = ?";
 
     /** With Debezium's names. */
-    private final Properties settings;
+    protected final Properties settings = new Properties();
 
-    private final boolean isPostgres;
+    /** An offset without this value has no position in the log. */
+    private final String position;
 
-    private LogSource(Properties settings, boolean isPostgres) {
-        this.settings = settings;
-        this.isPostgres = isPostgres;
-        if (isPostgres) {
-            tell("slot", slot());
+    /** Takes a part that {@link #reads} the database, and the fields that only its kind has, each with its name in the settings. */
+    protected LogSource(Object part, Map<DeclaredField, String> ownFields, String position) {
+        this.position = position;
+        if (Connectors.isCalled(part, FUNCTION)) {
+            settings.putAll(FUNCTION_SETTINGS.<Properties>get(part));
+            return;
+        }
+        Map.of(HOSTNAME, "hostname", PORT, "port", USERNAME, "user", PASSWORD, "password")
+                .forEach((field, name) -> copy(field.ofAny(part), DATABASE + name));
+        ownFields.forEach((field, name) -> copy(field.ofAny(part), name));
+        copy(DEBEZIUM_SETTINGS.ofAny(part), "");
+    }
+
+    /** Whether a part of a source has the settings for a kind of database, which is spelled as in the connector's classes. */
+    public static boolean reads(Object part, String kind) {
+        return Connectors.isCalled(part, FUNCTION)
+                ? FUNCTION_SETTINGS
+                        .<Properties>get(part)
+                        .getProperty("connector.class", "")
+                        .contains(kind)
+                : Connectors.isCalled(part, kind + "SourceConfigFactory");
+    }
+
+    /** For a map, the name is the prefix of each entry. */
+    private void copy(Object value, String name) {
+        if (value instanceof Map) {
+            ((Map<?, ?>) value).forEach((key, entry) -> copy(entry, name + key));
+        } else if (value != null) {
+            settings.put(name, value.toString());
         }
     }
 
-    public static boolean fits(Object part) {
-        String name = part.getClass().getName();
-        return List.of(FUNCTION, OF_POSTGRES, OF_MYSQL).contains(name.substring(name.lastIndexOf('.') + 1));
-    }
+    /** Takes the server as //HOST:PORT/. */
+    protected abstract Connection connect(String server, Properties login, ClassLoader classes) throws Exception;
 
-    /** Null: it reads another kind of database. */
-    public static LogSource of(Object part) {
-        Properties settings = new Properties();
-        String connector = part.getClass().getName();
-        if (connector.endsWith(FUNCTION)) {
-            settings.putAll((Properties) FUNCTION_SETTINGS.get(part));
-            connector = settings.getProperty("connector.class", "");
-        } else {
-            Map.of(HOSTNAME, "hostname", PORT, "port", USERNAME, "user", PASSWORD, "password", DATABASE_NAME, "dbname")
-                    .forEach((field, name) -> copy(field.ofAny(part), DATABASE + name, settings));
-            copy(SLOT_NAME.ofAny(part), SLOT, settings);
-            copyAll(JDBC_SETTINGS.ofAny(part), DATABASE, settings);
-            copyAll(DEBEZIUM_SETTINGS.ofAny(part), "", settings);
-        }
-        boolean isPostgres = connector.contains("Postgres");
-        return isPostgres || connector.contains("MySql") ? new LogSource(settings, isPostgres) : null;
-    }
-
-    private static void copy(Object value, String name, Properties to) {
-        if (value != null) {
-            to.put(name, value.toString());
-        }
-    }
-
-    private static void copyAll(Object properties, String prefix, Properties to) {
-        if (properties instanceof Map) {
-            ((Map<?, ?>) properties).forEach((name, value) -> copy(value, prefix + name, to));
-        }
-    }
-
-    private String slot() {
-        return settings.getProperty(SLOT, "debezium");
-    }
-
-    /** The connector creates a slot that is missing. */
-    @Override
-    public boolean isAskedFirst() {
-        return isPostgres;
-    }
+    /** Tells if the log lacks a saved offset. Takes whether the run began with it. */
+    protected abstract void askLog(Connection database, String offset, boolean isFirst) throws SQLException;
 
     @Override
-    public String positionIn(OperatorState state) throws IOException {
+    public final String positionIn(OperatorState state) throws IOException {
         String offset = offsetIn(state);
-        return valueOf(isPostgres ? "lsn" : "file", offset).isEmpty() ? null : offset;
+        return valueOf(position, offset).isEmpty() ? null : offset;
     }
 
     @Override
-    public void ask(Restore restore, ClassLoader classes) throws Exception {
+    public final void ask(Restore restore, ClassLoader classes) throws Exception {
         String offset = positionIn(restore.saved);
         if (offset == null) {
             return;
         }
-        try (Connection database = connect(classes)) {
-            if (isPostgres) {
-                askSlot(database, offset, restore.isFirst);
-            } else {
-                askBinlog(database, offset);
-            }
+        Properties login = new Properties();
+        settings.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(DATABASE))
+                .forEach(name -> login.put(name.substring(DATABASE.length()), settings.getProperty(name)));
+        String server = "//" + login.remove("hostname") + ":" + login.remove("port") + "/";
+        try (Connection database = connect(server, login, classes)) {
+            askLog(database, offset, restore.isFirst);
         }
     }
 
@@ -138,99 +112,26 @@ public final class LogSource extends AskedSource {
         return "";
     }
 
-    public static String offsetIn(String element) {
+    static String offsetIn(String element) {
         Matcher found = Pattern.compile("(?s)(?:\"sourceOffset\"|stream-split|binlog-split).{0,16}?(\\{\"[^}]*})")
                 .matcher(element);
         return found.find() ? found.group(1) : "";
     }
 
-    public static String valueOf(String name, String offset) {
+    protected static String valueOf(String name, String offset) {
         Matcher found =
                 Pattern.compile("\"" + name + "\":(?:\"([^\"]*)\"|(\\d+))").matcher(offset);
         return !found.find() ? "" : found.group(found.group(1) != null ? 1 : 2);
     }
 
-    private Connection connect(ClassLoader classes) throws ReflectiveOperationException, SQLException {
-        Properties login = new Properties();
-        settings.stringPropertyNames().stream()
-                .filter(name -> name.startsWith(DATABASE))
-                .forEach(name -> login.put(name.substring(DATABASE.length()), settings.getProperty(name)));
-        String url = "//" + login.remove("hostname") + ":" + login.remove("port") + "/"
-                + (isPostgres ? URLEncoder.encode((String) login.remove("dbname"), StandardCharsets.UTF_8) : "");
-        String patience = Long.toString(isPostgres ? PATIENCE.toSeconds() : PATIENCE.toMillis());
-        login.putAll(Map.of("connectTimeout", patience, "socketTimeout", patience));
-        String driver = isPostgres ? "org.postgresql.Driver" : "com.mysql.cj.jdbc.Driver";
-        return ((Driver) Classes.instantiate(driver, classes))
-                .connect((isPostgres ? "jdbc:postgresql:" : "jdbc:mysql:") + url, login);
+    /** Takes the patience in the driver's own unit. */
+    protected static Connection open(String driver, String url, Properties login, long patience, ClassLoader classes)
+            throws ReflectiveOperationException, SQLException {
+        login.putAll(Map.of("connectTimeout", Long.toString(patience), "socketTimeout", Long.toString(patience)));
+        return ((Driver) Classes.instantiate(driver, classes)).connect(url, login);
     }
 
-    /**
-     * A slot that is ahead proves no gap, since the driver also confirms parts of the log that have no change for the job. It
-     * is one if the job goes back to an older snapshot, which the agent knows, or if the slot has been created again. A new
-     * slot has no statistics, but neither has any slot after a crash of the server.
-     */
-    private void askSlot(Connection database, String offset, boolean isFirst) throws SQLException {
-        long saved = Long.parseLong(valueOf("lsn", offset));
-        try (ResultSet slot = query(database, OF_SLOT, slot())) {
-            slot.next();
-            long ahead = slot.getLong(1) - saved;
-            boolean hasStreamed = !valueOf("lsn_proc", offset).isEmpty();
-            if (slot.getObject(1) == null || "lost".equals(slot.getString(2))) {
-                tellLostPosition("SlotLost", slot(), saved, Math.max(slot.getLong(3) - saved, 0), 0);
-            } else if (ahead > 0 && isFirst) {
-                if (hasStreamed && isUnused(database)) {
-                    tellSuspicion("SlotUnused", slot(), saved, ahead);
-                } else {
-                    tellLostPosition("SlotAhead", slot(), saved, ahead, 0);
-                }
-            }
-        }
-    }
-
-    private boolean isUnused(Connection database) throws SQLException {
-        if (database.getMetaData().getDatabaseMajorVersion() < 14) {
-            return false;
-        }
-        try (ResultSet slot = query(database, IS_UNUSED, slot())) {
-            return slot.next() && slot.getBoolean(1);
-        }
-    }
-
-    /** With ids of transactions, a missing file proves nothing: another server has other names. */
-    private void askBinlog(Connection database, String offset) throws SQLException {
-        String file = valueOf("file", offset);
-        String transactions = valueOf("gtids", offset).replace("\\n", "");
-        boolean isThere;
-        if (transactions.isEmpty()) {
-            isThere = hasFile(database, file);
-        } else {
-            try (ResultSet answer = query(database, "SELECT @@global.gtid_purged")) {
-                answer.next();
-                Gtids saved = new Gtids(transactions);
-                Gtids purged = new Gtids(answer.getString(1));
-                isThere = !saved.lacksLaterOf(purged);
-                if (isThere && !saved.namesEachServerOf(purged) && !hasFile(database, file)) {
-                    tellSuspicion("OtherServer", file, offset, 0);
-                }
-            }
-        }
-        if (!isThere) {
-            tellLostPosition("BinlogPurged", file, offset, 0, 0);
-        }
-    }
-
-    private static boolean hasFile(Connection database, String file) throws SQLException {
-        try (ResultSet files = query(database, "SHOW BINARY LOGS")) {
-            while (files.next()) {
-                if (files.getString(1).equals(file)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-    }
-
-    private static ResultSet query(Connection database, String sql, String... values) throws SQLException {
+    protected static ResultSet query(Connection database, String sql, String... values) throws SQLException {
         PreparedStatement query = database.prepareStatement(sql);
         query.closeOnCompletion();
         for (int i = 0; i < values.length; i++) {

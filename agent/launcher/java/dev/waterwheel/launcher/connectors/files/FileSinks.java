@@ -11,11 +11,13 @@ import static dev.waterwheel.internals.ConnectorMembers.SHOULD_ROLL_ON_CHECKPOIN
 
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.internals.Misfit;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Sinks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.streaming.api.functions.sink.filesystem.rollingpolicies.CheckpointRollingPolicy;
@@ -29,7 +31,7 @@ import org.apache.flink.streaming.api.operators.SourceOperatorFactory;
  * only if no snapshot holds an open file, which the next term would continue. Classes are named as text: a program can bring its
  * own copy of the connector.
  */
-public final class FileSinks {
+final class FileSinks {
     /** As flink.Limit. */
     private static final String OPEN_FILE = "OpenFile";
 
@@ -47,7 +49,7 @@ public final class FileSinks {
      * Has each table roll at checkpoints whose rollover-interval is no longer than theirs. Flink's only option for that is
      * auto-compaction, whose operators fail when a job with state gains them.
      */
-    public static void rollTablesAtCheckpoints(StreamGraph graph) {
+    static void rollTablesAtCheckpoints(StreamGraph graph) {
         for (StreamNode node : graph.getStreamNodes()) {
             try {
                 rollAtCheckpoints(node, graph.getCheckpointConfig().getCheckpointInterval());
@@ -64,27 +66,30 @@ public final class FileSinks {
         }
     }
 
-    public static boolean isFileSink(Object sink) {
-        return classOf(sink).equals(FILE_SINK)
-                || sink.getClass().getSimpleName().equals("StreamingFileSink");
-    }
-
-    public static List<String> limitsOf(Object sink) {
+    /** Empty: the node belongs to another connector. */
+    static Optional<List<String>> limitsOf(StreamGraph graph, StreamNode node) {
+        if (isPartOfTable(node)) {
+            return Optional.of(limitsOfTable(graph, node));
+        }
+        Object sink = Sinks.sinkOf(node);
+        boolean isFileSink = classOf(sink).equals(FILE_SINK);
+        if (!isFileSink && !Connectors.isCalled(sink, "StreamingFileSink")) {
+            return Optional.empty();
+        }
         Object builder = BUCKETS_BUILDER.ofAny(sink);
         List<String> limits = limitsOfRolling(builder);
-        if (!classOf(sink).equals(FILE_SINK) || COMPACT_STRATEGY.get(builder) != null) {
+        if (!isFileSink || COMPACT_STRATEGY.get(builder) != null) {
             limits.add(Sinks.UNKNOWN);
         }
-        return limits;
+        return Optional.of(limits);
     }
 
-    /** Whether a node is an operator of the connector "filesystem". */
-    public static boolean isPartOfTable(StreamNode node) {
-        return classOf(Sinks.codeOf(node)).startsWith(TABLE + "stream.");
+    private static boolean isPartOfTable(StreamNode node) {
+        return Connectors.isOf(Sinks.codeOf(node), FilesConnector.TABLE_OPERATORS);
     }
 
     /** The operator that opens the files of the table with a last operator; null: another connector writes them. */
-    public static StreamNode writerOfTable(StreamGraph graph, StreamNode last) {
+    private static StreamNode writerOfTable(StreamGraph graph, StreamNode last) {
         StreamNode node = last;
         while (isPartOfTable(node) && builderOf(node) == null) {
             node = Sinks.inputsOf(graph, node).get(0);
@@ -92,17 +97,19 @@ public final class FileSinks {
         return isPartOfTable(node) ? node : null;
     }
 
-    /** The operators do not know the table's name, so this is that of its directory. */
-    public static String nameOfTable(StreamNode writer) {
+    /** The operators do not know the table's name, so the name is that of its directory. */
+    static Sinks.Output outputOfTable(StreamGraph graph, StreamNode last) {
+        StreamNode writer = writerOfTable(graph, last);
+        if (writer == null) {
+            return new Sinks.Output(last, Sinks.nameOf(last), "");
+        }
         Object path = BASE_PATH.get(builderOf(writer));
-        return path instanceof Path ? "files in " + ((Path) path).getName() : writer.getOperatorName();
+        String name = path instanceof Path ? "files in " + ((Path) path).getName() : writer.getOperatorName();
+        return new Sinks.Output(writer, name, String.valueOf(path));
     }
 
-    public static String directoryOfTable(StreamNode writer) {
-        return String.valueOf(BASE_PATH.<Object>get(builderOf(writer)));
-    }
-
-    public static List<String> limitsOfTable(StreamGraph graph, StreamNode writer, StreamNode last) {
+    private static List<String> limitsOfTable(StreamGraph graph, StreamNode last) {
+        StreamNode writer = writerOfTable(graph, last);
         if (writer == null) {
             return List.of(Sinks.UNKNOWN);
         }

@@ -3,7 +3,7 @@ package dev.waterwheel.launcher.connectors.iceberg;
 import static dev.waterwheel.internals.ConnectorMembers.LAST_COMMITTED;
 import static dev.waterwheel.internals.GraphMembers.OPERATOR_FACTORY;
 
-import dev.waterwheel.launcher.connectors.kafka.KafkaSinks;
+import dev.waterwheel.launcher.jars.Jars;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -38,14 +38,14 @@ public final class IcebergCommitters<T> extends AbstractStreamOperatorFactory<T>
     }
 
     /** A job with such a sink takes this jar to its TaskManagers. Operators, their ids and their state stay the same. */
-    public static void wrap(StreamGraph graph, Configuration config, ClassLoader classes) {
+    static void wrap(StreamGraph graph, Configuration config, ClassLoader classes) {
         try {
             for (StreamNode node : graph.getStreamNodes()) {
                 StreamOperatorFactory<?> factory = node.getOperatorFactory();
                 if (makesCommitter(factory)) {
                     // Fails here, and not in the job.
                     LAST_COMMITTED.requireIn(factory.getStreamOperatorClass(classes));
-                    KafkaSinks.addThisJar(config);
+                    Jars.addLauncher(config);
                     OPERATOR_FACTORY.set(node, new IcebergCommitters<>(factory));
                 }
             }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Opens and closes Kafka's clients, whose first use takes longer than the rest of a task's start. They get none of the job's
  * settings, and reach only a socket of this process that does not answer.
  */
-public final class KafkaClients {
+final class KafkaClients {
     /** Connectors for SQL have the library in another package. */
     private static final String KAFKA = "org.apache.kafka.";
 
@@ -33,7 +33,7 @@ public final class KafkaClients {
     private static final List<String> FOR_ANSWERS =
             List.of("common.protocol.Errors", "common.requests.AbstractRequest", "common.requests.AbstractResponse");
 
-    public enum Kind {
+    private enum Kind {
         ADMIN,
         CONSUMER,
         PRODUCER
@@ -42,7 +42,7 @@ public final class KafkaClients {
     private KafkaClients() {}
 
     /** Does nothing unless the names have one of Kafka's classes. */
-    public static void rehearse(Collection<String> classNames, ClassLoader loader, List<Kind> kinds) {
+    static void rehearse(Collection<String> classNames, ClassLoader loader, boolean runsTasks) {
         String used = classNames.stream()
                 .filter(name -> name.contains(CLIENTS))
                 .findFirst()
@@ -54,7 +54,7 @@ public final class KafkaClients {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(loader);
         try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
-            for (Kind kind : kinds) {
+            for (Kind kind : runsTasks ? List.of(Kind.values()) : List.of(Kind.ADMIN)) {
                 openAndClose(kind, shading, loader, "127.0.0.1:" + silent.getLocalPort());
             }
             for (String name : FOR_ANSWERS) {

@@ -2,20 +2,18 @@ package dev.waterwheel.launcher.connectors.kafka;
 
 import static dev.waterwheel.internals.GraphMembers.COMMITTED_SINK;
 
+import dev.waterwheel.launcher.jars.Jars;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.connector.sink2.SupportsPostCommitTopology;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -38,14 +36,14 @@ public final class KafkaSinks implements InvocationHandler, Serializable {
     }
 
     /** A job with such a sink takes this jar to its TaskManagers. Other jobs are not touched. */
-    public static void wrap(StreamGraph graph, Configuration config, String checkpoints) {
+    static void wrap(StreamGraph graph, Configuration config, String checkpoints) {
         try {
             CommitRecord record = new CommitRecord(checkpoints, SavepointRestoreSettings.fromConfiguration(config).getRestorePath());
             for (StreamNode node : graph.getStreamNodes()) {
                 Object factory = node.getOperatorFactory();
                 Object sink = factory instanceof CommitterOperatorFactory ? COMMITTED_SINK.get(factory) : null;
                 if (sink != null && sink.getClass().getName().toLowerCase(Locale.ROOT).contains("kafka")) {
-                    addThisJar(config);
+                    Jars.addLauncher(config);
                     Class<?>[] types = Stream.of(SupportsCommitter.class, SupportsPostCommitTopology.class)
                             .filter(type -> type.isInstance(sink)).toArray(Class<?>[]::new);
                     COMMITTED_SINK.set(factory, Proxy.newProxyInstance(KafkaSinks.class.getClassLoader(), types, new KafkaSinks(sink, record)));
@@ -53,15 +51,6 @@ public final class KafkaSinks implements InvocationHandler, Serializable {
             }
         } catch (RuntimeException e) {
             LoggerFactory.getLogger(KafkaSinks.class).warn("Failed commits of Kafka sinks will not be checked at the broker", e);
-        }
-    }
-
-    public static void addThisJar(Configuration config) {
-        String jar = KafkaSinks.class.getProtectionDomain().getCodeSource().getLocation().toString();
-        List<String> jars = new ArrayList<>(config.getOptional(PipelineOptions.JARS).orElse(List.of()));
-        if (!jars.contains(jar)) {
-            jars.add(jar);
-            config.set(PipelineOptions.JARS, jars);
         }
     }
 

@@ -6,7 +6,10 @@ import static dev.waterwheel.internals.KafkaMembers.RECORD_OFFSET;
 import static dev.waterwheel.internals.KafkaMembers.RECORD_PARTITION;
 import static dev.waterwheel.internals.KafkaMembers.RECORD_TOPIC;
 
+import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.RecordFailed;
+import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.jars.Jars;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -15,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -62,16 +66,19 @@ public final class RecordWatch implements InvocationHandler, Serializable {
     }
 
     /** Only a job that has to skip records depends on this. */
-    public static void attach(StreamGraph graph, Configuration config, ClassLoader classes) {
+    static void attach(StreamGraph graph, Configuration config, ClassLoader classes) {
         Set<String> skips = Set.copyOf(new Seek(config).skips);
         Map<String, String> linesOfCode =
                 ConfigurationUtils.getPrefixedKeyValuePairs(LINES_OF_CODE, graph.getJobConfiguration());
         boolean restartsTasks = !config.getString("restart-strategy.type", "").matches("(?i)none|off|disable");
         try {
             for (StreamNode node : graph.getStreamNodes()) {
-                Object kafka = Seek.kafkaSourceOf(node);
-                if (kafka != null) {
-                    KafkaSinks.addThisJar(config);
+                List<Object> found = node.getInEdges().isEmpty()
+                        ? Fields.find(node.getOperatorFactory(), KafkaConnector::isSource)
+                        : List.of();
+                if (!found.isEmpty()) {
+                    Object kafka = found.get(0);
+                    Jars.addLauncher(config);
                     RecordWatch watch = new RecordWatch(RECORD_FORMAT.get(kafka), skips, linesOfCode, restartsTasks);
                     Class<?>[] types = {DESERIALIZE.ownerIn(classes), Resolving.class};
                     RECORD_FORMAT.set(kafka, Proxy.newProxyInstance(classes, types, watch));

@@ -1,6 +1,5 @@
 package dev.waterwheel.launcher.connectors.kafka;
 
-import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
 import static dev.waterwheel.internals.KafkaMembers.ALL_OFFSETS;
 import static dev.waterwheel.internals.KafkaMembers.AT_TIMESTAMP;
 import static dev.waterwheel.internals.KafkaMembers.CLOSE_ADMIN;
@@ -13,12 +12,10 @@ import static dev.waterwheel.internals.KafkaMembers.OFFSET;
 import static dev.waterwheel.internals.KafkaMembers.TIMESTAMP;
 
 import dev.waterwheel.launcher.SeekRefused;
-import dev.waterwheel.launcher.connectors.AskedSource;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -31,16 +28,12 @@ final class SeekOffsets {
 
     /** Takes the time of the seek; -1: it has none. */
     static void fill(List<SeekPlan.Partition> partitions, long time, Object kafkaSource) throws SeekRefused {
-        Properties client = new Properties();
-        client.putAll(CONSUMER_SETTINGS.<Properties>get(kafkaSource));
-        client.put("request.timeout.ms", Long.toString(AskedSource.PATIENCE.toMillis()));
-        client.put("default.api.timeout.ms", Long.toString(AskedSource.PATIENCE.toMillis()));
         ClassLoader classes = kafkaSource.getClass().getClassLoader();
         Map<Object, SeekPlan.Partition> asked = new HashMap<>();
         partitions.forEach(
                 one -> asked.put(NEW_PARTITION.call(NEW_PARTITION.ownerIn(classes), one.topic, one.number), one));
         try (TemporaryClassLoaderContext ignored = TemporaryClassLoaderContext.of(classes)) {
-            Object admin = CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), client);
+            Object admin = CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), TopicSource.clientOf(kafkaSource));
             try {
                 Class<?> specs = EARLIEST.ownerIn(classes);
                 list(admin, asked, EARLIEST.call(specs), (one, told) -> one.first = OFFSET.call(told));

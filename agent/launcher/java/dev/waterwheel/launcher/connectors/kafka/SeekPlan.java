@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.connectors.kafka;
 
 import dev.waterwheel.launcher.SeekRefused;
+import dev.waterwheel.launcher.connectors.Seek;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,12 +129,13 @@ final class SeekPlan {
     private static Partition find(Seek.Place place, List<Partition> partitions, int records) throws SeekRefused {
         Set<String> topics =
                 partitions.stream().map(partition -> partition.topic).collect(Collectors.toCollection(TreeSet::new));
-        if (place.topic.isEmpty() && topics.size() > 1) {
+        if (place.input.isEmpty() && topics.size() > 1) {
             throw new SeekRefused(
                     "the job reads the topics " + String.join(", ", topics) + ", so write TOPIC:" + place);
         }
         Partition found = partitions.stream()
-                .filter(place::isIn)
+                .filter(partition -> partition.number == place.partition)
+                .filter(partition -> place.input.isEmpty() || place.input.equals(partition.topic))
                 .min(Comparator.comparingLong(partition -> partition.saved))
                 .orElseThrow(() -> new SeekRefused(place + " is in no partition that the source reads. These are "
                         + partitions.stream().map(Partition::name).distinct().collect(Collectors.joining(", "))));

@@ -1,8 +1,6 @@
 package dev.waterwheel.launcher.connectors.kafka;
 
 import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
-import static dev.waterwheel.internals.ConnectorMembers.SUBSCRIBER;
-import static dev.waterwheel.internals.ConnectorMembers.TOPICS;
 import static dev.waterwheel.internals.KafkaMembers.ALL_CONFIGS;
 import static dev.waterwheel.internals.KafkaMembers.ALL_OFFSETS;
 import static dev.waterwheel.internals.KafkaMembers.ALL_PRODUCERS;
@@ -31,13 +29,13 @@ import dev.waterwheel.internals.DeclaredMethod;
 import dev.waterwheel.launcher.connectors.AskedSource;
 import dev.waterwheel.launcher.connectors.Restore;
 import dev.waterwheel.launcher.connectors.Unknown;
+import dev.waterwheel.launcher.connectors.WatchedJob;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +54,7 @@ import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.slf4j.LoggerFactory;
 
 /** Flink's source for Kafka. It asks with the source's own login and client library. */
-public final class TopicSource extends AskedSource {
+final class TopicSource extends AskedSource {
 
     /** Keeps the loading of Kafka's classes out of the job's outage. */
     private static final Duration AFTER_THE_START = Duration.ofSeconds(3);
@@ -69,13 +67,14 @@ public final class TopicSource extends AskedSource {
     /** How many idle partitions one look reads. The next looks read the others. */
     private static final int MOST_READS = 16;
 
-    private final Properties client = new Properties();
+    private final Properties client;
     private final Set<String> topics = new ConcurrentSkipListSet<>();
 
     /** Without its position, the source continues at the end of a partition. */
     private final boolean jumpsToEnd;
 
     private final TopicNotes notes;
+    private final WatchClients clients;
 
     /** By topic, as last seen. Two sources can read one topic, and each has to notice a new id. */
     private final Map<String, String> ids = new ConcurrentHashMap<>();
@@ -91,25 +90,31 @@ public final class TopicSource extends AskedSource {
 
     private int looks;
 
-    public TopicSource(Object source, TopicNotes notes) {
-        this.notes = notes;
-        client.putAll((Properties) CONSUMER_SETTINGS.get(source));
-        client.put("request.timeout.ms", Long.toString(PATIENCE.toMillis()));
-        client.put("default.api.timeout.ms", Long.toString(PATIENCE.toMillis()));
+    TopicSource(Object source, WatchedJob job) {
+        notes = job.share(TopicNotes.class, () -> new TopicNotes(job.checkpoints));
+        clients = job.share(WatchClients.class, () -> new WatchClients(job.classes));
+        client = clientOf(source);
         jumpsToEnd = "latest".equalsIgnoreCase(client.getProperty("auto.offset.reset", "latest"));
-        Object named = TOPICS.ofAny(SUBSCRIBER.get(source));
-        if (named instanceof Collection) {
-            ((Collection<?>) named).forEach(topic -> topics.add(topic.toString()));
-        }
+        topics.addAll(Subscription.listedBy(source));
     }
 
-    public static boolean fits(Object part) {
-        return part.getClass().getName().equals("org.apache.flink.connector.kafka.source.KafkaSource");
+    /** The settings of a source, for a client that gives up in time. */
+    static Properties clientOf(Object source) {
+        Properties client = new Properties();
+        client.putAll(CONSUMER_SETTINGS.<Properties>get(source));
+        client.put("request.timeout.ms", Long.toString(PATIENCE.toMillis()));
+        client.put("default.api.timeout.ms", Long.toString(PATIENCE.toMillis()));
+        return client;
     }
 
     @Override
-    public boolean isAskedFirst() {
-        return false;
+    public boolean isWatched() {
+        return true;
+    }
+
+    @Override
+    public void noteReport() {
+        notes.noteReport();
     }
 
     @Override
@@ -171,8 +176,8 @@ public final class TopicSource extends AskedSource {
         }
     }
 
-    /** Looks at the topics while the job runs. Takes its newest checkpoint. */
-    public void look(OperatorState newest, long checkpoint, WatchClients clients) throws Exception {
+    @Override
+    public void look(OperatorState newest, long checkpoint) throws Exception {
         Object admin = clients.admin(client);
         askIds(admin, checkpoint);
         if (++looks % LOOKS_FOR_RETENTION == 0) {
@@ -181,7 +186,7 @@ public final class TopicSource extends AskedSource {
         for (Map.Entry<String, Map<Integer, Long>> topic :
                 positions(elements(newest, "SourceReaderState")).entrySet()) {
             topics.add(topic.getKey());
-            noteEmptyOffsets(topic.getKey(), idleAmong(topic.getKey(), topic.getValue()), clients);
+            noteEmptyOffsets(topic.getKey(), idleAmong(topic.getKey(), topic.getValue()));
         }
         notes.save();
     }
@@ -235,7 +240,7 @@ public final class TopicSource extends AskedSource {
     }
 
     /** Notes the markers and aborted records after some positions, while Kafka still has them. */
-    private void noteEmptyOffsets(String topic, Map<Integer, Long> idle, WatchClients clients) throws Exception {
+    private void noteEmptyOffsets(String topic, Map<Integer, Long> idle) throws Exception {
         if (idle.isEmpty()) {
             return;
         }
@@ -246,7 +251,7 @@ public final class TopicSource extends AskedSource {
             long from = notes.nextRecord(keyOf(topic), number, idle.get(number));
             boolean exists = first.get(number) <= from && from < end.get(number);
             boolean isOneDeletedOffset = from < first.get(number) && from == end.get(number) - 1;
-            if (isOneDeletedOffset && endsWithMarker(topic, number, clients)) {
+            if (isOneDeletedOffset && endsWithMarker(topic, number)) {
                 notes.noteEmpty(keyOf(topic), number, idle.get(number), end.get(number));
             }
             if (!exists || ++reads > MOST_READS) {
@@ -264,7 +269,7 @@ public final class TopicSource extends AskedSource {
     }
 
     /** A broker forgets the producers of deleted offsets when it restarts. */
-    private boolean endsWithMarker(String topic, int partition, WatchClients clients) throws Exception {
+    private boolean endsWithMarker(String topic, int partition) throws Exception {
         return producers(clients.admin(client), topic, Set.of(partition), clients.classes)
                 .getOrDefault(partition, Producers.NOT_KNOWN)
                 .haveAllEnded();
@@ -293,7 +298,7 @@ public final class TopicSource extends AskedSource {
     }
 
     /** The sum of the end offsets of its partitions. It grows by one with each record that is written. */
-    public long end(ClassLoader classes) throws Exception {
+    long end(ClassLoader classes) throws Exception {
         Object admin = connect(classes);
         try {
             long sum = 0;

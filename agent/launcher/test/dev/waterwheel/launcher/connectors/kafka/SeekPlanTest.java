@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.SeekRefused;
+import dev.waterwheel.launcher.connectors.Seek;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

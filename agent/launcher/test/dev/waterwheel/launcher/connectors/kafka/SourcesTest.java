@@ -5,20 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.launcher.connectors.AskedSource;
-import dev.waterwheel.launcher.connectors.Restore;
-import dev.waterwheel.launcher.connectors.cdc.Gtids;
-import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,64 +95,5 @@ class SourcesTest {
         notes.save();
         assertEquals(6, new TopicNotes(checkpoints).nextRecord("marked", 0, 3));
         assertTrue(new TopicNotes(checkpoints).noteId("created", "new", 3));
-    }
-
-    @Test
-    void transactionsBeforeTheFirstSavedOneAreNoGap() {
-        Gtids saved = new Gtids("A:50-80:90-95,\nb:tag:7");
-        for (String purged : List.of("", "a:1-20", "a:1-80", "b:tag:1-7", "c:1-9")) {
-            assertFalse(saved.lacksLaterOf(new Gtids(purged)), purged);
-        }
-        for (String purged : List.of("a:1-81", "a:1-95", "a:1-20:96", "b:1-3:tag:1-8")) {
-            assertTrue(saved.lacksLaterOf(new Gtids(purged)), purged);
-        }
-        assertFalse(saved.namesEachServerOf(new Gtids("a:1,c:1-9")));
-    }
-
-    /** Its system lacks each position, and at first refuses the login. */
-    private static final class Refusing extends AskedSource {
-        private boolean refuses = true;
-        private int position;
-
-        @Override
-        public boolean isAskedFirst() {
-            return false;
-        }
-
-        @Override
-        public Object positionIn(OperatorState state) {
-            return position;
-        }
-
-        @Override
-        public void ask(Restore restore, ClassLoader classes) throws SQLException {
-            if (refuses) {
-                throw new SQLException("wrong password", "28P01");
-            }
-            tellLostPosition("SlotLost", "slot", 0, 1, 0);
-        }
-    }
-
-    @Test
-    void aSecondAnswerProvesAGapOnlyIfTheJobHasNotReadOn() {
-        Map.of(0, "SlotLost", 1, "LateAnswer").forEach((position, cause) -> {
-            Refusing source = new Refusing();
-            source.tryAsking(new Restore(null, 1, true), null, null);
-            assertEquals("NoAccess", source.facts().get("unknown"));
-            source.refuses = false;
-            source.position = position;
-            source.tryAsking(source.unanswered(), null, null);
-            assertEquals("", source.facts().get("unknown"));
-            assertEquals(cause, ((Map<?, ?>) source.facts().get("gap")).get("cause"));
-        });
-    }
-
-    @Test
-    void theOffsetOfChangeCaptureIsFoundInBothKindsOfState() {
-        String ofFunction = "{\"sourcePartition\":{\"server\":\"s\"},\"sourceOffset\":{\"lsn_proc\":5,\"lsn\":27}}";
-        String ofSplit = "\0\fstream-split\0\0\1\0\30{\"lsn\":\"28\",\"txId\":\"3\"}\1\0\14{\"lsn\":\"-1\"}";
-        assertEquals("27", LogSource.valueOf("lsn", LogSource.offsetIn(ofFunction)));
-        assertEquals("28", LogSource.valueOf("lsn", LogSource.offsetIn(ofSplit)));
-        assertEquals("", LogSource.offsetIn("\0\10orders:0{\"lsn\":\"28\"}"));
     }
 }

@@ -1,4 +1,4 @@
-package dev.waterwheel.launcher.connectors.cdc;
+package dev.waterwheel.launcher.connectors.mysql;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /** A set of MySQL's transactions, such as "server:1-5:9,other:tag:3". */
-public final class Gtids {
+final class Gtids {
     /** First and last numbers, by server and tag. MySQL and the connector join ranges that touch. */
     private final Map<String, List<long[]>> ranges = new HashMap<>();
 
-    public Gtids(String text) {
+    Gtids(String text) {
         for (String ofServer :
                 text.replaceAll("\\s", "").toLowerCase(Locale.ROOT).split(",")) {
             String[] parts = ofServer.split(":");
@@ -32,7 +32,7 @@ public final class Gtids {
      * Whether the other set has a transaction that this one lacks, after the first one that it has of that server. A source that
      * began in the middle of the log has not saved the transactions before, and does not want them.
      */
-    public boolean lacksLaterOf(Gtids other) {
+    boolean lacksLaterOf(Gtids other) {
         for (Map.Entry<String, List<long[]>> own : ranges.entrySet()) {
             long first =
                     own.getValue().stream().mapToLong(range -> range[0]).min().orElseThrow();
@@ -48,7 +48,7 @@ public final class Gtids {
         return false;
     }
 
-    public boolean namesEachServerOf(Gtids other) {
+    boolean namesEachServerOf(Gtids other) {
         return ranges.keySet().containsAll(other.ranges.keySet());
     }
 }

@@ -1,9 +1,5 @@
-package dev.waterwheel.launcher.connectors.kafka;
+package dev.waterwheel.launcher.connectors;
 
-import static dev.waterwheel.internals.ConnectorMembers.SUBSCRIBER;
-import static dev.waterwheel.internals.ConnectorMembers.TOPICS;
-
-import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.State;
 import dev.waterwheel.launcher.cluster.Outline;
@@ -11,12 +7,10 @@ import dev.waterwheel.launcher.state.SnapshotView;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.StateRecoveryOptions;
@@ -30,8 +24,8 @@ import org.apache.flink.util.StringUtils;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a Kafka source of a job, as flink.Seek asks. The job starts from a {@link SnapshotView} with other positions, so its snapshot
- * stays as it is. {@link RecordWatch} leaves single records out.
+ * Moves a source of a job, as flink.Seek asks. The job starts from a {@link SnapshotView} with other positions, so its snapshot
+ * stays as it is. {@link SourceConnector#watchRecords} leaves single records out.
  */
 public final class Seek {
     /** "oldest", "newest", a time in milliseconds, or places with commas between them; empty: no source moves. */
@@ -43,48 +37,41 @@ public final class Seek {
     /** A check is to answer with what the seek would do. */
     public final boolean isShown;
 
-    /** A table, an operator or a topic; empty: the only Kafka source, or that of the places. */
+    /** A table, an operator or an input; empty: the only source that can move, or that of the places. */
     private final String source;
 
-    /** An offset as [TOPIC:]PARTITION:OFFSET. */
-    static final class Place {
-        final String topic;
-        final int partition;
-        final long offset;
+    /** An offset as [INPUT:]PARTITION:OFFSET. */
+    public static final class Place {
+        public final String input;
+        public final int partition;
+        public final long offset;
 
-        Place(String text) {
+        public Place(String text) {
             String[] parts = text.split(":");
-            topic = parts.length > 2 ? parts[0] : "";
+            input = parts.length > 2 ? parts[0] : "";
             partition = Integer.parseInt(parts[parts.length - 2]);
             offset = Long.parseLong(parts[parts.length - 1]);
         }
 
-        boolean isIn(SeekPlan.Partition other) {
-            return other.number == partition && (topic.isEmpty() || topic.equals(other.topic));
-        }
-
         @Override
         public String toString() {
-            return (topic.isEmpty() ? "" : topic + ":") + partition + ":" + offset;
+            return (input.isEmpty() ? "" : input + ":") + partition + ":" + offset;
         }
     }
 
     /** One source of the job. */
     private static final class Reader {
         final String name;
-        /** Null: it reads something else. */
-        final Object kafka;
+        /** Null: no connector can move it. */
+        final MovableSource movable;
 
-        final SavedSplits splits;
-        final Set<String> topics = new TreeSet<>();
+        final Set<String> inputs;
 
         Reader(StreamNode node, OperatorState state) throws IOException {
             name = node.getOperatorName().replaceAll("^Source: (KafkaSource-[^.]+\\.[^.]+\\.)?|\\[\\d+]$", "");
-            kafka = kafkaSourceOf(node);
-            splits = new SavedSplits(kafka == null ? null : state);
-            splits.partitions.forEach(partition -> topics.add(partition.topic));
-            Collection<String> named = kafka == null ? null : TOPICS.ofAny(SUBSCRIBER.get(kafka));
-            topics.addAll(named == null ? List.of() : named);
+            movable = Connectors.askAboutParts(node, (connector, part) -> connector.openForSeek(part, state))
+                    .orElse(null);
+            inputs = movable == null ? Set.of() : movable.inputs();
         }
     }
 
@@ -94,15 +81,6 @@ public final class Seek {
         String places = config.getString("waterwheel.seek.skips", "");
         skips = places.isEmpty() ? List.of() : List.of(places.split(","));
         isShown = config.containsKey("waterwheel.seek.show");
-    }
-
-    /** Null: the operator is no source of Kafka. */
-    static Object kafkaSourceOf(StreamNode node) {
-        return node.getInEdges().isEmpty()
-                ? Fields.find(node.getOperatorFactory(), TopicSource::fits).stream()
-                        .findFirst()
-                        .orElse(null)
-                : null;
     }
 
     /** Says what it would do to a snapshot, which is null if the job has none. Throws {@link SeekRefused}. */
@@ -150,10 +128,10 @@ public final class Seek {
 
     private List<String> move(List<Reader> all) throws SeekRefused {
         List<Reader> readers =
-                choose(all, source.isEmpty() && to.contains(":") ? new Place(to.split(",")[0]).topic : source);
+                choose(all, source.isEmpty() && to.contains(":") ? new Place(to.split(",")[0]).input : source);
         if (source.isEmpty()
                 && readers.stream()
-                                .map(reader -> reader.name + reader.topics)
+                                .map(reader -> reader.name + reader.inputs)
                                 .distinct()
                                 .count()
                         > 1) {
@@ -162,17 +140,7 @@ public final class Seek {
         }
         List<String> lines = new ArrayList<>();
         for (Reader reader : readers) {
-            if (reader.splits.partitions.isEmpty()) {
-                throw new SeekRefused("source " + reader.name
-                        + " has saved no position yet. Until it has, it begins where its own options say");
-            } else if (reader.splits.hasOpenAccount) {
-                throw new SeekRefused("source " + reader.name + " is in a replay. Wait until that has ended");
-            }
-            SeekOffsets.fill(reader.splits.partitions, to.matches("\\d+") ? Long.parseLong(to) : -1, reader.kafka);
-            SeekPlan plan = new SeekPlan(to, reader.splits.partitions);
-            reader.splits.move(plan.targets);
-            plan.lines.set(0, "Source " + reader.name + ": " + plan.lines.get(0));
-            lines.addAll(plan.lines);
+            lines.addAll(reader.movable.move(reader.name, to));
         }
         return lines;
     }
@@ -181,44 +149,37 @@ public final class Seek {
         List<String> lines = new ArrayList<>();
         for (String skip : skips) {
             Place place = new Place(skip);
-            List<SeekPlan.Partition> partitions = new ArrayList<>();
-            for (Reader reader : choose(all, place.topic)) {
-                List<SeekPlan.Partition> own = new ArrayList<>(reader.splits.partitions);
-                if (own.isEmpty()) { // it has failed before its first checkpoint
-                    (place.topic.isEmpty() ? reader.topics : Set.of(place.topic))
-                            .forEach(topic -> own.add(new SeekPlan.Partition(topic, place.partition, -1)));
-                }
-                SeekOffsets.fill(own, -1, reader.kafka);
-                partitions.addAll(own);
-            }
-            lines.add(SeekPlan.ofSkip(place, partitions));
+            List<MovableSource> readers = choose(all, place.input).stream()
+                    .map(reader -> reader.movable)
+                    .collect(Collectors.toList());
+            lines.add(readers.get(0).checkSkip(place, readers));
         }
         return lines;
     }
 
-    /** The sources of Kafka with a name or a topic; all of them for the empty name. */
+    /** The sources that can move, with a name or an input; all of them for the empty name. */
     private static List<Reader> choose(List<Reader> all, String name) throws SeekRefused {
         List<Reader> named = all.stream()
                 .filter(reader -> name.isEmpty() || reader.name.equals(name))
                 .collect(Collectors.toList());
-        if (named.isEmpty()) { // one with a pattern knows no topic until it has saved
+        if (named.isEmpty()) { // one with a pattern knows no input until it has saved
             named = all.stream()
-                    .filter(reader -> reader.topics.contains(name) || reader.kafka != null && reader.topics.isEmpty())
+                    .filter(reader -> reader.inputs.contains(name) || reader.movable != null && reader.inputs.isEmpty())
                     .collect(Collectors.toList());
         }
-        List<Reader> ofKafka =
-                named.stream().filter(reader -> reader.kafka != null).collect(Collectors.toList());
+        List<Reader> movable =
+                named.stream().filter(reader -> reader.movable != null).collect(Collectors.toList());
         if (named.isEmpty()) {
             throw new SeekRefused("the job has no source or topic " + name + ". Its sources are: " + namesOf(all));
-        } else if (ofKafka.isEmpty()) {
+        } else if (movable.isEmpty()) {
             throw new SeekRefused("only Flink's KafkaSource can be moved, and this is another kind: " + namesOf(named));
         }
-        return ofKafka;
+        return movable;
     }
 
     private static String namesOf(List<Reader> readers) {
         return readers.stream()
-                .map(reader -> reader.name + (reader.topics.isEmpty() ? "" : " " + reader.topics))
+                .map(reader -> reader.name + (reader.inputs.isEmpty() ? "" : " " + reader.inputs))
                 .distinct()
                 .collect(Collectors.joining(", "));
     }

@@ -1,0 +1,45 @@
+package dev.waterwheel.launcher.connectors;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
+
+/**
+ * The questions about a sink that commits. Its node is the writer, or the last operator that {@link #isPartOfTable}. Empty and false
+ * both mean "not known".
+ */
+public interface SinkConnector extends Connector {
+    /** Which data is this? */
+    default Optional<Sinks.Output> identifyOutput(StreamGraph graph, StreamNode node) {
+        return Optional.empty();
+    }
+
+    /** What does it use alone? The answer is the prefix of its transactions, with a way to end those that earlier terms left. */
+    default Optional<Transactions> findTransactions(Object sink) {
+        return Optional.empty();
+    }
+
+    /** What does a failover repeat or lose? The answer has each flink.Limit, and none only if a test has shown the sink exact. */
+    default Optional<List<String>> judgeFailover(StreamGraph graph, StreamNode node) {
+        return Optional.empty();
+    }
+
+    /** Does it commit rightly after a start from an older state? The connector wraps its committers in the graph for that. */
+    default void guardCommits(StreamGraph graph, Configuration config, String checkpoints, ClassLoader classes) {}
+
+    /** Does its operator repeat the last commit if it gets another id? */
+    default boolean commitsById(Object operator) {
+        return false;
+    }
+
+    /** Does an exported snapshot prove which commits were done? The connector adds its records to the copy. */
+    default void exportCommits(Path snapshot, Path copy) throws IOException {}
+
+    /** Can plain Flink start without repeating a commit? The connector takes those that were done out of the metadata in memory. */
+    default void dropDoneCommits(CheckpointMetadata metadata, String snapshot) throws IOException {}
+}

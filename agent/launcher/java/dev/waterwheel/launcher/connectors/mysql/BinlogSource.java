@@ -1,0 +1,57 @@
+package dev.waterwheel.launcher.connectors.mysql;
+
+import static dev.waterwheel.internals.ConnectorMembers.JDBC_SETTINGS;
+
+import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Properties;
+
+/** A source that reads MySQL's binary log. */
+final class BinlogSource extends LogSource {
+    BinlogSource(Object part) {
+        super(part, Map.of(JDBC_SETTINGS, DATABASE), "file");
+    }
+
+    @Override
+    protected Connection connect(String server, Properties login, ClassLoader classes) throws Exception {
+        return open("com.mysql.cj.jdbc.Driver", "jdbc:mysql:" + server, login, PATIENCE.toMillis(), classes);
+    }
+
+    /** With ids of transactions, a missing file proves nothing: another server has other names. */
+    @Override
+    protected void askLog(Connection database, String offset, boolean isFirst) throws SQLException {
+        String file = valueOf("file", offset);
+        String transactions = valueOf("gtids", offset).replace("\\n", "");
+        boolean isThere;
+        if (transactions.isEmpty()) {
+            isThere = hasFile(database, file);
+        } else {
+            try (ResultSet answer = query(database, "SELECT @@global.gtid_purged")) {
+                answer.next();
+                Gtids saved = new Gtids(transactions);
+                Gtids purged = new Gtids(answer.getString(1));
+                isThere = !saved.lacksLaterOf(purged);
+                if (isThere && !saved.namesEachServerOf(purged) && !hasFile(database, file)) {
+                    tellSuspicion("OtherServer", file, offset, 0);
+                }
+            }
+        }
+        if (!isThere) {
+            tellLostPosition("BinlogPurged", file, offset, 0, 0);
+        }
+    }
+
+    private static boolean hasFile(Connection database, String file) throws SQLException {
+        try (ResultSet files = query(database, "SHOW BINARY LOGS")) {
+            while (files.next()) {
+                if (files.getString(1).equals(file)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package dev.waterwheel.launcher.connectors.mysql;
+
+import dev.waterwheel.launcher.connectors.AskedSource;
+import dev.waterwheel.launcher.connectors.WatchedJob;
+import dev.waterwheel.launcher.connectors.cdc.ChangeCapture;
+import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import java.util.Optional;
+
+public final class MySqlConnector extends ChangeCapture {
+    @Override
+    public Optional<AskedSource> watchPosition(Object part, WatchedJob job) {
+        return LogSource.reads(part, "MySql") ? Optional.of(new BinlogSource(part)) : Optional.empty();
+    }
+}

@@ -1,0 +1,2 @@
+/** All that the launcher knows of Paimon. Its sinks are not known. */
+package dev.waterwheel.launcher.connectors.paimon;

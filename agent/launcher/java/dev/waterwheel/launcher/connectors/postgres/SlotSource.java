@@ -1,0 +1,80 @@
+package dev.waterwheel.launcher.connectors.postgres;
+
+import static dev.waterwheel.internals.ConnectorMembers.DATABASE_NAME;
+import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
+
+import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Properties;
+
+/** A source that reads PostgreSQL's log through a replication slot. */
+final class SlotSource extends LogSource {
+    private static final String SLOT = "slot.name";
+
+    /** Works on a standby too, and on a server without the column wal_status. */
+    private static final String OF_SLOT = "SELECT s.confirmed_flush_lsn - '0/0', to_jsonb(s) ->> 'wal_status',"
+            + " CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'"
+            + " FROM (SELECT 1) one LEFT JOIN pg_replication_slots s ON s.slot_name = ?";
+
+    private static final String IS_UNUSED =
+            "SELECT total_txns = 0 AND stats_reset IS NULL FROM pg_stat_replication_slots WHERE slot_name = ?";
+
+    private final String slotName;
+
+    SlotSource(Object part) {
+        super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT), "lsn");
+        slotName = settings.getProperty(SLOT, "debezium");
+        tell("slot", slotName);
+    }
+
+    /** The connector creates a slot that is missing. */
+    @Override
+    public boolean isAskedFirst() {
+        return true;
+    }
+
+    @Override
+    protected Connection connect(String server, Properties login, ClassLoader classes) throws Exception {
+        String database = URLEncoder.encode((String) login.remove("dbname"), StandardCharsets.UTF_8);
+        return open(
+                "org.postgresql.Driver", "jdbc:postgresql:" + server + database, login, PATIENCE.toSeconds(), classes);
+    }
+
+    /**
+     * A slot that is ahead proves no gap, since the driver also confirms parts of the log that have no change for the job. It
+     * is one if the job goes back to an older snapshot, which the agent knows, or if the slot has been created again. A new
+     * slot has no statistics, but neither has any slot after a crash of the server.
+     */
+    @Override
+    protected void askLog(Connection database, String offset, boolean isFirst) throws SQLException {
+        long saved = Long.parseLong(valueOf("lsn", offset));
+        try (ResultSet slot = query(database, OF_SLOT, slotName)) {
+            slot.next();
+            long ahead = slot.getLong(1) - saved;
+            boolean hasStreamed = !valueOf("lsn_proc", offset).isEmpty();
+            if (slot.getObject(1) == null || "lost".equals(slot.getString(2))) {
+                tellLostPosition("SlotLost", slotName, saved, Math.max(slot.getLong(3) - saved, 0), 0);
+            } else if (ahead > 0 && isFirst) {
+                if (hasStreamed && isUnused(database)) {
+                    tellSuspicion("SlotUnused", slotName, saved, ahead);
+                } else {
+                    tellLostPosition("SlotAhead", slotName, saved, ahead, 0);
+                }
+            }
+        }
+    }
+
+    private boolean isUnused(Connection database) throws SQLException {
+        if (database.getMetaData().getDatabaseMajorVersion() < 14) {
+            return false;
+        }
+        try (ResultSet slot = query(database, IS_UNUSED, slotName)) {
+            return slot.next() && slot.getBoolean(1);
+        }
+    }
+}
