@@ -3,13 +3,12 @@ package minio
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 
+	"github.com/waterwheel-io/waterwheel/e2e/internal/conda"
 	"github.com/waterwheel-io/waterwheel/internal/filecache"
-	"github.com/waterwheel-io/waterwheel/internal/run"
 )
 
 // release is the version of conda-forge's package minio-server.
@@ -34,19 +33,9 @@ func Binary(ctx context.Context) (string, error) {
 
 // install keeps only the program of the package, which needs no library.
 func install(ctx context.Context, path string) error {
-	for _, client := range []string{"micromamba", "mamba", "conda"} {
-		if _, err := exec.LookPath(client); err != nil {
-			continue
-		}
-		prefix := path + ".prefix"
-		if err := os.RemoveAll(prefix); err != nil {
-			return err
-		}
-		cmd := run.Command(ctx, client, "create", "-y", "-q", "-p", prefix, "--override-channels", "-c", "conda-forge", "minio-server="+release)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("install MinIO with %s: %w: %s", client, err, out)
-		}
-		return errors.Join(os.Rename(filepath.Join(prefix, "bin", "minio"), path), os.RemoveAll(prefix))
+	prefix := path + ".prefix"
+	if err := conda.Install(ctx, prefix, "minio-server="+release); err != nil {
+		return err
 	}
-	return exec.ErrNotFound
+	return errors.Join(os.Rename(filepath.Join(prefix, "bin", "minio"), path), os.RemoveAll(prefix))
 }

@@ -1,0 +1,2 @@
+// Package conda installs the servers that tests take from conda-forge.
+package conda
