@@ -143,7 +143,7 @@ public abstract class AskedSource {
                         "further", further));
     }
 
-    public final synchronized Map<String, Object> facts() {
+    protected final synchronized Map<String, Object> facts() {
         return new TreeMap<>(facts);
     }
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The directory "commits" in a job's state storage: the last transactions that each task of a Kafka sink committed before it ended.
  * A line proves a commit after the broker has forgotten it. A missing line proves nothing, so a failure here costs only a warning.
  */
-public final class CommitRecord implements Serializable {
+final class CommitRecord implements Serializable {
     private static final long serialVersionUID = 1L;
 
     static final int MOST_LINES = 4096;
@@ -47,13 +47,13 @@ public final class CommitRecord implements Serializable {
     private final String origin;
 
     /** Takes the directory of a run's checkpoints, and the snapshot that it starts from. Each can be null. */
-    public CommitRecord(String checkpoints, String origin) {
+    CommitRecord(String checkpoints, String origin) {
         this.checkpoints = checkpoints;
         this.origin = origin;
     }
 
     /** Takes the id of a committer's operator, and transactions whose commit the broker has confirmed, the oldest first. */
-    public void add(String operator, Collection<Transaction> committed) {
+    void add(String operator, Collection<Transaction> committed) {
         Map<String, List<String>> byFile = new HashMap<>();
         committed.forEach(one ->
                 byFile.computeIfAbsent(one.fileName, name -> new ArrayList<>()).add(one.line));
@@ -70,7 +70,7 @@ public final class CommitRecord implements Serializable {
     }
 
     /** Also asks the job that wrote the snapshot: after an undelete, that is another one. */
-    public boolean has(Transaction transaction) {
+    boolean has(Transaction transaction) {
         return within(READ_SECONDS, "The record of commits cannot be read", () -> {
             Set<Path> directories = new LinkedHashSet<>(directoryOfJob(checkpoints));
             if (origin != null) {
@@ -87,7 +87,7 @@ public final class CommitRecord implements Serializable {
     }
 
     /** Gives the copy of a snapshot the record of its job. */
-    public static void export(Path snapshot, Path copy) throws IOException {
+    static void export(Path snapshot, Path copy) throws IOException {
         for (Path directory : directoryOfJob(snapshot.toString())) {
             for (FileStatus file : Storage.list(directory)) {
                 append(new Path(copy, EXPORTED + "/" + file.getPath().getName()), linesOf(file.getPath()));

@@ -25,7 +25,7 @@ import org.apache.flink.shaded.asm9.org.objectweb.asm.commons.Remapper;
  * Fits libraries for a Kafka login, such as that of Amazon MSK, to a connector that has Kafka's classes under shaded names.
  * Such a library implements Kafka's interfaces under the plain names, so it gets copies of its classes with the shaded ones.
  */
-public final class KafkaHandlers {
+final class KafkaHandlers {
     private static final String PLAIN = "org/apache/kafka/";
     private static final String SHADING = "org/apache/flink/kafka/shaded/";
     private static final String CONNECTOR = "org/apache/flink/connector/kafka/source/KafkaSource.class";
@@ -40,7 +40,7 @@ public final class KafkaHandlers {
      * Jars that must come before the libraries on the class path. There are none if a library has Kafka's plain client, which
      * needs the handlers as they are.
      */
-    public static List<Path> shaded(List<Path> libraries, List<Path> classPath) throws IOException {
+    static List<Path> shaded(List<Path> libraries, List<Path> classPath) throws IOException {
         List<Path> jars = new ArrayList<>();
         if (libraries.isEmpty() || !connectorIsShaded(classPath) || hasPlainClient(libraries)) {
             return jars;

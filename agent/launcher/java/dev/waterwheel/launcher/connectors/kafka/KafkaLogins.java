@@ -22,7 +22,7 @@ import org.apache.flink.shaded.asm9.org.objectweb.asm.Opcodes;
  * Lets a login for Kafka name its class in both ways. Some jars of the connector have Kafka's classes under a shaded name, and
  * others under the plain one. The missing name becomes a subclass, so it also works in a login that comes from a Secret.
  */
-public final class KafkaLogins {
+final class KafkaLogins {
     private static final String PLAIN = "org/apache/kafka/common/security/";
     private static final String SHADED = "org/apache/flink/kafka/shaded/" + PLAIN;
     private static final List<String> CLASSES = List.of("plain/PlainLoginModule", "scram/ScramLoginModule",
@@ -31,7 +31,7 @@ public final class KafkaLogins {
     private KafkaLogins() {}
 
     /** A jar with the names that a class path lacks; none if it has both or neither. */
-    public static synchronized List<Path> aliases(List<URL> classPath) throws IOException {
+    static synchronized List<Path> aliases(List<URL> classPath) throws IOException {
         Map<String, String> parents = new TreeMap<>();
         try (URLClassLoader loader = new URLClassLoader(classPath.toArray(new URL[0]), KafkaLogins.class.getClassLoader())) {
             for (String name : CLASSES) {

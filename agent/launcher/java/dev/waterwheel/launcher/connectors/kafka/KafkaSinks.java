@@ -22,7 +22,7 @@ import org.apache.flink.streaming.runtime.operators.sink.CommitterOperatorFactor
 import org.slf4j.LoggerFactory;
 
 /** Puts {@link KafkaCommits} around the committer of each Kafka sink. Operators, their ids and their state stay the same. */
-public final class KafkaSinks implements InvocationHandler, Serializable {
+final class KafkaSinks implements InvocationHandler, Serializable {
     private static final long serialVersionUID = 1L;
 
     @SuppressWarnings("serial") // each sink is serializable

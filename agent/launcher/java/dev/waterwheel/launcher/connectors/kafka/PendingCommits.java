@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Takes the Kafka transactions out of a snapshot that were committed after it. Plain Flink would commit them again, and fail at each
  * start once the broker has forgotten them. Without them, the committer has the state that it had after its commit.
  */
-public final class PendingCommits {
+final class PendingCommits {
     private static final String STATE = "streaming_committer_raw_states";
 
     /** A Kafka transaction takes about 100 bytes. Other sinks can have large committables. */
@@ -42,7 +42,7 @@ public final class PendingCommits {
     }
 
     /** Changes the metadata of a snapshot in memory. A task keeps all its transactions unless the record proves each of them. */
-    public static void dropProven(CheckpointMetadata metadata, String snapshot) throws IOException {
+    static void dropProven(CheckpointMetadata metadata, String snapshot) throws IOException {
         RecordedCommits recorded = RecordedCommits.after(snapshot);
         if (recorded.isEmpty()) {
             return;

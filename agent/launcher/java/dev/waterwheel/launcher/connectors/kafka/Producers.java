@@ -12,8 +12,8 @@ import java.util.OptionalLong;
  * The producers that a partition remembers, by default for a day. They tell what deleted offsets can have held. A source saves the
  * offset after its last record, so it never passes the markers that end transactions.
  */
-public final class Producers {
-    public static final Producers NOT_KNOWN = new Producers(0, 0);
+final class Producers {
+    static final Producers NOT_KNOWN = new Producers(0, 0);
 
     /** On Redpanda, the beginning of a transaction takes an offset too. So the end of one and the beginning of the next can follow a record. */
     private static final int MARKERS_WITHOUT_EPOCH = 2;
@@ -26,7 +26,7 @@ public final class Producers {
     /** Kafka gives a producer the epoch of a coordinator with its first marker, and Redpanda never does. */
     private final boolean areMarkersKnown;
 
-    public Producers(int all, int ended) {
+    Producers(int all, int ended) {
         this(all, ended, true);
     }
 
@@ -37,7 +37,7 @@ public final class Producers {
     }
 
     /** Takes Kafka's PartitionProducerState. */
-    public static Producers of(Object described) {
+    static Producers of(Object described) {
         List<?> all = ACTIVE_PRODUCERS.call(described);
         int ended = (int) all.stream().filter(Producers::hasEnded).count();
         return new Producers(all.size(), ended, all.stream().anyMatch(Producers::hasCoordinator));
@@ -53,12 +53,12 @@ public final class Producers {
     }
 
     /** Whether the last offset of the partition is a marker. */
-    public boolean haveAllEnded() {
+    boolean haveAllEnded() {
         return all > 0 && ended == all;
     }
 
     /** How many markers can follow a record. */
-    public int mostMarkers() {
+    int mostMarkers() {
         if (all == 0) {
             return 1;
         }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Stands before the deserializer of a Kafka source, which also calls each operator up to the first shuffle. It names the record at
  * which they fail, and leaves out those that a person has chosen. A task that needs neither gets the bare deserializer.
  */
-public final class RecordWatch implements InvocationHandler, Serializable {
+final class RecordWatch implements InvocationHandler, Serializable {
     private static final long serialVersionUID = 1;
 
     /** The runner of SQL gives the lines of the statements that each generated class belongs to, below this key. */

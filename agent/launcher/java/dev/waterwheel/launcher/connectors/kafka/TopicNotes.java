@@ -17,7 +17,7 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.Deseriali
  * The file topics.json in the directory of a job. It has what the offsets in a snapshot do not tell, and what Kafka cannot tell
  * later: which topic they belong to, and which offsets after them hold no record. A topic's key is a digest of brokers and name.
  */
-public final class TopicNotes {
+final class TopicNotes {
     private static final int MOST_BYTES = 16 << 20;
     private static final Pattern CHECKPOINTS = Pattern.compile("(.*)/t\\d+/r\\d+/checkpoints/?");
 
@@ -48,13 +48,13 @@ public final class TopicNotes {
     }
 
     /** Takes the directory of a run's checkpoints, or null. */
-    public TopicNotes(String checkpoints) {
+    TopicNotes(String checkpoints) {
         Matcher run = CHECKPOINTS.matcher(String.valueOf(checkpoints));
         file = run.matches() ? run.group(1) + "/topics.json" : null;
     }
 
     /** Notes the id that a topic has now. Returns whether the offsets of a checkpoint are those of an earlier topic. */
-    public synchronized boolean noteId(String key, String id, long checkpoint) throws IOException {
+    synchronized boolean noteId(String key, String id, long checkpoint) throws IOException {
         Topic topic = topic(key);
         boolean isNew = topic.id != null && !topic.id.equals(id);
         if (isNew) {
@@ -69,22 +69,22 @@ public final class TopicNotes {
         return isOfEarlierTopic;
     }
 
-    public synchronized void noteEmpty(String key, int partition, long from, long until) throws IOException {
+    synchronized void noteEmpty(String key, int partition, long from, long until) throws IOException {
         topic(key).empty.put(partition, new long[] {from, until});
     }
 
     /** The first offset from a position on that may hold a record. */
-    public synchronized long nextRecord(String key, int partition, long position) throws IOException {
+    synchronized long nextRecord(String key, int partition, long position) throws IOException {
         long[] empty = topic(key).empty.get(partition);
         return empty != null && empty[0] <= position ? Math.max(position, empty[1]) : position;
     }
 
-    public void noteReport() {
+    void noteReport() {
         beforeUnreportedId.clear();
     }
 
     /** Writes only after a change. */
-    public synchronized void save() throws IOException {
+    synchronized void save() throws IOException {
         if (file == null || content == null) {
             return;
         }

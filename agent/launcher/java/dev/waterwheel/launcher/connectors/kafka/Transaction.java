@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.UUID;
 
 /** One transaction of a Kafka sink. An id can be used again, but not with the same producer and epoch. */
-public final class Transaction {
+final class Transaction {
     private static final String SIGNED = "by ";
 
     /** The same for all transactions of one task of a sink, in each run: their ids differ only in the last number. */
@@ -17,7 +17,7 @@ public final class Transaction {
     /** Its id without the last number. */
     private final String stem;
 
-    public Transaction(String brokers, String id, long producer, short epoch) {
+    Transaction(String brokers, String id, long producer, short epoch) {
         int number = id.lastIndexOf('-') + 1;
         stem = id.substring(0, number);
         fileName = digest(brokers, stem);

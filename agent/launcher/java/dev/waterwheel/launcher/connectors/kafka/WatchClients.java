@@ -18,25 +18,25 @@ import java.util.Map;
 import java.util.Properties;
 
 /** The clients of Kafka with which one thread watches the topics of a job. They stay open, and sources with equal settings share them. */
-public final class WatchClients implements AutoCloseable {
+final class WatchClients implements AutoCloseable {
     private static final Duration READ_WAITS = Duration.ofSeconds(3);
 
-    public final ClassLoader classes;
+    final ClassLoader classes;
 
     private final Map<Properties, Object> admins = new HashMap<>();
     private final Map<Properties, Object> consumers = new HashMap<>();
 
-    public WatchClients(ClassLoader classes) {
+    WatchClients(ClassLoader classes) {
         this.classes = classes;
     }
 
-    public Object admin(Properties ofSource) {
+    Object admin(Properties ofSource) {
         return admins.computeIfAbsent(
                 withoutGroup(ofSource), own -> CREATE_ADMIN.call(CREATE_ADMIN.ownerIn(classes), own));
     }
 
     /** The first offset from a position on that may hold a record for the source. It reads at most one batch of records. */
-    public long nextRecord(Properties ofSource, String topic, int number, long position, long end) {
+    long nextRecord(Properties ofSource, String topic, int number, long position, long end) {
         Object consumer = consumers.computeIfAbsent(
                 withoutGroup(ofSource), own -> NEW_CONSUMER.call(NEW_CONSUMER.ownerIn(classes), own));
         Object partition = NEW_PARTITION.call(NEW_PARTITION.ownerIn(classes), topic, number);
