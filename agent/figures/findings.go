@@ -66,12 +66,13 @@ func (s *Sampler) diagnose(ctx context.Context, r Running, gauges flink.Gauges, 
 	}
 }
 
-// topicEnds asks Kafka only while the job's own count of its backlog can be out of date.
+// topicEnds asks the systems that a job reads only while a source's own count of its backlog can be out of date.
 func (s *Sampler) topicEnds(ctx context.Context, r Running, load flink.Load) map[string]float64 {
 	from, can := s.flink.(interface {
 		TopicEnds(ctx context.Context, endpoint, jobID string) (map[string]float64, error)
 	})
-	if !can || !slices.ContainsFunc(load.Vertices, flink.VertexLoad.LagAtLeast) {
+	countMayBeOld := func(v flink.VertexLoad) bool { return v.LagAtLeast() || v.Source && v.Saturated && v.Lag >= 0 }
+	if !can || !slices.ContainsFunc(load.Vertices, countMayBeOld) {
 		return nil
 	}
 	ends, err := from.TopicEnds(ctx, r.Endpoint, r.JobID)

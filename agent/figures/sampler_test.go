@@ -182,3 +182,45 @@ func TestAJobWithoutSamplesIsShownAsNotWatched(t *testing.T) {
 		}
 	})
 }
+
+// withEnds has a source without partitions, and counts the questions about its end.
+type withEnds struct {
+	flinks
+
+	busy, lag float64
+	asked     *atomic.Int32
+}
+
+func (f withEnds) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (flink.Figures, flink.Counted, error) {
+	figures, counted, err := f.flinks.Load(ctx, endpoint, jobID, g)
+	counted.Vertices[0].Busy *= 2 * f.busy
+	counted.Vertices[0].Lag = f.lag
+	counted.Vertices[0].Clock = flink.TaskClock{Elapsed: float64(time.Now().Unix()), LeastIdle: -1, LeastIdleTotal: -1}
+	return figures, counted, err
+}
+
+func (withEnds) Sample(context.Context, string, string, flink.Gauges) (diagnose.Sample, error) {
+	return diagnose.Sample{At: time.Now()}, nil
+}
+
+func (f withEnds) TopicEnds(context.Context, string, string) (map[string]float64, error) {
+	f.asked.Add(1)
+	return map[string]float64{"v": 40}, nil
+}
+
+func TestAnySourceIsAskedForItsEndWhileItsCountCanBeOld(t *testing.T) {
+	for _, c := range []struct {
+		busy, lag float64
+		isAsked   bool
+	}{{1, 7, true}, {0.5, 7, false}, {1, -1, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			source := withEnds{busy: c.busy, lag: c.lag, asked: new(atomic.Int32)}
+			s := figures.New(source, func() []figures.Running { return []figures.Running{{UID: "a", JobID: "1"}} }, slog.New(slog.DiscardHandler))
+			go s.Run(t.Context())
+			time.Sleep(122 * time.Second)
+			if asked := source.asked.Load(); (asked > 0) != c.isAsked {
+				t.Errorf("%+v: asked %d times", c, asked)
+			}
+		})
+	}
+}

@@ -38,6 +38,13 @@ func TestSlowTotalsAreAdvisedADelay(t *testing.T) {
 	}
 }
 
+func TestAGapWithACauseOfItsConnectorIsTold(t *testing.T) {
+	got := reportWithFindings("", flink.Finding{Kind: flink.RowsSkipped, Cause: "JournalCut", Origin: "orders"})
+	if got.Reason != string(flink.RowsSkipped) || !strings.Contains(got.Message(), "did not confirm the saved position in orders") {
+		t.Errorf("the reason is %q, and the message %q", got.Reason, got.Message())
+	}
+}
+
 func TestEachFindingHasItsPlaceAndACure(t *testing.T) {
 	for kind, needsPerson := range map[flink.FindingKind]bool{
 		flink.EventTimeStands: true, flink.RowsAreLate: true, flink.SourcePassesNothing: true, flink.NoOutput: true, flink.CheckpointsStall: true,

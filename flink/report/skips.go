@@ -24,6 +24,9 @@ func gapOf(f flink.Finding) string {
 		flink.CauseOtherServer: "MySQL had deleted transactions of a server that the saved position does not name. That is harmless if they are older than the job",
 		flink.CauseLateAnswer:  "the job had read on before the source's system confirmed the saved position",
 	}[f.Cause]
+	if text == "" { // a connector of the launcher can have a cause of its own
+		text = "the source's system did not confirm the saved position in " + f.Origin
+	}
 	if f.Cause == flink.CauseRetention && f.Count == 0 {
 		text = "Kafka had deleted the saved position in topic " + f.Origin
 	}
