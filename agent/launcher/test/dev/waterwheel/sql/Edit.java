@@ -11,7 +11,7 @@ import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.Uids;
-import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Statement;
@@ -66,8 +66,8 @@ public final class Edit {
     /** Null: no replay is offered. */
     public Function<Plan.Step, Past> pasts;
 
-    private final String script;
     private final Session session;
+    private final Layout layout;
 
     public Edit(String script) {
         this(
@@ -76,11 +76,16 @@ public final class Edit {
     }
 
     public Edit(Plan before, String script) {
+        this(before, script, Map.of());
+    }
+
+    /** Takes more options of the job's configuration. */
+    public Edit(Plan before, String script, Map<String, String> options) {
         this.before = before;
-        this.script = script;
         snapshot = Snapshot.expectedOf(before);
-        session = session(script);
-        after = new Operators(session, before).plan;
+        session = session(script, options);
+        layout = Layout.following(before, snapshot, session);
+        after = session.plan(before, layout);
     }
 
     public static List<Statement> statements(String script) {
@@ -99,8 +104,8 @@ public final class Edit {
         return Scripts.of(all.toArray(String[]::new));
     }
 
-    private static Session session(String script) {
-        Configuration config = new Configuration();
+    public static Session session(String script, Map<String, String> options) {
+        Configuration config = Configuration.fromMap(options);
         config.setString("parallelism.default", "1");
         config.setString("table.local-time-zone", "UTC");
         config.setString("table.exec.sink.require-on-conflict", "false");
@@ -109,7 +114,11 @@ public final class Edit {
 
     /** The plan of a first start, as the next one reads it. */
     public static Plan saved(String script) {
-        Plan plan = new Operators(session(script), new Plan()).plan;
+        return saved(script, Map.of());
+    }
+
+    public static Plan saved(String script, Map<String, String> options) {
+        Plan plan = session(script, options).plan(new Plan());
         Uids.generate(plan.operators, Set.of());
         return throughJson(plan);
     }
@@ -138,11 +147,8 @@ public final class Edit {
                 plan -> new Verdict(new Matching(before, plan, snapshot), EDITED, Map.of(), consent);
         Verdict verdict = judge.apply(after);
         if (pasts != null && verdict.needsReplay(true)) {
-            verdict.offer(new Replay(
-                    verdict,
-                    consent,
-                    readers -> judge.apply(new Operators(session(script), before, readers).plan),
-                    pasts));
+            verdict.offer(
+                    new Replay(verdict, layout, consent, other -> judge.apply(session.plan(before, other)), pasts));
         }
         return verdict;
     }

@@ -5,16 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.planning.KeptPlanTest;
-import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.speed.Speed;
+import java.lang.reflect.Constructor;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.checkpoint.FullyFinishedOperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
+import org.apache.flink.runtime.checkpoint.StateObjectCollection;
+import org.apache.flink.runtime.checkpoint.channel.InputChannelInfo;
+import org.apache.flink.runtime.state.InputChannelStateHandle;
+import org.apache.flink.runtime.state.memory.ByteStreamStateHandle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -122,21 +133,58 @@ class SpeedTest {
         assertEquals("no-mini-batch:time", answerOnBatches(String.format(totalsOf, newestOfEach)));
     }
 
-    @Test
-    void noOperatorJoinsASourceThatHasFinished() {
+    /** Plans a job with a delay, which continues from a snapshot of a run without one. */
+    private String answerAfter(UnaryOperator<OperatorState> change) {
+        Plan before = Edit.saved(TOTALS);
+        Snapshot snapshot = Snapshot.expectedOf(before);
+        snapshot.operators.compute(before.operators.get(0).id, (id, state) -> change.apply(state));
         config.setString(DELAY, "1000");
-        Speed.noteFinishedSource(config);
-        assertEquals("no-mini-batch:finished", answerOnBatches(TOTALS));
+        Session session = session(TOTALS);
+        Plan plan = session.plan(before, Layout.following(before, snapshot, session));
+        return plan.graph.getJobConfiguration().getString(Speed.ANSWERS, "").replaceFirst(".* ", "");
     }
 
     @Test
-    void aDelayChangesNothingThatTheCheckCompares() {
-        Plan without = new Operators(session(TOTALS + COPY), new Plan()).plan;
+    void noOperatorJoinsASourceThatHasFinished() {
+        assertEquals("mini-batch", answerAfter(state -> state));
+        assertEquals("no-mini-batch:finished", answerAfter(SpeedTest::finish));
+    }
+
+    /** Flink 2 takes a name and a uid first. */
+    private static OperatorState finish(OperatorState state) {
+        Constructor<?> finished = FullyFinishedOperatorState.class.getConstructors()[0];
+        Object[] arguments = {null, null, state.getOperatorID(), 1, 128};
+        try {
+            return (OperatorState) finished.newInstance(
+                    Arrays.copyOfRange(arguments, arguments.length - finished.getParameterCount(), arguments.length));
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void rowsInFlightKeepTheOperatorsThatWroteThem() {
+        InputChannelStateHandle rows = new InputChannelStateHandle(
+                new InputChannelInfo(0, 0), new ByteStreamStateHandle("rows", new byte[1]), List.of(0L));
+        OperatorSubtaskState task = OperatorSubtaskState.builder()
+                .setInputChannelState(new StateObjectCollection<>(List.of(rows)))
+                .build();
+        assertEquals("no-mini-batch:in-flight", answerAfter(state -> {
+            state.putState(0, task);
+            return state;
+        }));
+    }
+
+    @Test
+    void aDelayShowsInTheTreeAndChangesNoState() {
+        Plan without = session(TOTALS + COPY).plan(new Plan());
         config.setString(DELAY, "1000");
-        Plan with = new Operators(session(TOTALS + COPY), without).plan;
+        Plan with = session(TOTALS + COPY).plan(without);
 
         assertEquals(
                 2, with.operators.stream().filter(operator -> operator.batching).count());
+        assertFalse(without.tree.worksInBatches());
+        assertTrue(with.tree.worksInBatches());
         assertEquals(holdersOf(without), holdersOf(with));
         assertEquals(without.fingerprint, with.fingerprint);
         assertEquals(without.resolved, with.resolved);

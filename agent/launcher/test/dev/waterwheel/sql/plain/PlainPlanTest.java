@@ -10,7 +10,7 @@ import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.Uids;
-import dev.waterwheel.sql.planning.Operators;
+import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Start;
@@ -43,7 +43,7 @@ class PlainPlanTest {
 
     private void run(String... statements) {
         Session session = new Session(ofJob, Scripts.of(VARIABLES, statements), CatalogChanges.ranBefore());
-        save(new Operators(session, new Plan()).plan);
+        save(session.plan(new Plan()));
     }
 
     private void save(Plan plan) {
@@ -112,7 +112,7 @@ class PlainPlanTest {
         List<Plan.Operator> plainReaders = readers();
 
         Session replayed = new Session(ofPlainFlink, Scripts.of(script), CatalogChanges.ranBefore());
-        save(new Operators(replayed, new Plan(), List.of(1, 0, 0)).plan);
+        save(replayed.plan(new Plan(), new Layout(List.of(1, 0, 0), "")));
         String shared = readers().get(0).id;
         String own = readers().get(1).id;
         Map<String, String> states = new HashMap<>();

@@ -9,7 +9,6 @@ import dev.waterwheel.sql.Edit;
 import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.keep.Report;
 import dev.waterwheel.sql.keep.Verdict;
-import dev.waterwheel.sql.planning.Operators;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Start;
@@ -40,7 +39,7 @@ class PlanTest {
     }
 
     private static Plan plan(List<Statement> script) {
-        Plan plan = new Operators(session(script), new Plan()).plan;
+        Plan plan = session(script).plan(new Plan());
         Uids.generate(plan.operators, Set.of());
         return plan;
     }
@@ -50,7 +49,7 @@ class PlanTest {
         Plan before = plan(script("hunter-two", "pepper-one"));
         List<Statement> rotated = script("hunter-three", "pepper-two");
         Session session = session(rotated);
-        Matching matching = new Matching(before, new Operators(session, before).plan, Snapshot.expectedOf(before));
+        Matching matching = new Matching(before, session.plan(before), Snapshot.expectedOf(before));
         Verdict verdict = new Verdict(matching, Likeness.of(before, rotated, new Start()), Map.of(), Edit.NO_CONSENT);
 
         String refusal = new Report(session, verdict).refusal().getMessage();

@@ -23,6 +23,7 @@ public class KeptPlanTest {
             "CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '$(ROWS)')";
     private static final String SINK = "CREATE TABLE nowhere (n INT, c BIGINT) WITH ('connector' = 'blackhole')";
     private static final String INSERT = "INSERT INTO nowhere SELECT n, COUNT(*) FROM numbers GROUP BY n";
+    private static final Layout LAYOUT = new Layout(List.of(0), "");
 
     public static final class Twice extends ScalarFunction {
         private static final long serialVersionUID = 1L;
@@ -44,11 +45,16 @@ public class KeptPlanTest {
         return new Session(config(), script(statements), CatalogChanges.dryRun(new HashSet<>()));
     }
 
+    private static boolean followsFromInputs(String... statements) {
+        Session session = plan(statements);
+        return KeptPlan.followsFromInputs(session, session.plan(new Plan()));
+    }
+
     private static Session keep() {
         Configuration ahead = config();
         ahead.setString(KeptPlan.PLAN_AHEAD, "true");
         Session session = new Session(ahead, script(SOURCE, SINK, INSERT), CatalogChanges.dryRun(new HashSet<>()));
-        KeptPlan.keep(session, ahead);
+        KeptPlan.keep(session, LAYOUT, ahead);
         return session;
     }
 
@@ -57,38 +63,38 @@ public class KeptPlanTest {
         Session kept = keep();
         Configuration start = config().set(StateRecoveryOptions.SAVEPOINT_PATH, "file:/savepoint");
 
-        assertSame(kept, KeptPlan.take(script(SOURCE, SINK, INSERT), start));
+        assertSame(kept, KeptPlan.take(script(SOURCE, SINK, INSERT), session -> LAYOUT, start));
 
         assertEquals(
                 "file:/savepoint",
                 kept.job().graph.getSavepointRestoreSettings().getRestorePath());
         assertFalse(kept.job().graph.getJobConfiguration().containsKey(KeptPlan.PLAN_AHEAD));
-        assertEquals(
-                new Operators(plan(SOURCE, SINK, INSERT), new Plan()).plan.fingerprint,
-                new Operators(kept, new Plan()).plan.fingerprint);
-        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT), start));
+        assertEquals(plan(SOURCE, SINK, INSERT).plan(new Plan()).fingerprint, kept.plan(new Plan()).fingerprint);
+        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT), session -> LAYOUT, start));
     }
 
     @Test
-    void anotherScriptVariableOrSettingIsPlannedAnew() {
+    void anotherScriptVariableLayoutOrSettingIsPlannedAnew() {
         keep();
-        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT + " HAVING n > 0"), config()));
+        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT), session -> LAYOUT.withoutBatches(), config()));
         keep();
-        assertNull(KeptPlan.take(Scripts.of(Map.of("ROWS", "2"), SOURCE, SINK, INSERT), config()));
+        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT + " HAVING n > 0"), session -> LAYOUT, config()));
+        keep();
+        assertNull(KeptPlan.take(Scripts.of(Map.of("ROWS", "2"), SOURCE, SINK, INSERT), session -> LAYOUT, config()));
         keep();
         Configuration other = config();
         other.setString("table.exec.state.ttl", "1 h");
-        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT), other));
+        assertNull(KeptPlan.take(script(SOURCE, SINK, INSERT), session -> LAYOUT, other));
     }
 
     @Test
     void aPlanThatDependsOnMoreIsNotKept() {
-        assertTrue(KeptPlan.followsFromInputs(plan(SOURCE, SINK, INSERT)));
-        assertFalse(KeptPlan.followsFromInputs(plan("SET 'execution.runtime-mode' = 'batch'", SOURCE, SINK, INSERT)));
+        assertTrue(followsFromInputs(SOURCE, SINK, INSERT));
+        assertFalse(followsFromInputs("SET 'execution.runtime-mode' = 'batch'", SOURCE, SINK, INSERT));
         String files =
                 "CREATE TABLE numbers (n INT) WITH ('connector' = 'filesystem', 'format' = 'csv', 'path' = 'file:/in')";
-        assertFalse(KeptPlan.followsFromInputs(plan(files, SINK, INSERT)));
+        assertFalse(followsFromInputs(files, SINK, INSERT));
         String function = "CREATE TEMPORARY FUNCTION twice AS '" + Twice.class.getName() + "'";
-        assertFalse(KeptPlan.followsFromInputs(plan(function, SOURCE, SINK, INSERT)));
+        assertFalse(followsFromInputs(function, SOURCE, SINK, INSERT));
     }
 }

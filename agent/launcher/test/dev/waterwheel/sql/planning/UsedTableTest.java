@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.connectors.UsedTable;
+import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Statement;
 import java.util.List;
@@ -41,7 +42,7 @@ class UsedTableTest {
                 CatalogChanges.dryRun(Set.of()));
         assertEquals(
                 List.of("table a false [x]", "table b true [u, v, w]"),
-                UsedTables.of(session).stream()
+                session.plan(new Plan()).usedTables.stream()
                         .map(table -> table.label() + " " + table.sink + " " + table.columns)
                         .collect(Collectors.toList()));
     }

@@ -46,7 +46,7 @@ public final class Questions {
     /** Returns lines for the report, or throws the refusal. */
     public static List<String> ask(Configuration config, Session session, Matching matching, PlanStore store)
             throws IOException, InterruptedException {
-        List<UsedTable> all = UsedTables.of(session);
+        List<UsedTable> all = matching.after.usedTables;
         for (UsedTable table : all) {
             Connectors.of(table.options).checkPlugin(table.options);
         }
@@ -58,7 +58,7 @@ public final class Questions {
         boolean takesNoState = matching.before.tables.isEmpty();
         Plan before = takesNoState && !used.isEmpty() ? store.newest() : matching.before;
         Plan after = new Plan(); // with the key of that plan
-        after.tables = session.batch ? Map.of() : Identities.identify(session.tablesUsed(), before);
+        after.tables = session.batch ? Map.of() : Identities.identify(matching.after.catalogTables, before);
         return judge(findings(changed(used, before, after), session.classes()), before, session.script);
     }
 

@@ -24,4 +24,9 @@ public final class Beginning {
     public long read = -1;
 
     public long skipped;
+
+    /** Whether the source reads up to a known end, and its account is not closed. */
+    public boolean awaitsItsEnd() {
+        return !ranges.isEmpty() || newestFile >= 0;
+    }
 }

@@ -75,6 +75,11 @@ public final class Past {
                         .sum();
     }
 
+    /** Whether a reader can tell when it has read all of these rows. */
+    public boolean hasAnEnd() {
+        return kind == Kind.LOG || newestFile >= 0;
+    }
+
     /** Whether earlier versions of its rows can be missing. */
     public boolean forgetsVersions() {
         return kind == Kind.TABLE || !Boolean.FALSE.equals(compacted);

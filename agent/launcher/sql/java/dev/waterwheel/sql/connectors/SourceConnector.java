@@ -3,6 +3,7 @@ package dev.waterwheel.sql.connectors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.runtime.checkpoint.OperatorState;
 
 /** The questions about a table that is read. Each default means "not known". */
 public interface SourceConnector extends Connector {
@@ -27,6 +28,11 @@ public interface SourceConnector extends Connector {
     /** How far has a replay come? It returns a tally for each saved split whose range has ended. */
     default List<Tally> countReplayed(List<byte[]> splits) {
         return List.of();
+    }
+
+    /** Does a snapshot show that it has read all that it has found? It returns false if that is not known. */
+    default boolean hasReadAll(OperatorState saved) {
+        return false;
     }
 
     /** Can `try` read it? It returns the options with which the source changes nothing, or null if none are known. */

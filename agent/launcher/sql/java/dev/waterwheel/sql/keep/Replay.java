@@ -4,6 +4,7 @@ import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Readers;
 import dev.waterwheel.sql.replay.ReplayProof;
 import dev.waterwheel.sql.replay.Rereading;
@@ -28,19 +29,29 @@ public final class Replay {
     public final Verdict verdict;
 
     private final Verdict whole;
+    private final Layout layout;
+    private final Function<Layout, Verdict> planner;
     private final Consent consent;
+    private final Map<Layout, Verdict> planned = new HashMap<>();
     private final Map<String, ReplayProof> proofs = new HashMap<>();
     private final Map<String, String> ownObstacles = new HashMap<>();
 
-    /** The planner judges the same script with other {@link Readers}. */
+    /** Takes the verdict on the edit with its layout. The planner judges the same script with another layout. */
     public Replay(
-            Verdict whole, Consent consent, Function<List<Integer>, Verdict> planner, Function<Plan.Step, Past> pasts) {
+            Verdict whole,
+            Layout layout,
+            Consent consent,
+            Function<Layout, Verdict> planner,
+            Function<Plan.Step, Past> pasts) {
         this.whole = whole;
+        this.layout = layout;
+        this.planner = planner;
+        planned.put(layout, whole);
         this.consent = consent;
         this.pasts = pasts;
         Set<String> wanted = whole.isProven() ? onRequest() : ofRefusal();
         tables.addAll(wanted);
-        verdict = isPossible() ? planApart(planner) : whole;
+        verdict = isPossible() ? planApart() : whole;
         for (String table : tables) {
             proofs.put(table, prove(verdict, table));
             if (!wanted.contains(table) && !verdict.written.isNew(table)) {
@@ -85,7 +96,7 @@ public final class Replay {
     }
 
     /** Adds the tables that cannot keep their state without the replayed ones. */
-    private Verdict planApart(Function<List<Integer>, Verdict> planner) {
+    private Verdict planApart() {
         Plan plan = whole.matching.after;
         while (true) {
             tables.addAll(tiedTo(tables));
@@ -97,11 +108,25 @@ public final class Replay {
                             .count()
                     == 1;
             boolean isApart = sharesNothing && hasOneReader && tables.containsAll(refusedBy(whole));
-            Verdict apart = isApart ? whole : planner.apply(Readers.withOwn(tables, whole.matching));
+            Verdict apart = planReplayOf(tables, isApart ? layout.readers : Readers.withOwn(tables, whole.matching));
             if (!tables.addAll(refusedBy(apart))) {
                 return apart;
             }
         }
+    }
+
+    /**
+     * A batch with the insert and the deletion of a row writes neither, so a key that an earlier run has written would stay. A replay of
+     * changing rows therefore runs without the delay, if a later start can tell that it has ended.
+     */
+    private Verdict planReplayOf(Set<String> some, List<Integer> readers) {
+        Plan plan = whole.matching.after;
+        boolean suspendsDelay = plan.usesDelay()
+                && sourcesOf(some, plan).stream()
+                        .anyMatch(source ->
+                                plan.sendsChanges(source) && pasts.apply(source).hasAnEnd());
+        Layout wanted = layout.withReaders(readers);
+        return planned.computeIfAbsent(suspendsDelay ? wanted.withoutBatches() : wanted, planner);
     }
 
     /** These tables, and all that have a source with only one reader in common with them. */
@@ -136,7 +161,7 @@ public final class Replay {
 
     /** For any table: what a replay would do to it. */
     public ReplayProof proofOf(String table) {
-        return proofs.computeIfAbsent(table, key -> prove(whole, table));
+        return proofs.computeIfAbsent(table, key -> prove(planReplayOf(tiedTo(Set.of(table)), layout.readers), table));
     }
 
     String nameOf(String table) {
@@ -172,9 +197,14 @@ public final class Replay {
         return !proofOf(table).needsConsent() || consent.losesHistoryOf(nameOf(table));
     }
 
+    /** Whether the job would use its delay without this replay, and does not with it. */
+    boolean suspendsDelay() {
+        return whole.matching.after.usesDelay() && !verdict.matching.after.usesDelay();
+    }
+
     /** Whether other statements keep a position of their own in one of its sources. */
     boolean addsAReader() {
-        return sourcesIn(whole.matching.after).stream().anyMatch(source -> !tables.containsAll(source.tables));
+        return sourcesOf(tables, whole.matching.after).stream().anyMatch(source -> !tables.containsAll(source.tables));
     }
 
     /** Notes in its plan that its sources begin now. */
@@ -183,12 +213,12 @@ public final class Replay {
     }
 
     List<Plan.Step> sources() {
-        return sourcesIn(verdict.matching.after);
+        return sourcesOf(tables, verdict.matching.after);
     }
 
-    private List<Plan.Step> sourcesIn(Plan plan) {
+    private static List<Plan.Step> sourcesOf(Set<String> some, Plan plan) {
         return plan.steps.stream()
-                .filter(step -> step.options != null && includes(step))
+                .filter(step -> step.options != null && !Collections.disjoint(step.tables, some))
                 .collect(Collectors.toList());
     }
 

@@ -39,6 +39,9 @@ public final class ReplayNotes {
         if (replay.addsAReader()) {
             notes.add("The other statements keep their state, so the job reads a source twice from then on");
         }
+        if (replay.suspendsDelay()) {
+            notes.add("The job works without its maxDelay until you restart it after it has caught up");
+        }
         notes.add("Until the job has caught up, readers of "
                 + replay.tables.stream().map(replay::nameOf).collect(Collectors.joining(", ")) + " see earlier values");
         return new ArrayList<>(notes);

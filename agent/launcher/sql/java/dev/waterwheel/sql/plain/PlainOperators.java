@@ -22,10 +22,8 @@ import java.util.stream.Collectors;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.graph.StreamGraph;
-import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
-import org.apache.flink.util.StringUtils;
 
 /**
  * Gives each operator that plain Flink plans its state from a snapshot. Each state must have operators that write the same
@@ -52,7 +50,7 @@ final class PlainOperators {
         public int maxParallelism;
     }
 
-    public PlainOperators(Plan saved, Snapshot snapshot, Plan plain, StreamGraph graph) {
+    public PlainOperators(Plan saved, Snapshot snapshot, Plan plain) {
         this.plain = plain;
         this.snapshot = snapshot;
         new Matching(saved, plain, snapshot).predecessors.forEach((now, old) -> {
@@ -68,7 +66,7 @@ final class PlainOperators {
                     .forEach(operator -> refuse(Kind.EMPTY, operator));
         }
         if (obstacles.isEmpty()) {
-            chainsOf(graph).forEach(this::restoreChain);
+            chainsOf(plain.graph).forEach(this::restoreChain);
         }
     }
 
@@ -171,13 +169,9 @@ final class PlainOperators {
 
     /** The operators of each task, by the first of them. */
     private Map<StreamNode, List<Plan.Operator>> chainsOf(StreamGraph graph) {
-        Map<String, StreamNode> nodes = new HashMap<>();
-        new StreamGraphHasherV2()
-                .traverseStreamGraphAndGenerateHashes(graph)
-                .forEach((number, id) -> nodes.put(StringUtils.byteToHexString(id), graph.getStreamNode(number)));
         Map<StreamNode, List<Plan.Operator>> chains = new LinkedHashMap<>();
         for (Plan.Operator operator : plain.operators) {
-            StreamNode head = nodes.get(operator.position);
+            StreamNode head = operator.node;
             while (head.getInEdges().size() == 1
                     && StreamingJobGraphGenerator.isChainable(head.getInEdges().get(0), graph)) {
                 head = graph.getSourceVertex(head.getInEdges().get(0));

@@ -5,7 +5,6 @@ import dev.waterwheel.sql.plan.Likeness;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
-import dev.waterwheel.sql.planning.Operators;
 import dev.waterwheel.sql.planning.RebuiltPlan;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
@@ -53,12 +52,12 @@ public final class PlainPlan {
         if (!unwritable.isEmpty()) {
             return refusal(PlainObstacle.Kind.TABLE_FROM_QUERY, unwritable);
         }
-        Operators operators = new Operators(session, saved);
+        Plan plan = session.plan(saved);
         List<Statement> ordered = PlainScript.withInsertsLast(needed);
-        if (!ordered.equals(needed) && !plansTheSame(ordered, options, operators.plan)) {
+        if (!ordered.equals(needed) && !plansTheSame(ordered, options, plan)) {
             return refusal(PlainObstacle.Kind.ORDER, List.of());
         }
-        PlainOperators plain = new PlainOperators(saved, snapshot, operators.plan, session.job().graph);
+        PlainOperators plain = new PlainOperators(saved, snapshot, plan);
         String moreOptions = "";
         if (!plain.obstacles.isEmpty()) {
             PlainOperators apart = withAReaderForEachUse(needed, options, saved, snapshot);
@@ -78,7 +77,7 @@ public final class PlainPlan {
         Configuration apart = new Configuration(options);
         apart.setString(SHARED_READERS, "false");
         Session session = new Session(apart, script, CatalogChanges.ranBefore());
-        return new PlainOperators(saved, snapshot, new Operators(session, saved).plan, session.job().graph);
+        return new PlainOperators(saved, snapshot, session.plan(saved));
     }
 
     private static Map<String, Object> refusal(PlainObstacle.Kind kind, List<Statement> statements) {
@@ -91,7 +90,7 @@ public final class PlainPlan {
     private static boolean plansTheSame(List<Statement> ordered, Configuration options, Plan written) {
         try {
             Session session = new Session(options, ordered, CatalogChanges.ranBefore());
-            return essenceOf(new Operators(session, written).plan).equals(essenceOf(written));
+            return essenceOf(session.plan(written)).equals(essenceOf(written));
         } catch (StatementException e) {
             return false;
         }

@@ -2,6 +2,7 @@ package dev.waterwheel.sql.plan;
 
 import dev.waterwheel.sql.connectors.Beginning;
 import dev.waterwheel.sql.connectors.Identity;
+import dev.waterwheel.sql.connectors.UsedTable;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.tree.Comparison;
 import dev.waterwheel.sql.tree.OldKeys;
@@ -21,11 +22,15 @@ import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.annotation.JsonAli
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.annotation.JsonProperty;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonParseException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
+import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
+import org.apache.flink.table.catalog.ContextResolvedTable;
 
 /**
  * What the state of each operator of a run means. It is stored as JSON, so fields are only added, and the text behind a
  * digest never changes.
+ *
+ * <p>A new plan also has the graph that it describes, and its tree has the settings of that graph. The proofs read a plan, and the job is submitted from the same one.
  */
 public final class Plan {
     public String flinkVersion = "";
@@ -93,6 +98,13 @@ public final class Plan {
 
     /** Keys of statements that have changed a lasting catalog, see {@code CatalogChanges}. */
     public Set<String> done = new TreeSet<>();
+
+    public transient StreamGraph graph;
+
+    /** Each use of a table in the graph, as Flink's catalog has the table, and as its connector is asked about it. */
+    public transient List<ContextResolvedTable> catalogTables;
+
+    public transient List<UsedTable> usedTables;
 
     public static final class Table {
         /** Stays when the table gets another name. */
@@ -207,10 +219,22 @@ public final class Plan {
         public transient boolean stateful;
 
         public transient int parallelism;
+        public transient StreamNode node;
     }
 
     public boolean wasMadeOf(List<Statement> statements) {
         return script.equals(Statement.digest(statements)) || normalized.equals(Statement.normalizedDigest(statements));
+    }
+
+    /** Whether spec.maxDelay gives the job a mini-batch. */
+    public boolean usesDelay() {
+        return operators.stream().anyMatch(operator -> operator.batching);
+    }
+
+    /** Whether the rows of a source can be updated or deleted. */
+    public boolean sendsChanges(Step source) {
+        int number = steps.indexOf(source);
+        return steps.stream().flatMap(step -> step.changesFrom.stream()).anyMatch(input -> input.contains(number));
     }
 
     /** The nodes of a new plan that write a statement's rows. If Flink has merged some, they are all of its table. */

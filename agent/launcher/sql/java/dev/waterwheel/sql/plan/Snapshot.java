@@ -124,6 +124,14 @@ public final class Snapshot {
                         || state.getStates().stream().anyMatch(OperatorSubtaskState::hasState));
     }
 
+    /** An unaligned checkpoint can have rows that were between two tasks. They fit only the graph that wrote them. */
+    public boolean hasRowsInFlight() {
+        return operators.values().stream()
+                .flatMap(state -> state.getStates().stream())
+                .anyMatch(task -> task.getInputChannelState().hasState()
+                        || task.getResultSubpartitionState().hasState());
+    }
+
     /** An operator that has read all its input has no state, but must not run again. */
     public boolean hasFinished(String id) {
         return operators.containsKey(id) && operators.get(id).isFullyFinished();

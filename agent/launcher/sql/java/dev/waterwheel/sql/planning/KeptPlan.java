@@ -2,9 +2,11 @@ package dev.waterwheel.sql.planning;
 
 import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.script.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The plan that the warm-up has made, for the start. It is the plan that the start would make if it follows from nothing but
- * script and configuration, and both are the same. It knows nothing of a snapshot: the start compares it with the real one.
+ * script, configuration and {@link Layout}, and these are the same. It knows nothing of a snapshot: the start compares it with the real one.
  */
 public final class KeptPlan {
     /** The launcher sets it for the warm-up. */
@@ -35,29 +37,30 @@ public final class KeptPlan {
     private KeptPlan() {}
 
     /** A batch plan has the time of its start in it. Functions and lasting catalogs can answer differently each time. */
-    public static boolean followsFromInputs(Session session) {
+    public static boolean followsFromInputs(Session session, Plan plan) {
         if (session.batch || !session.functions.isEmpty() || !session.usesOnlyBuiltIns()) {
             return false;
         }
-        return UsedTables.of(session).stream()
+        return plan.usedTables.stream()
                 .allMatch(table -> Connectors.of(table.options).has(Trait.PLANS_ALONE));
     }
 
-    /** Takes a session that nothing has compared with a snapshot, since that changes its graph. */
-    public static synchronized void keep(Session session, Configuration config) {
-        session.job();
+    /** Takes a session that nothing has compared with a snapshot, since that changes its graph. It returns that graph. */
+    public static synchronized StreamGraph keep(Session session, Layout layout, Configuration config) {
         kept = session;
-        keptInputs = inputsOf(session.script, config);
+        keptInputs = inputsOf(session.script, layout, config);
+        return session.job(layout).graph;
     }
 
-    /** Null: no plan of this script and configuration was kept. */
-    public static synchronized Session take(List<Statement> script, Configuration config) {
+    /** Null: no plan of this script, layout and configuration was kept. */
+    public static synchronized Session take(
+            List<Statement> script, Function<Session, Layout> layoutOf, Configuration config) {
         Session session = kept;
         kept = null;
-        if (session == null || !keptInputs.equals(inputsOf(script, config))) {
+        if (session == null || !keptInputs.equals(inputsOf(script, layoutOf.apply(session), config))) {
             return null;
         }
-        StreamGraph graph = session.job().graph;
+        StreamGraph graph = session.job(layoutOf.apply(session)).graph;
         Map<String, String> settings = config.toMap();
         for (String key : OF_SUBMISSION) {
             graph.getJobConfiguration().removeKey(key);
@@ -70,12 +73,12 @@ public final class KeptPlan {
         return session;
     }
 
-    private static List<Object> inputsOf(List<Statement> script, Configuration config) {
+    private static List<Object> inputsOf(List<Statement> script, Layout layout, Configuration config) {
         Map<String, String> settings = config.toMap();
         settings.keySet().removeAll(OF_SUBMISSION);
         List<String> texts = script.stream()
                 .map(statement -> statement.line + " " + statement.set + " " + statement.key + " " + statement.text())
                 .collect(Collectors.toList());
-        return List.of(texts, settings);
+        return List.of(texts, layout, settings);
     }
 }

@@ -1,7 +1,5 @@
 package dev.waterwheel.sql.planning;
 
-import static dev.waterwheel.internals.GraphMembers.SET_UID;
-
 import dev.waterwheel.sql.plan.Chains;
 import dev.waterwheel.sql.plan.Flow;
 import dev.waterwheel.sql.plan.Identities;
@@ -9,7 +7,6 @@ import dev.waterwheel.sql.plan.Lineage;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
 import dev.waterwheel.sql.plan.Reads;
-import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.Steps;
 import dev.waterwheel.sql.script.Digests;
 import dev.waterwheel.sql.script.Settings;
@@ -34,37 +31,34 @@ import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
 import org.apache.flink.streaming.api.operators.StreamOperatorFactory;
 import org.apache.flink.streaming.api.operators.UdfStreamOperatorFactory;
 import org.apache.flink.table.catalog.ContextResolvedTable;
-import org.apache.flink.table.runtime.operators.CodeGenOperatorFactory;
 import org.apache.flink.util.StringUtils;
 import org.slf4j.LoggerFactory;
 
 /** Describes the operators of a planned job. */
-public final class Operators {
-    public final Plan plan = new Plan();
-    public final List<Integer> readers;
+final class Operators {
+    private final Session session;
     private final PlannedJob job;
-    private final Map<Plan.Operator, StreamNode> nodes = new HashMap<>();
+    private final Plan plan;
     private final Map<Object, Lineage> lineages = new HashMap<>();
     private final Map<Object, Map<String, Long>> feeds = new HashMap<>();
     private final Map<List<Object>, Integer> roles = new HashMap<>();
 
-    public Operators(Session session, Plan before) {
-        this(session, before, Readers.kept(session, before));
+    Operators(Session session, PlannedJob job, Plan plan) {
+        this.session = session;
+        this.job = job;
+        this.plan = plan;
     }
 
-    /** Takes the {@link Readers} of the session's INSERTs. */
-    public Operators(Session session, Plan before, List<Integer> readers) {
-        this.readers = readers;
-        session.readers = readers;
+    /** Fills the plan. It takes the {@link Readers} of the session's INSERTs. */
+    void describe(Plan before, List<Integer> readers) {
         Iterator<Integer> reader = readers.iterator();
-        job = session.job();
         plan.flinkVersion = EnvironmentInformation.getVersion();
         plan.script = Statement.digest(session.script);
         plan.normalized = Statement.normalizedDigest(session.script);
         plan.key = before.key;
         plan.queries = Statement.queryDigest(session.script, plan.key);
-        plan.tables = Identities.identify(session.tablesUsed(), before);
-        plan.addresses = UsedTables.digestAddresses(UsedTables.of(session));
+        plan.tables = Identities.identify(plan.catalogTables, before);
+        plan.addresses = UsedTables.digestAddresses(plan.usedTables);
         session.inserts.forEach((statement, insert) -> {
             ContextResolvedTable table = insert.getContextResolvedTable();
             Plan.Inserts inserts = plan.inserts.computeIfAbsent(identity(table), name -> new Plan.Inserts());
@@ -81,14 +75,12 @@ public final class Operators {
             Plan.Operator operator = describe(node, job.ownerOf(node));
             operator.position = StringUtils.byteToHexString(hash);
             plan.operators.add(operator);
-            nodes.put(operator, node);
         });
-        Settings settings = session.tableSettings();
         try {
-            describeSteps(new Steps(settings, plan.steps));
-            plan.tree = job.tree;
+            describeSteps(new Steps(job.settings, plan.steps));
+            plan.tree = job.finishTree();
             if (plan.tree != null) {
-                describeTree(session);
+                describeTree();
             }
         } catch (RuntimeException e) { // the job must run all the same
             LoggerFactory.getLogger(Operators.class)
@@ -97,20 +89,22 @@ public final class Operators {
             plan.tree = null;
             plan.operators.forEach(operator -> operator.step = -1);
         }
+        // These digests name the owner's version of the job, so the settings for speed are no part of them.
+        Settings given = session.tableSettings();
         plan.resolved = Digests.keyed(
                 plan.key,
                 session.script.stream()
                         .map(statement -> statement.key + statement.text())
                         .toArray(),
-                settings.all);
-        plan.fingerprint = fingerprint(settings);
+                given.all);
+        plan.fingerprint = fingerprint(given);
         plan.edition = plan.fingerprint;
     }
 
     private void describeSteps(Steps steps) {
         Map<Object, List<Plan.Operator>> owned = plan.operators.stream()
                 .filter(operator -> !operator.batching)
-                .collect(Collectors.groupingBy(operator -> job.ownerOf(nodes.get(operator))));
+                .collect(Collectors.groupingBy(operator -> job.ownerOf(operator.node)));
         Map<Object, Flow> flows = new LinkedHashMap<>();
         for (Object node : job.nodes) {
             boolean holdsState = owned.getOrDefault(node, List.of()).stream().anyMatch(operator -> operator.stateful);
@@ -129,7 +123,7 @@ public final class Operators {
                 Plan.Step step = plan.steps.get(number);
                 step.node = owned.getOrDefault(node, List.of()).stream()
                         .filter(operator -> operator.stateful)
-                        .map(nodes::get)
+                        .map(operator -> operator.node)
                         .findFirst()
                         .orElse(null);
                 step.assigners = step.options == null ? null : Chains.assignersOf(step.node, job.graph);
@@ -151,7 +145,7 @@ public final class Operators {
             flows.put(node, new Flow(new Lineage(node, origins, plan.tables, true), inputs, flow.holdsState));
         });
         plan.operators.stream()
-                .map(nodes::get)
+                .map(operator -> operator.node)
                 .forEach(node -> plan.spellings.put(
                         meaningOf(node, lineages.get(job.ownerOf(node))),
                         meaningOf(node, flows.get(job.ownerOf(node)).step)));
@@ -165,7 +159,7 @@ public final class Operators {
     }
 
     /** Adds to each statement what Flink has made of it. */
-    private void describeTree(Session session) {
+    private void describeTree() {
         Tree tree = plan.tree;
         tree.seal(plan.key);
         plan.tables.forEach((name, table) -> tree.identities.put(name, table.identity));
@@ -242,6 +236,7 @@ public final class Operators {
         operator.locations =
                 source || operator.sink && Tables.isFiles(lineage.table) ? Tables.locations(lineage.table) : Set.of();
         operator.role = code + "#" + roles.merge(List.of(step, code), 1, Integer::sum);
+        operator.node = node;
         operator.parallelism = node.getParallelism();
         operator.feeds = feeds.get(step);
         operator.reader = operator.feeds.keySet().stream()
@@ -273,37 +268,5 @@ public final class Operators {
             code = ((SimpleOperatorFactory<?>) factory).getOperator();
         }
         return code.getClass().getName().replaceAll("\\$.*", "").replaceAll(".*\\.", "");
-    }
-
-    /** Tells the launcher's RecordWatch to which statements each generated class belongs. */
-    public void nameLinesOfCode() {
-        nodes.forEach((operator, node) -> {
-            if (node.getOperatorFactory() instanceof CodeGenOperatorFactory) {
-                String code = ((CodeGenOperatorFactory<?>) node.getOperatorFactory())
-                        .getGeneratedClass()
-                        .getClassName();
-                String lines = operator.feeds.keySet().stream()
-                        .filter(plan.inserts::containsKey)
-                        .flatMap(table -> plan.inserts.get(table).lines.stream())
-                        .sorted()
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(","));
-                job.graph.getJobConfiguration().setString("waterwheel.lines-of-code." + code, lines);
-            }
-        });
-    }
-
-    /** Changes the graph so that these operators find their state. */
-    public void restore(List<Plan.Operator> operators, Snapshot snapshot) {
-        Map<Integer, Integer> saved = new HashMap<>();
-        for (Plan.Operator operator : operators) {
-            SET_UID.call(nodes.get(operator), operator.uid);
-            if (snapshot.operators.containsKey(operator.id)) {
-                saved.put(
-                        nodes.get(operator).getId(),
-                        snapshot.operators.get(operator.id).getMaxParallelism());
-            }
-        }
-        Chains.fit(job.graph, saved);
     }
 }

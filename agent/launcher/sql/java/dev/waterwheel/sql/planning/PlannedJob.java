@@ -52,8 +52,11 @@ public final class PlannedJob {
 
     public final StreamGraph graph;
 
-    /** The statements before they were optimized; null: a batch job, or the planner's objects cannot be read. */
-    final Tree tree;
+    /** Those with which the graph was made. */
+    final Settings settings;
+
+    /** Has the statements before they were optimized. It is null for a batch job, and if the planner's objects cannot be read. */
+    private final TreeReader statements;
 
     private final Map<Integer, Object> owners = new HashMap<>();
     private final Map<String, Object> sinks = new HashMap<>();
@@ -79,7 +82,8 @@ public final class PlannedJob {
         BEFORE_TRANSLATION.call(planner);
         List<Object> queries = new ArrayList<>();
         inserts.forEach(insert -> queries.add(TO_QUERY.call(planner, insert)));
-        tree = reader == null ? null : read(reader, queries, settings);
+        this.settings = settings;
+        statements = reader == null ? null : read(reader, queries);
         Map<Integer, List<Object>> apart = new TreeMap<>();
         for (int i = 0; i < queries.size(); i++) {
             apart.computeIfAbsent(readers.get(i), number -> new ArrayList<>()).add(queries.get(i));
@@ -107,19 +111,20 @@ public final class PlannedJob {
                 .createPipeline(transformations, tables.getConfig().getConfiguration(), name);
     }
 
-    private PlannedJob(PlannedJob plain, StreamGraph graph) {
+    private PlannedJob(PlannedJob plain, PlannedJob batched) {
         nodes.addAll(plain.nodes);
         roots.addAll(plain.roots);
-        tree = plain.tree;
-        this.graph = graph;
+        statements = plain.statements;
+        settings = batched.settings;
+        graph = batched.graph;
     }
 
     /**
-     * This job with the operators of its twin. They keep this job's nodes, so a mini-batch changes the meaning of no state. Null: the
+     * This job with the operators and settings of its twin. They keep this job's nodes, so a mini-batch changes the meaning of no state. Null: the
      * operators with state are not the same.
      */
     PlannedJob runningAs(PlannedJob batched, Twins twins) {
-        PlannedJob job = new PlannedJob(this, batched.graph);
+        PlannedJob job = new PlannedJob(this, batched);
         Map<Object, List<StreamNode>> unmatched = graph.getStreamNodes().stream()
                 .filter(PlannedJob::holdsState)
                 .collect(Collectors.groupingBy(this::ownerOf));
@@ -158,10 +163,15 @@ public final class PlannedJob {
         return unbatched.getOrDefault(operator.getId(), operator);
     }
 
-    private static Tree read(TreeReader reader, List<Object> queries, Settings settings) {
+    /** A tree gets its settings only here, so they are those of the graph. It returns null if the statements were not read. */
+    Tree finishTree() {
+        return statements == null ? null : statements.finish(settings.effective);
+    }
+
+    private static TreeReader read(TreeReader reader, List<Object> queries) {
         try {
             queries.forEach(reader::add);
-            return reader.finish(settings.effective);
+            return reader;
         } catch (RuntimeException | StackOverflowError e) { // the job must run all the same
             LoggerFactory.getLogger(PlannedJob.class)
                     .warn("The statements cannot be saved, so no edit is proven to keep its state", e);

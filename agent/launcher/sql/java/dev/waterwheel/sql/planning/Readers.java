@@ -21,7 +21,7 @@ public final class Readers {
     private Readers() {}
 
     /** Each table keeps its reader. A new one takes that of the tables that are gone, since it may continue from their state. */
-    public static List<Integer> kept(Session session, Plan before) {
+    static List<Integer> kept(Session session, Plan before) {
         List<ContextResolvedTable> sinks = session.inserts.values().stream()
                 .map(SinkModifyOperation::getContextResolvedTable)
                 .collect(Collectors.toList());

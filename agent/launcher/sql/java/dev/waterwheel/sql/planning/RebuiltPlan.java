@@ -124,7 +124,7 @@ public final class RebuiltPlan {
 
     private static Plan plan(Configuration config, List<Statement> script, Plan earlier) {
         Session session = new Session(Speed.withoutRules(config), script, CatalogChanges.ranBefore());
-        Plan plan = session.batch || session.changes.unplannable() ? new Plan() : new Operators(session, earlier).plan;
+        Plan plan = session.batch || session.changes.unplannable() ? new Plan() : session.plan(earlier);
         plan.done = session.changes.ran;
         return plan;
     }

@@ -4,6 +4,8 @@ import static dev.waterwheel.internals.PlannerMembers.CREATED_TABLE;
 import static dev.waterwheel.internals.PlannerMembers.RESOURCES;
 
 import dev.waterwheel.sql.detour.Detour;
+import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.DryCatalog;
 import dev.waterwheel.sql.script.Order;
@@ -69,13 +71,10 @@ public final class Session implements TreeReader.Script {
     /** Null: the tables have their own connectors. */
     private final Detour detour;
 
-    /** The {@link Readers} of its INSERTs in {@link #job}. */
-    public List<Integer> readers;
-
     /** The keys that cluster, spec and script set. Planning adds others. */
     private final Set<String> givenOptions = new HashSet<>();
 
-    private final Map<List<Integer>, PlannedJob> jobs = new HashMap<>();
+    private final Map<Layout, PlannedJob> jobs = new HashMap<>();
 
     public Session(Configuration config, List<Statement> script, CatalogChanges changes) {
         this(config, script, changes, null);
@@ -105,7 +104,6 @@ public final class Session implements TreeReader.Script {
         tables = (TableEnvironmentImpl) StreamTableEnvironment.create(env, settings);
         order = new Order(tables, batch);
         script.forEach(statement -> statement.guard(() -> run(statement)));
-        readers = Collections.nCopies(inserts.size(), 0);
         givenOptions.addAll(config.keySet());
         givenOptions.addAll(tables.getConfig().getConfiguration().keySet());
     }
@@ -189,9 +187,8 @@ public final class Session implements TreeReader.Script {
         return RESOURCES.<ResourceManager>get(tables).getUserClassLoader();
     }
 
-    /** What the script has set, and the jars that it has added. */
+    /** What the script has set. Planning adds the jars of the script. */
     public Configuration settings() {
-        job();
         return tables.getConfig().getConfiguration();
     }
 
@@ -226,41 +223,68 @@ public final class Session implements TreeReader.Script {
     }
 
     /** Once for each use. */
-    public List<ContextResolvedTable> tablesUsed() {
+    public List<ContextResolvedTable> tablesUsed(PlannedJob job) {
         List<ContextResolvedTable> used =
-                job().nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
+                job.nodes.stream().map(Tables::of).filter(Objects::nonNull).collect(Collectors.toList());
         inserts.values().forEach(insert -> used.add(insert.getContextResolvedTable()));
         return used;
     }
 
-    private PlannedJob plan() {
+    /** Plans a job that has no state, or that continues from a plan without a snapshot at hand. */
+    public Plan plan(Plan before) {
+        return plan(before, Layout.following(before, new Snapshot(), this));
+    }
+
+    /** The plan of a batch job has no operators and no tree, since the job takes no state. */
+    public Plan plan(Plan before, Layout layout) {
+        PlannedJob job = job(layout);
+        jobs.remove(layout); // a verdict changes the graph, so no second plan may share it
+        Plan plan = new Plan();
+        plan.graph = job.graph;
+        plan.catalogTables = tablesUsed(job);
+        plan.usedTables = UsedTables.of(this, job);
+        if (!batch) {
+            new Operators(this, job, plan).describe(before, layout.readers);
+        }
+        return plan;
+    }
+
+    private PlannedJob translate(Layout layout) {
         boolean isRealStream = !batch && detour == null;
-        Settings settings = tableSettings();
         FastJob.Planner planner = beforeCode -> new PlannedJob(
                 tables,
                 new ArrayList<>(inserts.values()),
-                readers,
+                layout.readers,
                 isRealStream ? new TreeReader(this) : null,
-                settings,
+                tableSettings(),
                 beforeCode);
         if (!isRealStream) {
             return planner.apply(nodes -> {});
         }
         Traits traits = new Traits(givenOptions, !usesOnlyBuiltIns(), functions.keySet());
-        return new FastJob(new Speed(config), tables.getConfig().getConfiguration(), traits).plan(planner);
+        return new FastJob(
+                        new Speed(config, layout.obstacleToBatches),
+                        tables.getConfig().getConfiguration(),
+                        traits)
+                .plan(planner);
     }
 
+    /** The graph of a try or a test, which has no past. */
     public PlannedJob job() {
-        PlannedJob job = jobs.get(readers);
+        return job(new Layout(Collections.nCopies(inserts.size(), 0), ""));
+    }
+
+    PlannedJob job(Layout layout) {
+        PlannedJob job = jobs.get(layout);
         if (job == null) {
             try {
-                job = plan();
+                job = translate(layout);
             } catch (RuntimeException | LinkageError e) {
                 // Of a sink, Flink sees only now that it cannot be written to.
                 inserts.forEach((statement, insert) -> statement.guard(() -> tables.explainInternal(List.of(insert))));
                 throw e;
             }
-            jobs.put(readers, job);
+            jobs.put(layout, job);
             if (detour != null) {
                 detour.planned(job.nodes);
             }

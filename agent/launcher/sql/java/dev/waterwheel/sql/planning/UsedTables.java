@@ -27,9 +27,9 @@ import org.apache.flink.table.types.logical.RowType;
 public final class UsedTables {
     private UsedTables() {}
 
-    public static List<UsedTable> of(Session session) {
+    static List<UsedTable> of(Session session, PlannedJob job) {
         List<UsedTable> used = new ArrayList<>();
-        for (Object node : session.job().nodes) {
+        for (Object node : job.nodes) {
             ContextResolvedTable table = Tables.of(node);
             if (table != null && !session.changes.standIns.containsKey(table.getIdentifier())) {
                 boolean sink = SINK_SPEC.ofAny(node) != null;

@@ -116,12 +116,11 @@ public final class ReplayProof {
 
     /** Whether a source holds event time until its replay has ended. */
     static boolean holdsEventTime(Plan plan, Plan.Step source, Past past) {
-        boolean hasAnEnd = past.kind == Past.Kind.LOG || past.newestFile >= 0;
         boolean keepsRows = plan.steps.stream()
                 .anyMatch(
                         step -> step.flow.upstream.contains(source.flow) && !step.flow.step.kind.matches(KEEP_TOTALS));
         boolean fitsInState = !keepsRows || past.records() <= MOST_HELD_RECORDS;
-        return hasAnEnd && fitsInState && source.assigners != null;
+        return past.hasAnEnd() && fitsInState && source.assigners != null;
     }
 
     static boolean waitsForEventTime(Plan.Step step) {
@@ -234,6 +233,10 @@ public final class ReplayProof {
         if (!inserts.stream().allMatch(insert -> insert.writesEachKeyAgain)) {
             losses.add(
                     "the deletion of rows that leave the result meanwhile (their keys stay, unless the table is new)");
+        } else if (plan.tree.worksInBatches() && inserts.stream().anyMatch(insert -> insert.readsChanges)) {
+            losses.add(
+                    "the deletion of rows that come and go within one mini-batch"
+                            + " (their keys stay, unless the table is new, or the job has no maxDelay and no table.exec.mini-batch)");
         }
     }
 
@@ -276,7 +279,10 @@ public final class ReplayProof {
         long shuffles = steps.stream()
                 .filter(step -> step.options == null && (!step.sink || letsTheLastRowWin(step)))
                 .count();
-        return isParallel && shuffles > 1 ? "parallel operators mix the rows" : "";
+        if (shuffles > 1 && isParallel) {
+            return "parallel operators mix the rows";
+        }
+        return shuffles > 1 && plan.tree.worksInBatches() ? "a mini-batch mixes the rows" : "";
     }
 
     private void noneLate() {

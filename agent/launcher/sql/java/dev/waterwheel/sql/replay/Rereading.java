@@ -22,7 +22,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 
 /** Carries a replay out at the sources: notes where they begin, makes them read from there, and closes their accounts. */
@@ -77,7 +76,7 @@ public final class Rereading {
     }
 
     /** Each start does this. A source that has a position in its state continues from there. */
-    public static void rewind(Plan plan, StreamGraph graph) throws IOException {
+    public static void rewind(Plan plan) throws IOException {
         List<Plan.Step> sources =
                 plan.steps.stream().filter(step -> step.replay != null).collect(Collectors.toList());
         if (sources.isEmpty()) {
@@ -87,9 +86,9 @@ public final class Rereading {
         Beginning newest = Collections.max(sources, Comparator.comparingLong(source -> source.replay.began)).replay;
         sources.removeIf(source -> !source.replay.id.equals(newest.id));
         Map<String, String> parameters = new HashMap<>(
-                graph.getExecutionConfig().getGlobalJobParameters().toMap());
+                plan.graph.getExecutionConfig().getGlobalJobParameters().toMap());
         parameters.put(PARAMETER, PlanStore.JSON.writeValueAsString(describe(plan, newest, sources)));
-        graph.getExecutionConfig().setGlobalJobParameters(Configuration.fromMap(parameters));
+        plan.graph.getExecutionConfig().setGlobalJobParameters(Configuration.fromMap(parameters));
     }
 
     private static void rewind(Plan.Step source) {
@@ -120,7 +119,7 @@ public final class Rereading {
                     "records",
                     replay.records,
                     "counts",
-                    !replay.ranges.isEmpty() || replay.newestFile >= 0,
+                    replay.awaitsItsEnd(),
                     "holds",
                     replay.holdsEventTime,
                     "closed",

@@ -15,6 +15,9 @@ import org.apache.flink.configuration.Configuration;
 public final class Speed {
     public static final String BATCHES = "mini-batch";
     public static final String OTHER_STATE = "no-mini-batch:state";
+    public static final String FINISHED = "no-mini-batch:finished";
+    public static final String IN_FLIGHT = "no-mini-batch:in-flight";
+    public static final String REPLAY = "no-mini-batch:replay";
     public static final String REUSES = "object-reuse";
 
     /** The agent's option, with the names of its own rules. */
@@ -25,7 +28,6 @@ public final class Speed {
 
     private static final String DELAY_MILLIS = ON + ".max-delay";
     private static final String HELD_ROWS = ON + ".held-rows";
-    private static final String HAS_FINISHED_SOURCE = ON + ".has-finished-source";
 
     /** Connectors of tests. */
     private static final String ALSO_KNOWN = ON + ".also-known";
@@ -45,9 +47,12 @@ public final class Speed {
             + " OverAggregate");
 
     private final Configuration config;
+    private final String obstacleToBatches;
 
-    public Speed(Configuration config) {
+    /** Takes the answer for a job whose past allows no mini-batch. It is empty for all others. */
+    public Speed(Configuration config, String obstacleToBatches) {
         this.config = config;
+        this.obstacleToBatches = obstacleToBatches;
     }
 
     /** For a plan that has to be the one of plain Flink. */
@@ -55,13 +60,6 @@ public final class Speed {
         Configuration plain = new Configuration(config);
         plain.removeKey(ON);
         return plain;
-    }
-
-    /** Flink restores no chain in which only some operators have finished, so no operator may join such a chain. */
-    public static void noteFinishedSource(Configuration config) {
-        if (config.containsKey(DELAY_MILLIS)) {
-            config.setString(HAS_FINISHED_SOURCE, "true");
-        }
     }
 
     private static Set<String> names(String text) {
@@ -98,7 +96,7 @@ public final class Speed {
         } else if (mayUseWatermarks(job)) {
             return "no-mini-batch:time";
         }
-        return config.containsKey(HAS_FINISHED_SOURCE) ? "no-mini-batch:finished" : BATCHES;
+        return obstacleToBatches.isEmpty() ? BATCHES : obstacleToBatches;
     }
 
     private static boolean decidesOnBatches(String key) {

@@ -12,10 +12,8 @@ import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.plan.SourceIdentities;
-import dev.waterwheel.sql.plan.Uids;
 import dev.waterwheel.sql.planning.KeptPlan;
-import dev.waterwheel.sql.planning.Operators;
-import dev.waterwheel.sql.planning.Readers;
+import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.RebuiltPlan;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.replay.Pasts;
@@ -24,9 +22,7 @@ import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Start;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Variables;
-import dev.waterwheel.sql.speed.Speed;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,17 +71,12 @@ public final class Submission {
     public void run() throws Exception {
         Plan before = planOfSnapshot();
         done.addAll(before.done);
-        boolean hasFinishedSource = snapshot.operators.keySet().stream().anyMatch(snapshot::hasFinished);
-        if (hasFinishedSource && before.operators.stream().noneMatch(operator -> operator.batching)) {
-            Speed.noteFinishedSource(config);
-        }
         if (config.containsKey(KeptPlan.PLAN_AHEAD)) {
             planAhead(before);
             return;
         }
-        Session kept = KeptPlan.take(script, config);
-        boolean fits =
-                kept != null && !consent.way.equals(Consent.REPLAY) && kept.readers.equals(Readers.kept(kept, before));
+        Session kept = KeptPlan.take(script, planned -> Layout.following(before, snapshot, planned), config);
+        boolean fits = kept != null && !consent.way.equals(Consent.REPLAY);
         Session session = fits ? kept : new Session(config, script, CatalogChanges.dryRun(done));
         if (!before.wasMadeOf(script)) {
             session.order.check(!start.snapshot.isEmpty() || compared != snapshot);
@@ -99,50 +90,49 @@ public final class Submission {
             refuseUnproven(session, verdict);
             store.markDone(done);
             if (!session.changes.pending.isEmpty()) {
-                if (!session.changes.unplannable()) {
-                    session.job(); // a wrong sink fails here, while the catalogs are unchanged
-                }
                 session = new Session(config, script, CatalogChanges.real(done, store::markDone));
                 verdict = judge(before, session);
                 refuseUnproven(session, verdict);
             }
             done.addAll(session.changes.ran);
             store.markDone(done);
-            Plan plan = verdict.taken().matching.after;
-            plan.done = done;
-            if (verdict.accepted.equals(Consent.REPLAY)) {
-                verdict.replay.begin();
-            }
-            store.write(plan);
-            Rereading.rewind(plan, session.job().graph);
+            begin(verdict);
         }
+        // Only a job that exists already has no verdict here, and Flink runs no second graph for it.
+        StreamGraph graph = verdict == null ? session.job().graph : verdict.taken().matching.after.graph;
         env.configure(session.settings(), Thread.currentThread().getContextClassLoader());
         if (verdict != null && !verdict.accepted.isEmpty()) {
-            leaveStateBehind(session.job().graph);
+            leaveStateBehind(graph);
         }
-        env.executeAsync(session.job().graph);
+        env.executeAsync(graph);
+    }
+
+    /** Saves the plan, and makes its sources read from where a replay has begun. */
+    private void begin(Verdict verdict) throws IOException {
+        Plan plan = verdict.taken().matching.after;
+        plan.done = done;
+        if (verdict.accepted.equals(Consent.REPLAY)) {
+            verdict.replay.begin();
+        }
+        store.write(plan);
+        Rereading.rewind(plan);
     }
 
     /** Goes once through what the start does, without questions to other systems, and keeps a plan for it. */
     private void planAhead(Plan before) throws Exception {
         Session session = new Session(config, script, CatalogChanges.dryRun(done));
+        Layout layout = Layout.following(before, snapshot, session);
+        Plan plan = session.plan(before, layout);
         if (!session.batch) {
-            Operators operators = new Operators(session, before);
-            Verdict verdict = new Verdict(
-                    new Matching(before, operators.plan, compared),
-                    Likeness.of(before, script, start),
-                    Map.of(),
-                    consent);
-            verdict.record();
-            operators.restore(Uids.assign(operators.plan.operators, verdict.predecessors, snapshot), snapshot);
-            PlanStore.JSON.writeValueAsBytes(operators.plan);
+            Matching matching = new Matching(before, plan, compared);
+            Wiring.connect(new Verdict(matching, Likeness.of(before, script, start), Map.of(), consent), snapshot);
+            PlanStore.JSON.writeValueAsBytes(plan);
         }
-        if (KeptPlan.followsFromInputs(session)) {
-            session = new Session(config, script, CatalogChanges.dryRun(done));
-            session.readers = Readers.kept(session, before);
-            KeptPlan.keep(session, config);
-        }
-        env.executeAsync(session.job().graph);
+        boolean keeps = KeptPlan.followsFromInputs(session, plan);
+        env.executeAsync(
+                keeps
+                        ? KeptPlan.keep(new Session(config, script, CatalogChanges.dryRun(done)), layout, config)
+                        : plan.graph);
     }
 
     private Plan planOfSnapshot() throws IOException {
@@ -167,37 +157,27 @@ public final class Submission {
 
     /** Gives each operator the id of the state that it takes. Null: the job cannot be planned yet. */
     private Verdict judge(Plan before, Session session) {
-        if (session.batch) {
-            return new Verdict(
-                    new Matching(before, new Plan(), compared),
-                    new Likeness(true, false),
-                    Map.of(),
-                    consent); // it takes no state
+        if (session.batch) { // it takes no state
+            boolean waitsForCatalogs = session.changes.unplannable() && !checking && !start.again;
+            Plan plan = waitsForCatalogs ? new Plan() : session.plan(before);
+            return new Verdict(new Matching(before, plan, compared), new Likeness(true, false), Map.of(), consent);
         } else if (session.changes.unplannable()) {
             return null;
         }
-        Map<Verdict, Operators> planned = new HashMap<>();
-        Function<List<Integer>, Verdict> planner = readers -> {
-            Operators operators = new Operators(session, before, readers);
-            Matching matching = new Matching(before, operators.plan, compared);
+        Function<Layout, Verdict> planner = layout -> {
+            Matching matching = new Matching(before, session.plan(before, layout), compared);
             identities.identify(matching, checking);
-            Verdict verdict = new Verdict(matching, Likeness.of(before, script, start), unreadable(matching), consent);
-            planned.put(verdict, operators);
-            return verdict;
+            return new Verdict(matching, Likeness.of(before, script, start), unreadable(matching), consent);
         };
-        Verdict verdict = planner.apply(Readers.kept(session, before));
+        Layout layout = Layout.following(before, snapshot, session);
+        Verdict verdict = planner.apply(layout);
         if (verdict.needsReplay(checking)) {
-            verdict.offer(new Replay(verdict, consent, planner, new Pasts(before, compared, consent.since)));
+            verdict.offer(new Replay(verdict, layout, consent, planner, new Pasts(before, compared, consent.since)));
         }
         if (verdict.requested && verdict.isProven() && !verdict.replay.isAllowed()) {
             throw session.inserts.keySet().iterator().next().refuse(ReplayNotes.refusal(verdict.replay));
         }
-        Verdict taken = verdict.taken();
-        Operators operators = planned.get(taken);
-        session.readers = operators.readers;
-        taken.record();
-        operators.nameLinesOfCode();
-        operators.restore(Uids.assign(operators.plan.operators, taken.predecessors, snapshot), snapshot);
+        Wiring.connect(verdict.taken(), snapshot);
         return verdict;
     }
 
@@ -230,14 +210,15 @@ public final class Submission {
 
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
-        List<String> asked = verdict == null ? List.of() : Questions.ask(config, session, verdict.matching, store);
+        List<String> asked =
+                verdict == null ? List.of() : Questions.ask(config, session, verdict.taken().matching, store);
         String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
         StreamGraph graph;
         if (session.changes.unplannable()) {
             env.fromSequence(0, 0).uid("unplanned").sinkTo(new DiscardingSink<>());
             graph = env.getStreamGraph();
         } else {
-            graph = session.job().graph;
+            graph = verdict.taken().matching.after.graph;
         }
         graph.setJobName(answer);
         env.executeAsync(graph);

@@ -7,21 +7,24 @@ import java.util.stream.Stream;
 
 /**
  * Proves that a replay writes each key that a run of the same statement has written. The replay has more rows, in another order. So
- * keys and filters may use only values that last: those that no other row can change.
+ * keys and filters may use only values that last: those that no other row can change. This holds only for a replay that passes each
+ * change on, which one in batches does not.
  */
 final class LastingKeys {
     private LastingKeys() {}
 
-    static boolean hold(Tree tree, Operation sink, List<Value> key) {
-        boolean readsChanges =
-                sink.all().anyMatch(operation -> operation.is(Operation.SCAN) && !operation.onlyAppends());
+    static boolean hold(Operation sink, List<Value> key) {
         // A change and the one that takes it back can then cancel each other, and the table hears of neither.
-        boolean canFoldChanges = tree.settings.fields.containsKey("table.exec.mini-batch.enabled")
-                || sink.all().anyMatch(operation -> operation.holdsState && !operation.is(Operation.AGGREGATE));
-        if (readsChanges && canFoldChanges) {
+        boolean canFoldChanges =
+                sink.all().anyMatch(operation -> operation.holdsState && !operation.is(Operation.AGGREGATE));
+        if (readsChanges(sink) && canFoldChanges) {
             return false;
         }
         return key.stream().allMatch(value -> lasts(value, sink)) && sink.all().allMatch(LastingKeys::keepsItsRows);
+    }
+
+    static boolean readsChanges(Operation sink) {
+        return sink.all().anyMatch(operation -> operation.is(Operation.SCAN) && !operation.onlyAppends());
     }
 
     static boolean isKnown(Operation operation) {

@@ -88,7 +88,7 @@ public final class OldKeys {
                         ? !isColumnOfKey(d)
                         : d.name.matches("name|" + Option.CHANGES) || d.isOption("value\\..*");
             default:
-                return onlyAddsRows(d) && LastingKeys.hold(d.edit.comparison.after, d.edit.sink, keyOf(d.edit.sink));
+                return onlyAddsRows(d) && LastingKeys.hold(d.edit.sink, keyOf(d.edit.sink));
         }
     }
 

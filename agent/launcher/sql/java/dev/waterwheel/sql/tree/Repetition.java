@@ -34,6 +34,9 @@ public final class Repetition {
     /** A key that some rows have made is written again in each order, whatever rows are added. */
     public final boolean writesEachKeyAgain;
 
+    /** One of its sources updates or deletes rows. */
+    public final boolean readsChanges;
+
     /** Its sink's key has all keys of its last aggregation. */
     public final boolean isKeyedByItsGroups;
 
@@ -48,7 +51,8 @@ public final class Repetition {
         scans = sink.all()
                 .filter(operation -> operation.is(Operation.SCAN) && operation.asker() == null)
                 .count();
-        writesEachKeyAgain = LastingKeys.hold(tree, sink, key);
+        writesEachKeyAgain = LastingKeys.hold(sink, key);
+        readsChanges = LastingKeys.readsChanges(sink);
         Operation last = sink.inputs.get(0);
         isKeyedByItsGroups = last.is(Operation.AGGREGATE)
                 && last.keys.stream()

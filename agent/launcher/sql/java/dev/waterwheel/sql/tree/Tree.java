@@ -25,7 +25,7 @@ public final class Tree {
     public List<Node> nodes = new ArrayList<>();
 
     public List<Insert> inserts = new ArrayList<>();
-    /** The options of SQL that differ from their defaults, and the classes of the functions that statements call. */
+    /** The options of SQL with which the job runs, if they differ from their defaults, and the classes of the functions that statements call. */
     public Node settings;
     /** The identity of each table, by its full name. */
     public Map<String, String> identities = new TreeMap<>();
@@ -71,6 +71,11 @@ public final class Tree {
         public boolean standIn;
         /** An old operator for its table has state that no new one takes. */
         public boolean losesState;
+    }
+
+    /** Whether the job has a mini-batch, by its owner's setting or by spec.maxDelay. */
+    public boolean worksInBatches() {
+        return settings.fields.containsKey("table.exec.mini-batch.enabled");
     }
 
     /** Replaces each value that can be secret by its digest. Only trees with the same key can be compared. */

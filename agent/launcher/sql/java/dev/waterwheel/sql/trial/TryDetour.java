@@ -24,6 +24,7 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.DynamicTableFactory.Context;
 import org.apache.flink.table.factories.FactoryUtil;
 
 /** Lets a try read only sources that are known to change nothing, and sends its rows to the JobManager. */
@@ -54,7 +55,9 @@ final class TryDetour extends Detour {
     }
 
     static List<ContextResolvedTable> sourcesOf(Session session) {
-        return session.tablesUsed().stream().filter(table -> !isOutput(table)).collect(Collectors.toList());
+        return session.tablesUsed(session.job()).stream()
+                .filter(table -> !isOutput(table))
+                .collect(Collectors.toList());
     }
 
     /** For a table whose catalog has made the source. Empty: it changes nothing. */

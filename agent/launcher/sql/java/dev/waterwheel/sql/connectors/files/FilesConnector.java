@@ -16,6 +16,7 @@ import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.connectors.WholeFiles;
 import java.io.IOException;
 import java.util.Map;
+import org.apache.flink.runtime.checkpoint.OperatorState;
 
 /** Files in a directory. */
 public final class FilesConnector extends NamedConnector implements SourceConnector, SinkConnector {
@@ -54,6 +55,11 @@ public final class FilesConnector extends NamedConnector implements SourceConnec
         if (beginning.newestFile >= 0 && REPLAYED_SOURCE.isExpectedIn(operator)) {
             REPLAYED_SOURCE.set(operator, new ReplayedFiles(REPLAYED_SOURCE.get(operator), beginning.newestFile));
         }
+    }
+
+    @Override
+    public boolean hasReadAll(OperatorState saved) {
+        return FilesPast.hasReadAll(saved);
     }
 
     @Override

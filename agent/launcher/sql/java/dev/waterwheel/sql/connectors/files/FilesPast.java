@@ -7,15 +7,18 @@ import static dev.waterwheel.internals.GraphMembers.REPLAYED_SOURCE;
 import dev.waterwheel.sql.connectors.Past;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.flink.connector.file.src.AbstractFileSource;
+import org.apache.flink.connector.file.src.FileSourceSplitSerializer;
+import org.apache.flink.connector.file.src.PendingSplitsCheckpoint;
+import org.apache.flink.connector.file.src.PendingSplitsCheckpointSerializer;
 import org.apache.flink.connector.file.src.enumerate.FileEnumerator;
 import org.apache.flink.core.fs.Path;
+import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.streaming.api.graph.StreamNode;
 
@@ -44,7 +47,8 @@ final class FilesPast {
         }
         Set<Path> gone = new HashSet<>();
         for (OperatorState reader : readers) {
-            gone.addAll(filesRead(source, reader));
+            gone.addAll(
+                    restore(source.getEnumeratorCheckpointSerializer(), reader).getAlreadyProcessedPaths());
         }
         gone.removeAll(times.keySet());
         past.gone = gone.isEmpty()
@@ -53,17 +57,34 @@ final class FilesPast {
         return past;
     }
 
+    /** Whether the source has listed its directory, no file waits, and no reader has one. */
+    static boolean hasReadAll(OperatorState state) {
+        boolean reads = state.getStates().stream()
+                .flatMap(task -> task.getManagedOperatorState().stream())
+                .flatMap(handle -> handle.getStateNameToPartitionOffsets().values().stream())
+                .anyMatch(splits -> splits.getOffsets().length > 0);
+        try {
+            PendingSplitsCheckpoint<?> files =
+                    restore(new PendingSplitsCheckpointSerializer<>(FileSourceSplitSerializer.INSTANCE), state);
+            return !reads
+                    && files.getSplits().isEmpty()
+                    && !files.getAlreadyProcessedPaths().isEmpty();
+        } catch (IOException e) { // Flink reports that when it restores the state
+            return false;
+        }
+    }
+
     /** A run without a snapshot does not tell. The start asks again, and has one. */
-    private static Collection<Path> filesRead(AbstractFileSource<?, ?> source, OperatorState state) throws IOException {
+    private static PendingSplitsCheckpoint<?> restore(
+            SimpleVersionedSerializer<? extends PendingSplitsCheckpoint<?>> serializer, OperatorState state)
+            throws IOException {
         if (state.getCoordinatorState() == null || state.getCoordinatorState().getStateSize() == 0) {
-            return List.of();
+            return PendingSplitsCheckpoint.fromCollectionSnapshot(List.of());
         }
         ByteBuffer saved = ByteBuffer.wrap(state.getCoordinatorState().getData());
         int version = saved.position(Integer.BYTES).getInt(); // behind that of the coordinator
         byte[] ofEnumerator = new byte[saved.getInt()];
         saved.get(ofEnumerator);
-        return source.getEnumeratorCheckpointSerializer()
-                .deserialize(version, ofEnumerator)
-                .getAlreadyProcessedPaths();
+        return serializer.deserialize(version, ofEnumerator);
     }
 }
