@@ -88,10 +88,17 @@ INSERT INTO owed SELECT n, COUNT(n) OVER (ORDER BY t) FROM (SELECT CAST(n AS BIG
 	expect(sent - len(bad))
 }
 
-func TestKafkaSeekMovesTheSourceOfAJar(t *testing.T) {
+func TestKafkaSeekMovesTheSourceOfAJar(t *testing.T) { seekTakings(t, "") }
+
+func TestKafkaSeekMovesTheSourceOfAJarInASharedFlink(t *testing.T) {
+	seekTakings(t, "  shareWith: small\n")
+}
+
+func seekTakings(t *testing.T, extra string) {
 	env := setup(t)
 	broker := startKafka(t, env, kafka.Options{Topics: []string{"sales"}})
 	job := newTakings(t, env, broker, "sales").Job
+	job.Spec.Extra += extra
 	for _, sale := range []string{"ann,a,100", "ann,b,10", "ann,c,1"} {
 		broker.Send(t, "sales", sale)
 	}
@@ -140,4 +147,35 @@ func TestKafkaSeekNamesTheRangeOfAFailureBehindAShuffle(t *testing.T) {
 	t.Log(env.Run(t, "seek", job.Name, "--to", "newest", timeout))
 	broker.Send(t, "fees", `{"who":"ann","cents":15}`)
 	waitPrinted(t, env, job, "+U[ann, 4]")
+}
+
+func TestKafkaSeekMovesTheSourceOfSQLInASharedFlink(t *testing.T) {
+	env := setup(t)
+	broker := startKafka(t, env, kafka.Options{Topics: []string{"buys", "bought"}})
+	bought := broker.Consume(t, "bought")
+	job := jobWithKafka(t, env, "buys", `CREATE TABLE buys (n BIGINT, t AS PROCTIME()) WITH (`+sourceOf(broker, "buys")+`);
+CREATE TABLE bought (n BIGINT, c BIGINT) WITH ('connector' = 'kafka', 'topic' = 'bought', 'format' = 'json', `+broker.Connection()+`);
+INSERT INTO bought SELECT n, COUNT(n) OVER (ORDER BY t) FROM buys`)
+	job.Spec.Extra += "  shareWith: small\n"
+	expect := func(want ...int64) {
+		framework.Eventually(t, "the rows, each with its count", func(context.Context) error {
+			var got []int64
+			for i, row := range bought.Rows() {
+				if row.Count != int64(i+1) {
+					return fmt.Errorf("row %d has the count %d", i+1, row.Count)
+				}
+				got = append(got, row.N)
+			}
+			return framework.Unless(slices.Equal(got, want), nil, "the rows are %v, want %v", got, want)
+		})
+	}
+	for _, buy := range []string{`{"n":1}`, `{"n":2}`, `{"n":3}`} {
+		broker.Send(t, "buys", buy)
+	}
+	job.Start(t)
+	expect(1, 2, 3)
+	job.WaitReportedCheckpoint(t)
+
+	says(t, env.Run(t, "seek", job.Name, "--to", "0:1", timeout), "partition 0: from offset 3 to 1, 2 records counted again")
+	expect(1, 2, 3, 2, 3)
 }
