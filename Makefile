@@ -291,7 +291,7 @@ test-java: need-flink-maven ## the tests of launcher and SQL runner; VERSION=1.2
 	$(MVN) $$flink $(FLAGS) test
 
 # Go keeps the result of tests whose inputs have not changed, and Maven does not. Add each file that the Java tests read.
-JAVA_INPUTS := Makefile agent/launcher docs/sql.md docs/jobs/replay.md e2e/suite/testdata flink/testdata
+JAVA_INPUTS := Makefile agent/launcher docs/connectors.md docs/sql.md docs/jobs/replay.md e2e/suite/testdata flink/testdata
 JAVA_PASSED := agent/launcher/target/passed
 .PHONY: test-java-cached
 test-java-cached:
