@@ -32,6 +32,7 @@ type DeletedJob struct {
 	xxx_hidden_KeptUntil *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=kept_until,json=keptUntil"`
 	xxx_hidden_Snapshot  string                 `protobuf:"bytes,7,opt,name=snapshot"`
 	xxx_hidden_Doubt     string                 `protobuf:"bytes,8,opt,name=doubt"`
+	xxx_hidden_Slots     []string               `protobuf:"bytes,9,rep,name=slots"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -117,6 +118,13 @@ func (x *DeletedJob) GetDoubt() string {
 	return ""
 }
 
+func (x *DeletedJob) GetSlots() []string {
+	if x != nil {
+		return x.xxx_hidden_Slots
+	}
+	return nil
+}
+
 func (x *DeletedJob) SetTenant(v string) {
 	x.xxx_hidden_Tenant = v
 }
@@ -147,6 +155,10 @@ func (x *DeletedJob) SetSnapshot(v string) {
 
 func (x *DeletedJob) SetDoubt(v string) {
 	x.xxx_hidden_Doubt = v
+}
+
+func (x *DeletedJob) SetSlots(v []string) {
+	x.xxx_hidden_Slots = v
 }
 
 func (x *DeletedJob) HasDeletedAt() bool {
@@ -186,6 +198,8 @@ type DeletedJob_builder struct {
 	Snapshot string
 	// Why UndeleteJob leaves the job suspended, in sentences. Empty: it continues exactly where it stopped.
 	Doubt string
+	// A sentence for each replication slot that it has left, with the statement that drops it. AcknowledgeSkippedRows removes them.
+	Slots []string
 }
 
 func (b0 DeletedJob_builder) Build() *DeletedJob {
@@ -200,6 +214,7 @@ func (b0 DeletedJob_builder) Build() *DeletedJob {
 	x.xxx_hidden_KeptUntil = b.KeptUntil
 	x.xxx_hidden_Snapshot = b.Snapshot
 	x.xxx_hidden_Doubt = b.Doubt
+	x.xxx_hidden_Slots = b.Slots
 	return m0
 }
 
@@ -617,7 +632,7 @@ var File_waterwheel_admin_v1_deleted_proto protoreflect.FileDescriptor
 
 const file_waterwheel_admin_v1_deleted_proto_rawDesc = "" +
 	"\n" +
-	"!waterwheel/admin/v1/deleted.proto\x12\x13waterwheel.admin.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\x8c\x02\n" +
+	"!waterwheel/admin/v1/deleted.proto\x12\x13waterwheel.admin.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1dwaterwheel/flink/v1/job.proto\"\xa2\x02\n" +
 	"\n" +
 	"DeletedJob\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
@@ -629,7 +644,8 @@ const file_waterwheel_admin_v1_deleted_proto_rawDesc = "" +
 	"\n" +
 	"kept_until\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\tkeptUntil\x12\x1a\n" +
 	"\bsnapshot\x18\a \x01(\tR\bsnapshot\x12\x14\n" +
-	"\x05doubt\x18\b \x01(\tR\x05doubt\"\x80\x01\n" +
+	"\x05doubt\x18\b \x01(\tR\x05doubt\x12\x14\n" +
+	"\x05slots\x18\t \x03(\tR\x05slots\"\x80\x01\n" +
 	"\x16ListDeletedJobsRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1b\n" +

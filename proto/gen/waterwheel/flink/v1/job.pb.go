@@ -3382,6 +3382,8 @@ type JobStatus struct {
 	xxx_hidden_History              *History               `protobuf:"bytes,44,opt,name=history"`
 	xxx_hidden_Requests             *[]*JobRequest         `protobuf:"bytes,46,rep,name=requests"`
 	xxx_hidden_StateChangeUsedUp    bool                   `protobuf:"varint,47,opt,name=state_change_used_up,json=stateChangeUsedUp"`
+	xxx_hidden_Slots                *[]*Slot               `protobuf:"bytes,48,rep,name=slots"`
+	xxx_hidden_SlotsKnown           bool                   `protobuf:"varint,49,opt,name=slots_known,json=slotsKnown"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3758,6 +3760,22 @@ func (x *JobStatus) GetStateChangeUsedUp() bool {
 	return false
 }
 
+func (x *JobStatus) GetSlots() []*Slot {
+	if x != nil {
+		if x.xxx_hidden_Slots != nil {
+			return *x.xxx_hidden_Slots
+		}
+	}
+	return nil
+}
+
+func (x *JobStatus) GetSlotsKnown() bool {
+	if x != nil {
+		return x.xxx_hidden_SlotsKnown
+	}
+	return false
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3944,6 +3962,14 @@ func (x *JobStatus) SetRequests(v []*JobRequest) {
 
 func (x *JobStatus) SetStateChangeUsedUp(v bool) {
 	x.xxx_hidden_StateChangeUsedUp = v
+}
+
+func (x *JobStatus) SetSlots(v []*Slot) {
+	x.xxx_hidden_Slots = &v
+}
+
+func (x *JobStatus) SetSlotsKnown(v bool) {
+	x.xxx_hidden_SlotsKnown = v
 }
 
 func (x *JobStatus) HasFlink() bool {
@@ -4308,6 +4334,10 @@ type JobStatus_builder struct {
 	Requests []*JobRequest
 	// The value of spec.stateChange allows nothing any more. Set by the hub; not in lists and watches.
 	StateChangeUsedUp bool
+	// The replication slots that the job reads, then those that it has left behind: at most 32.
+	Slots []*Slot
+	// A run in this term has told which slots the job reads.
+	SlotsKnown bool
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4361,6 +4391,123 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_History = b.History
 	x.xxx_hidden_Requests = &b.Requests
 	x.xxx_hidden_StateChangeUsedUp = b.StateChangeUsedUp
+	x.xxx_hidden_Slots = &b.Slots
+	x.xxx_hidden_SlotsKnown = b.SlotsKnown
+	return m0
+}
+
+// Slot is a replication slot, for which PostgreSQL keeps its log.
+type Slot struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name     string                 `protobuf:"bytes,1,opt,name=name"`
+	xxx_hidden_Database string                 `protobuf:"bytes,2,opt,name=database"`
+	xxx_hidden_Table    string                 `protobuf:"bytes,3,opt,name=table"`
+	xxx_hidden_LeftAt   *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=left_at,json=leftAt"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *Slot) Reset() {
+	*x = Slot{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Slot) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Slot) ProtoMessage() {}
+
+func (x *Slot) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Slot) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *Slot) GetDatabase() string {
+	if x != nil {
+		return x.xxx_hidden_Database
+	}
+	return ""
+}
+
+func (x *Slot) GetTable() string {
+	if x != nil {
+		return x.xxx_hidden_Table
+	}
+	return ""
+}
+
+func (x *Slot) GetLeftAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.xxx_hidden_LeftAt
+	}
+	return nil
+}
+
+func (x *Slot) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *Slot) SetDatabase(v string) {
+	x.xxx_hidden_Database = v
+}
+
+func (x *Slot) SetTable(v string) {
+	x.xxx_hidden_Table = v
+}
+
+func (x *Slot) SetLeftAt(v *timestamppb.Timestamp) {
+	x.xxx_hidden_LeftAt = v
+}
+
+func (x *Slot) HasLeftAt() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_LeftAt != nil
+}
+
+func (x *Slot) ClearLeftAt() {
+	x.xxx_hidden_LeftAt = nil
+}
+
+type Slot_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Its name in pg_replication_slots.
+	Name string
+	// Its database, as HOST:PORT/NAME. Empty: not known.
+	Database string
+	// For SQL: the table that reads it.
+	Table string
+	// Since when no source of the job reads it. Absent: it belongs to a source.
+	LeftAt *timestamppb.Timestamp
+}
+
+func (b0 Slot_builder) Build() *Slot {
+	m0 := &Slot{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Database = b.Database
+	x.xxx_hidden_Table = b.Table
+	x.xxx_hidden_LeftAt = b.LeftAt
 	return m0
 }
 
@@ -4370,13 +4517,15 @@ type Source struct {
 	xxx_hidden_Topic            string                 `protobuf:"bytes,1,opt,name=topic"`
 	xxx_hidden_RetentionSeconds float64                `protobuf:"fixed64,2,opt,name=retention_seconds,json=retentionSeconds"`
 	xxx_hidden_Slot             string                 `protobuf:"bytes,3,opt,name=slot"`
+	xxx_hidden_IsTable          bool                   `protobuf:"varint,4,opt,name=is_table,json=isTable"`
+	xxx_hidden_MostSnapshots    int32                  `protobuf:"varint,5,opt,name=most_snapshots,json=mostSnapshots"`
 	unknownFields               protoimpl.UnknownFields
 	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4388,7 +4537,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4420,6 +4569,20 @@ func (x *Source) GetSlot() string {
 	return ""
 }
 
+func (x *Source) GetIsTable() bool {
+	if x != nil {
+		return x.xxx_hidden_IsTable
+	}
+	return false
+}
+
+func (x *Source) GetMostSnapshots() int32 {
+	if x != nil {
+		return x.xxx_hidden_MostSnapshots
+	}
+	return 0
+}
+
 func (x *Source) SetTopic(v string) {
 	x.xxx_hidden_Topic = v
 }
@@ -4432,6 +4595,14 @@ func (x *Source) SetSlot(v string) {
 	x.xxx_hidden_Slot = v
 }
 
+func (x *Source) SetIsTable(v bool) {
+	x.xxx_hidden_IsTable = v
+}
+
+func (x *Source) SetMostSnapshots(v int32) {
+	x.xxx_hidden_MostSnapshots = v
+}
+
 type Source_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -4441,6 +4612,10 @@ type Source_builder struct {
 	RetentionSeconds float64
 	// The name of the replication slot.
 	Slot string
+	// The topic is a table of a lake, which keeps its snapshots for the retention.
+	IsTable bool
+	// With is_table: the table also keeps no more snapshots than this. 0: it has no such limit.
+	MostSnapshots int32
 }
 
 func (b0 Source_builder) Build() *Source {
@@ -4450,32 +4625,35 @@ func (b0 Source_builder) Build() *Source {
 	x.xxx_hidden_Topic = b.Topic
 	x.xxx_hidden_RetentionSeconds = b.RetentionSeconds
 	x.xxx_hidden_Slot = b.Slot
+	x.xxx_hidden_IsTable = b.IsTable
+	x.xxx_hidden_MostSnapshots = b.MostSnapshots
 	return m0
 }
 
 // Finding is one thing that is wrong with the rows of a job.
 type Finding struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Kind       string                 `protobuf:"bytes,1,opt,name=kind"`
-	xxx_hidden_Cause      string                 `protobuf:"bytes,2,opt,name=cause"`
-	xxx_hidden_Since      *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=since"`
-	xxx_hidden_Vertex     string                 `protobuf:"bytes,4,opt,name=vertex"`
-	xxx_hidden_Operator   string                 `protobuf:"bytes,5,opt,name=operator"`
-	xxx_hidden_Table      string                 `protobuf:"bytes,6,opt,name=table"`
-	xxx_hidden_Line       int32                  `protobuf:"varint,7,opt,name=line"`
-	xxx_hidden_Partitions string                 `protobuf:"bytes,8,opt,name=partitions"`
-	xxx_hidden_Count      float64                `protobuf:"fixed64,9,opt,name=count"`
-	xxx_hidden_Of         float64                `protobuf:"fixed64,10,opt,name=of"`
-	xxx_hidden_Watermark  *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=watermark"`
-	xxx_hidden_Silenced   bool                   `protobuf:"varint,12,opt,name=silenced"`
-	xxx_hidden_Origin     string                 `protobuf:"bytes,13,opt,name=origin"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind        string                 `protobuf:"bytes,1,opt,name=kind"`
+	xxx_hidden_Cause       string                 `protobuf:"bytes,2,opt,name=cause"`
+	xxx_hidden_Since       *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=since"`
+	xxx_hidden_Vertex      string                 `protobuf:"bytes,4,opt,name=vertex"`
+	xxx_hidden_Operator    string                 `protobuf:"bytes,5,opt,name=operator"`
+	xxx_hidden_Table       string                 `protobuf:"bytes,6,opt,name=table"`
+	xxx_hidden_Line        int32                  `protobuf:"varint,7,opt,name=line"`
+	xxx_hidden_Partitions  string                 `protobuf:"bytes,8,opt,name=partitions"`
+	xxx_hidden_Count       float64                `protobuf:"fixed64,9,opt,name=count"`
+	xxx_hidden_Of          float64                `protobuf:"fixed64,10,opt,name=of"`
+	xxx_hidden_Watermark   *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=watermark"`
+	xxx_hidden_Silenced    bool                   `protobuf:"varint,12,opt,name=silenced"`
+	xxx_hidden_Origin      string                 `protobuf:"bytes,13,opt,name=origin"`
+	xxx_hidden_Publication string                 `protobuf:"bytes,14,opt,name=publication"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Finding) Reset() {
 	*x = Finding{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4487,7 +4665,7 @@ func (x *Finding) String() string {
 func (*Finding) ProtoMessage() {}
 
 func (x *Finding) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4589,6 +4767,13 @@ func (x *Finding) GetOrigin() string {
 	return ""
 }
 
+func (x *Finding) GetPublication() string {
+	if x != nil {
+		return x.xxx_hidden_Publication
+	}
+	return ""
+}
+
 func (x *Finding) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -4641,6 +4826,10 @@ func (x *Finding) SetOrigin(v string) {
 	x.xxx_hidden_Origin = v
 }
 
+func (x *Finding) SetPublication(v string) {
+	x.xxx_hidden_Publication = v
+}
+
 func (x *Finding) HasSince() bool {
 	if x == nil {
 		return false
@@ -4666,8 +4855,9 @@ func (x *Finding) ClearWatermark() {
 type Finding_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput or CheckpointsStall, with which the
-	// job needs a person; SlowStep, Skew, StateGrows, NotWatched, RowsMayBeSkipped or SourceFiltersAll.
+	// RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, TableNotPublished
+	// or SourceWaits, with which the job needs a person; SlotRests or SlotLeft, with which PostgreSQL's disk fills; SlowStep, Skew,
+	// StateGrows, NotWatched, RowsMayBeSkipped, SourceFiltersAll or FirstRead.
 	Kind string
 	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Of RowsSkipped: Retention,
 	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead or BinlogPurged. Of NotWatched: what stands in the way. Empty: not known.
@@ -4686,17 +4876,22 @@ type Finding_builder struct {
 	Partitions string
 	// Rows that wait, are late or are dropped; failed checkpoints. SlowStep: records a second. Skew: the percentage of its time that
 	// the fullest task is busy. StateGrows: bytes an hour. RowsSkipped: records, or bytes of PostgreSQL's log. RetentionNears: the
-	// seconds that the job is behind.
+	// seconds that the job is behind. FirstRead: rows so far. SourceWaits: the id of the session that blocks. TableNotPublished:
+	// tables. SlotRests and SlotLeft: slots.
 	Count float64
 	// RowsAreLate: all records in that time. SlowStep: the backlog. Skew: the percentage of the other tasks. StateGrows: all bytes.
 	// RowsSkipped: the records that Kafka has and the source has skipped too. RetentionNears: the retention in seconds.
+	// FirstRead: the database's estimate of all rows.
 	Of float64
 	// With EventTimeStands and RowsAreLate: the watermark. Absent: there is none.
 	Watermark *timestamppb.Timestamp
 	// The annotation findings.waterwheel.dev/silence of the job lists its kind, so the summary leaves it out.
 	Silenced bool
-	// Of RowsSkipped and RetentionNears: the topics, the replication slot, or the file of the binary log.
+	// Of RowsSkipped and RetentionNears: the topics, the replication slot, or the file of the binary log. Of TableNotPublished: the
+	// first table.
 	Origin string
+	// Of TableNotPublished: the publication that lacks the table.
+	Publication string
 }
 
 func (b0 Finding_builder) Build() *Finding {
@@ -4716,6 +4911,7 @@ func (b0 Finding_builder) Build() *Finding {
 	x.xxx_hidden_Watermark = b.Watermark
 	x.xxx_hidden_Silenced = b.Silenced
 	x.xxx_hidden_Origin = b.Origin
+	x.xxx_hidden_Publication = b.Publication
 	return m0
 }
 
@@ -4730,7 +4926,7 @@ type TaskLimit struct {
 
 func (x *TaskLimit) Reset() {
 	*x = TaskLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4742,7 +4938,7 @@ func (x *TaskLimit) String() string {
 func (*TaskLimit) ProtoMessage() {}
 
 func (x *TaskLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4808,7 +5004,7 @@ type ReplayStatus struct {
 
 func (x *ReplayStatus) Reset() {
 	*x = ReplayStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4820,7 +5016,7 @@ func (x *ReplayStatus) String() string {
 func (*ReplayStatus) ProtoMessage() {}
 
 func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4956,7 +5152,7 @@ type ReplayProgress struct {
 
 func (x *ReplayProgress) Reset() {
 	*x = ReplayProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4968,7 +5164,7 @@ func (x *ReplayProgress) String() string {
 func (*ReplayProgress) ProtoMessage() {}
 
 func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5151,7 +5347,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5163,7 +5359,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5247,7 +5443,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5259,7 +5455,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5468,7 +5664,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5480,7 +5676,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5591,7 +5787,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5603,7 +5799,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5767,7 +5963,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5779,7 +5975,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5900,7 +6096,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5912,7 +6108,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5974,7 +6170,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5986,7 +6182,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6077,7 +6273,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6089,7 +6285,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6386,7 +6582,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6398,7 +6594,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6670,7 +6866,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6682,7 +6878,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6933,7 +7129,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6945,7 +7141,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7023,7 +7219,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7035,7 +7231,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7138,7 +7334,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7150,7 +7346,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7397,7 +7593,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7409,7 +7605,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7558,7 +7754,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7570,7 +7766,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7817,7 +8013,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7829,7 +8025,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7909,7 +8105,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7921,7 +8117,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8107,7 +8303,7 @@ type StateFiles struct {
 
 func (x *StateFiles) Reset() {
 	*x = StateFiles{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8119,7 +8315,7 @@ func (x *StateFiles) String() string {
 func (*StateFiles) ProtoMessage() {}
 
 func (x *StateFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8204,7 +8400,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8216,7 +8412,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8447,7 +8643,7 @@ type Scrub struct {
 
 func (x *Scrub) Reset() {
 	*x = Scrub{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8459,7 +8655,7 @@ func (x *Scrub) String() string {
 func (*Scrub) ProtoMessage() {}
 
 func (x *Scrub) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8663,7 +8859,7 @@ type Damage struct {
 
 func (x *Damage) Reset() {
 	*x = Damage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8675,7 +8871,7 @@ func (x *Damage) String() string {
 func (*Damage) ProtoMessage() {}
 
 func (x *Damage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8765,7 +8961,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8777,7 +8973,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9080,7 +9276,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9092,7 +9288,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9217,7 +9413,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9229,7 +9425,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9344,7 +9540,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9356,7 +9552,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9600,7 +9796,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9612,7 +9808,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +10026,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9842,7 +10038,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9971,7 +10167,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9983,7 +10179,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10061,7 +10257,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10073,7 +10269,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10389,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10205,7 +10401,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10363,7 +10559,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10375,7 +10571,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10466,7 +10662,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10478,7 +10674,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10766,7 +10962,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x80\x13\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xd2\x13\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -10821,11 +11017,21 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"readAnewAt\x126\n" +
 	"\ahistory\x18, \x01(\v2\x1c.waterwheel.flink.v1.HistoryR\ahistory\x12;\n" +
 	"\brequests\x18. \x03(\v2\x1f.waterwheel.flink.v1.JobRequestR\brequests\x12/\n" +
-	"\x14state_change_used_up\x18/ \x01(\bR\x11stateChangeUsedUp\"_\n" +
+	"\x14state_change_used_up\x18/ \x01(\bR\x11stateChangeUsedUp\x12/\n" +
+	"\x05slots\x180 \x03(\v2\x19.waterwheel.flink.v1.SlotR\x05slots\x12\x1f\n" +
+	"\vslots_known\x181 \x01(\bR\n" +
+	"slotsKnown\"\x81\x01\n" +
+	"\x04Slot\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
+	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
+	"\x05table\x18\x03 \x01(\tR\x05table\x123\n" +
+	"\aleft_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x06leftAt\"\xa1\x01\n" +
 	"\x06Source\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12+\n" +
 	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
-	"\x04slot\x18\x03 \x01(\tR\x04slot\"\xf7\x02\n" +
+	"\x04slot\x18\x03 \x01(\tR\x04slot\x12\x19\n" +
+	"\bis_table\x18\x04 \x01(\bR\aisTable\x12%\n" +
+	"\x0emost_snapshots\x18\x05 \x01(\x05R\rmostSnapshots\"\x99\x03\n" +
 	"\aFinding\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05cause\x18\x02 \x01(\tR\x05cause\x120\n" +
@@ -10842,7 +11048,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	" \x01(\x01R\x02of\x128\n" +
 	"\twatermark\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\twatermark\x12\x1a\n" +
 	"\bsilenced\x18\f \x01(\bR\bsilenced\x12\x16\n" +
-	"\x06origin\x18\r \x01(\tR\x06origin\"7\n" +
+	"\x06origin\x18\r \x01(\tR\x06origin\x12 \n" +
+	"\vpublication\x18\x0e \x01(\tR\vpublication\"7\n" +
 	"\tTaskLimit\x12\x14\n" +
 	"\x05tasks\x18\x01 \x01(\x05R\x05tasks\x12\x14\n" +
 	"\x05table\x18\x02 \x01(\tR\x05table\"\xd9\x01\n" +
@@ -11168,7 +11375,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -11196,83 +11403,84 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*Source)(nil),                // 26: waterwheel.flink.v1.Source
-	(*Finding)(nil),               // 27: waterwheel.flink.v1.Finding
-	(*TaskLimit)(nil),             // 28: waterwheel.flink.v1.TaskLimit
-	(*ReplayStatus)(nil),          // 29: waterwheel.flink.v1.ReplayStatus
-	(*ReplayProgress)(nil),        // 30: waterwheel.flink.v1.ReplayProgress
-	(*Outdated)(nil),              // 31: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 32: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 33: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 34: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 35: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 36: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 37: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 38: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 39: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 40: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 41: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 42: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 43: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 44: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 45: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 46: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 47: waterwheel.flink.v1.SpecCheck
-	(*StateFiles)(nil),            // 48: waterwheel.flink.v1.StateFiles
-	(*Inventory)(nil),             // 49: waterwheel.flink.v1.Inventory
-	(*Scrub)(nil),                 // 50: waterwheel.flink.v1.Scrub
-	(*Damage)(nil),                // 51: waterwheel.flink.v1.Damage
-	(*Sign)(nil),                  // 52: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 53: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 54: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 55: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 56: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 57: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 58: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 59: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 60: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 61: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 62: waterwheel.flink.v1.Nack
-	nil,                           // 63: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 64: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 65: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 66: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 67: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 68: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 69: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 70: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 71: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 72: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 73: google.protobuf.Duration
-	(*History)(nil),               // 74: waterwheel.flink.v1.History
-	(*JobRequest)(nil),            // 75: waterwheel.flink.v1.JobRequest
+	(*Slot)(nil),                  // 26: waterwheel.flink.v1.Slot
+	(*Source)(nil),                // 27: waterwheel.flink.v1.Source
+	(*Finding)(nil),               // 28: waterwheel.flink.v1.Finding
+	(*TaskLimit)(nil),             // 29: waterwheel.flink.v1.TaskLimit
+	(*ReplayStatus)(nil),          // 30: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 31: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 32: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 33: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 34: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 35: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 36: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 37: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 38: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 39: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 40: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 41: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 42: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 43: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 44: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 45: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 46: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 47: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 48: waterwheel.flink.v1.SpecCheck
+	(*StateFiles)(nil),            // 49: waterwheel.flink.v1.StateFiles
+	(*Inventory)(nil),             // 50: waterwheel.flink.v1.Inventory
+	(*Scrub)(nil),                 // 51: waterwheel.flink.v1.Scrub
+	(*Damage)(nil),                // 52: waterwheel.flink.v1.Damage
+	(*Sign)(nil),                  // 53: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 54: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 55: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 56: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 57: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 58: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 59: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 60: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 61: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 62: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 63: waterwheel.flink.v1.Nack
+	nil,                           // 64: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 65: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 66: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 67: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 68: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 69: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 70: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 71: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 72: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 73: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 74: google.protobuf.Duration
+	(*History)(nil),               // 75: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 76: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	63,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	71,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	71,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	64,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	64,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	72,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	72,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	65,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	65,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	66,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	66,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	72,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	67,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	73,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	67,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	68,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -11283,100 +11491,102 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	68,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	69,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	69,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	70,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	70,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	71,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	56,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	57,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	58,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	71,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	59,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	60,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	61,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	62,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	49,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	47,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	73,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	48,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
-	45,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	45,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	44,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	45,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	43,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	40,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	42,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	71,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	38,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	35,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	37,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	34,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	32,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	31,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	29,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	27,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	28,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	26,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	71,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	74,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	75,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
-	71,  // 73: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	71,  // 74: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	30,  // 75: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	71,  // 76: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 77: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	33,  // 78: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	39,  // 79: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	71,  // 80: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	71,  // 81: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	36,  // 82: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	71,  // 83: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	39,  // 84: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	33,  // 85: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 86: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	71,  // 87: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	41,  // 88: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	71,  // 89: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	71,  // 90: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	71,  // 91: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	71,  // 92: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	73,  // 93: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	71,  // 94: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	71,  // 95: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	73,  // 96: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	46,  // 97: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	71,  // 98: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	71,  // 99: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	34,  // 100: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	71,  // 101: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	55,  // 102: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	54,  // 103: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	52,  // 104: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	50,  // 105: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	71,  // 106: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	51,  // 107: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 108: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	71,  // 109: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	73,  // 110: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	73,  // 111: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	73,  // 112: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	53,  // 113: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	73,  // 114: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	73,  // 115: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	73,  // 116: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	71,  // 117: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	51,  // 118: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	71,  // 119: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	71,  // 120: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	71,  // 121: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	71,  // 122: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	71,  // 123: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	124, // [124:124] is the sub-list for method output_type
-	124, // [124:124] is the sub-list for method input_type
-	124, // [124:124] is the sub-list for extension type_name
-	124, // [124:124] is the sub-list for extension extendee
-	0,   // [0:124] is the sub-list for field type_name
+	57,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	58,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	59,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	72,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	60,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	61,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	62,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	63,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	50,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	48,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	74,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	49,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
+	46,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	46,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	45,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	46,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	44,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	41,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	43,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	72,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	39,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	36,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	38,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	35,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	33,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	32,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	30,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	28,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	29,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	27,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	72,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	75,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	76,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	26,  // 73: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
+	72,  // 74: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
+	72,  // 75: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	72,  // 76: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	31,  // 77: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	72,  // 78: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	72,  // 79: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	34,  // 80: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	40,  // 81: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	72,  // 82: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	72,  // 83: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	37,  // 84: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	72,  // 85: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	40,  // 86: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	34,  // 87: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 88: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	72,  // 89: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	42,  // 90: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	72,  // 91: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	72,  // 92: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	72,  // 93: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	72,  // 94: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	74,  // 95: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	72,  // 96: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	72,  // 97: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	74,  // 98: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	47,  // 99: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	72,  // 100: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	72,  // 101: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	35,  // 102: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	72,  // 103: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	56,  // 104: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	55,  // 105: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	53,  // 106: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	51,  // 107: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	72,  // 108: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	52,  // 109: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	72,  // 110: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	72,  // 111: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	74,  // 112: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	74,  // 113: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	74,  // 114: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	54,  // 115: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	74,  // 116: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	74,  // 117: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	74,  // 118: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	72,  // 119: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	52,  // 120: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	72,  // 121: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	72,  // 122: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	72,  // 123: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	72,  // 124: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	72,  // 125: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	126, // [126:126] is the sub-list for method output_type
+	126, // [126:126] is the sub-list for method input_type
+	126, // [126:126] is the sub-list for extension type_name
+	126, // [126:126] is the sub-list for extension extendee
+	0,   // [0:126] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -11391,7 +11601,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   71,
+			NumMessages:   72,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -42,6 +42,7 @@ var (
 // FindingServiceClient is a client for the waterwheel.admin.v1.FindingService service.
 type FindingServiceClient interface {
 	// AcknowledgeSkippedRows takes the findings of the kind RowsSkipped out of a job's status. Later ones are shown again.
+	// It does the same for SlotRests and SlotLeft, also for the deleted jobs of that name.
 	AcknowledgeSkippedRows(context.Context, *v1.AcknowledgeSkippedRowsRequest) (*v1.AcknowledgeSkippedRowsResponse, error)
 }
 
@@ -54,6 +55,7 @@ func NewFindingServiceClient(client *connect.Client) FindingServiceClient {
 // FindingServiceHandler is an implementation of the waterwheel.admin.v1.FindingService service.
 type FindingServiceHandler interface {
 	// AcknowledgeSkippedRows takes the findings of the kind RowsSkipped out of a job's status. Later ones are shown again.
+	// It does the same for SlotRests and SlotLeft, also for the deleted jobs of that name.
 	AcknowledgeSkippedRows(context.Context, *v1.AcknowledgeSkippedRowsRequest) (*v1.AcknowledgeSkippedRowsResponse, error)
 }
 
