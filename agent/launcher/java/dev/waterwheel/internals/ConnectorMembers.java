@@ -121,6 +121,7 @@ public final class ConnectorMembers {
     public static final DeclaredField DATABASE_NAME = library(POSTGRES_SETTINGS).field("database", SOURCE_CHECK);
     public static final DeclaredField SLOT_NAME = library(POSTGRES_SETTINGS).field("slotName", SOURCE_CHECK);
     public static final DeclaredField JDBC_SETTINGS = library(MYSQL_SETTINGS).field("jdbcProperties", SOURCE_CHECK);
+    public static final DeclaredField SERVER_IDS = library(MYSQL_SETTINGS).field("serverIdRange", SOURCE_CHECK);
 
     // Iceberg.
     public static final DeclaredField LAST_COMMITTED = library("org.apache.iceberg.flink.sink.IcebergFilesCommitter")

@@ -25,7 +25,7 @@ public final class Launcher {
         StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
         Cluster cluster = new Cluster(env);
         Configuration config = new Configuration((Configuration) env.getConfiguration());
-        JobID first = Program.start(cluster, config, args, again).firstJob();
+        JobID first = Program.start(cluster, config, args, again).firstJob(config);
         cluster.submitted.add(first);
     }
 }

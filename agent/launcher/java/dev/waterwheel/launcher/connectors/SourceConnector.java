@@ -33,6 +33,11 @@ public interface SourceConnector extends Connector {
         return Optional.empty();
     }
 
+    /** What does it use alone? Takes the same objects as {@link #watchPosition}. */
+    default Optional<Claim> findClaim(Object part) {
+        return Optional.empty();
+    }
+
     /** How far behind is it? The answer is the end of its input, a number that grows by one with each record that is written. */
     default Optional<Long> askEnd(AskedSource source, ClassLoader classes) throws Exception {
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.waterwheel.launcher.connectors;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,18 +42,24 @@ public final class SourceWatch {
     private final Map<String, AskedSource> sources;
 
     private final WatchedJob job;
+    private final Claims claims;
     private final Map<AskedSource, Thread> asking = new HashMap<>();
     private final boolean hasSavepoint;
     private final CountDownLatch ended = new CountDownLatch(1);
     private boolean hasRestored;
     private long firstCheckpoint;
 
+    /** Whether the servers of the claims have had their time to answer. */
+    private volatile boolean hasAskedServers;
+
     /** That the job has restored or completed; null: none. */
     private volatile CompletedCheckpoint newest;
 
-    private SourceWatch(Map<String, AskedSource> sources, WatchedJob job, boolean hasSavepoint) {
+    private SourceWatch(Map<String, AskedSource> sources, WatchedJob job, Claims claims, boolean hasSavepoint) {
         this.sources = sources;
         this.job = job;
+        this.claims = claims;
+        hasAskedServers = claims.all.isEmpty() || sources.isEmpty();
         this.hasSavepoint = hasSavepoint;
     }
 
@@ -90,13 +97,15 @@ public final class SourceWatch {
     private synchronized Map<String, Object> answer() {
         // In this order, a question that ends meanwhile is not taken as told.
         boolean isAsking = !hasRestored
+                || !hasAskedServers
                 || sources.values().stream().anyMatch(source -> isAsked(source) && source.unanswered() == null);
-        boolean isWatching = sources.values().stream()
-                .anyMatch(source -> source.isWatched() || source.unanswered() != null || isAsked(source));
+        boolean isWatching = !claims.areIdentified()
+                || sources.values().stream()
+                        .anyMatch(source -> source.isWatched() || source.unanswered() != null || isAsked(source));
         sources.values().forEach(AskedSource::noteReport);
         List<Map<String, Object>> all = new ArrayList<>();
         sources.values().forEach(source -> all.add(source.facts()));
-        return Map.of("sources", all, "asking", isAsking, "watching", isWatching);
+        return Map.of("sources", all, "asking", isAsking, "watching", isWatching, "claims", claims.describe());
     }
 
     /** Takes a job before it starts. */
@@ -116,7 +125,7 @@ public final class SourceWatch {
             }
             boolean hasSavepoint =
                     SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
-            OF_JOBS.putIfAbsent(JobIds.idOf(config), new SourceWatch(all, job, hasSavepoint));
+            OF_JOBS.putIfAbsent(JobIds.idOf(config), new SourceWatch(all, job, Claims.of(graph), hasSavepoint));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("It will not be known whether the sources of this job still have their positions", e);
         }
@@ -169,10 +178,13 @@ public final class SourceWatch {
 
     private void watch() {
         try (job) {
+            claims.identifyServers(job.classes);
+            hasAskedServers = true;
             while (!ended.await(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS)) {
                 sources.forEach(this::look);
+                claims.identifyServers(job.classes);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | InterruptedIOException e) {
             Thread.currentThread().interrupt();
         }
     }

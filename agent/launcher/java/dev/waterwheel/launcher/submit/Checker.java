@@ -45,6 +45,7 @@ public final class Checker {
             if (nameIsAnswer) {
                 graph.setJobName(ProgramFit.withReport(graph.getJobName(), featuresOff));
             }
+            job.answerWithClaims(nameIsAnswer);
             compileOperators(graph, classes);
             env.executeAsync(graph);
         }

@@ -32,6 +32,11 @@ import org.apache.flink.util.ExceptionUtils;
  * later one starts without state, under an id that follows from the first.
  */
 public final class Jobs extends Submitter {
+    /** Has the claims of the first job as soon as it waits for them. */
+    final CompletableFuture<ClaimsOpen> open = new CompletableFuture<>();
+
+    final CompletableFuture<Void> granted = new CompletableFuture<>();
+
     private final JobID run;
     private final boolean again;
     private final CompletableFuture<JobID> first;
@@ -50,6 +55,13 @@ public final class Jobs extends Submitter {
 
     List<JobID> ids() {
         return ids;
+    }
+
+    /** This main() has its own thread, so it waits and runs only once. After a refusal the agent ends the JobManager. */
+    @Override
+    void awaitGrant(ClaimsOpen claims) {
+        open.complete(claims);
+        granted.join();
     }
 
     /** Waits for the end of all jobs. Fails as the first one failed; one that was canceled counts as done. */

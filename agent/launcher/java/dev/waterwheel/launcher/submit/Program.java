@@ -2,6 +2,7 @@ package dev.waterwheel.launcher.submit;
 
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
+import dev.waterwheel.launcher.connectors.Claims;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.program.Exit;
 import dev.waterwheel.launcher.program.UserCode;
@@ -73,9 +74,19 @@ public final class Program {
         return last;
     }
 
-    /** Waits for the first job. Fails as main() failed when there is none. */
-    public JobID firstJob() throws Exception {
+    /**
+     * Waits for the first job. Fails as main() failed when there is none. A call that asks for the job's claims fails with them,
+     * and a call that does not ask grants them.
+     */
+    public JobID firstJob(Configuration call) throws Exception {
+        if (!Claims.areAsked(call)) {
+            jobs.granted.complete(null);
+        }
         try {
+            CompletableFuture.anyOf(first, jobs.open).get();
+            if (!first.isDone() && !jobs.granted.isDone()) {
+                throw jobs.open.get();
+            }
             return first.get();
         } catch (ExecutionException e) {
             ExceptionUtils.rethrowException(e.getCause());

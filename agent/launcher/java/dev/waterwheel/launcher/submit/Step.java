@@ -6,6 +6,7 @@ import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.connectors.Claims;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Seek;
 import dev.waterwheel.launcher.connectors.SourceWatch;
@@ -33,6 +34,8 @@ import org.apache.flink.configuration.Configuration;
  * check passes the same steps. There a step writes nothing, and says what it would do or refuse.
  */
 public enum Step {
+    /** Holds a new version back until the agent has granted what its sources use alone. */
+    CLAIMS(Step::awaitClaims, Step::findClaims),
     /** Decides which operator takes which state. */
     GUARD(job -> job.guard.start(job.graph, job.config, job.classes), Step::checkState),
     KEY_GROUPS(job -> KeyGroups.choose(job.graph, job.config, job.classes), Step::checkKeyGroups),
@@ -49,8 +52,8 @@ public enum Step {
     RECORDS(job -> Connectors.SOURCES.forEach(source -> source.watchRecords(job.graph, job.config, job.classes))),
     COMMITS(Step::watchCommits);
 
-    /** These concern the state that the agent named, which a later job of the program does not have. */
-    private static final Set<Step> OF_THE_RUNS_JOB = EnumSet.of(GUARD, SEEK, FORMAT);
+    /** These concern the state that the agent named, or need its answer. A later job of the program has neither. */
+    private static final Set<Step> OF_THE_RUNS_JOB = EnumSet.of(CLAIMS, GUARD, SEEK, FORMAT);
 
     private interface Action {
         void run(Passage job) throws IOException;
@@ -99,6 +102,21 @@ public enum Step {
             return Cluster.unfenced == null;
         }
         return this != COMMITS || Fit.has(Feature.COMMIT_CHECK);
+    }
+
+    private static void findClaims(Passage job) throws IOException {
+        if (Claims.areAsked(job.config)) {
+            Claims found = Claims.of(job.graph);
+            found.identifyServers(job.classes);
+            job.claims = found.all.isEmpty() ? null : found;
+        }
+    }
+
+    private static void awaitClaims(Passage job) throws IOException {
+        findClaims(job);
+        if (job.claims != null) {
+            job.submitter.awaitGrant(new ClaimsOpen(job.claims));
+        }
     }
 
     private static void checkState(Passage job) throws IOException {

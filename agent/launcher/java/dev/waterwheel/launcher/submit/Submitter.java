@@ -89,10 +89,15 @@ public class Submitter implements PipelineExecutorServiceLoader, PipelineExecuto
                 accepted.thenAccept(job -> FirstCheckpoints.start(cluster, id, interval));
             }
             return accepted;
-        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused e) {
+        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused | ClaimsOpen e) {
             refused.accept(e);
             throw e;
         }
+    }
+
+    /** The agent waits for the end of this main(), so it has to run the program again after the grant. */
+    void awaitGrant(ClaimsOpen claims) throws ClaimsOpen {
+        throw claims;
     }
 
     /** Returns whether the job is to take its first checkpoints early. */
@@ -103,6 +108,7 @@ public class Submitter implements PipelineExecutorServiceLoader, PipelineExecuto
             return false;
         }
         Passage job = new Passage((StreamGraph) pipeline, config, classes, guard, cluster.checkpoints);
+        job.submitter = this;
         Step.passAll(job);
         forgetChainHeads(pipeline);
         return job.checkpointsEarly;

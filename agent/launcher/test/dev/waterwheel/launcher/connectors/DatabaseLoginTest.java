@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.logging.Logger;
 import org.apache.flink.runtime.checkpoint.OperatorState;
@@ -45,6 +46,7 @@ class DatabaseLoginTest {
 
     private static final class MySqlSourceConfigFactory extends Settings {
         final Map<String, String> jdbcProperties = Map.of("ssl", "first", "zone", "UTC");
+        String serverIdRange;
     }
 
     private static final class DebeziumSourceFunction {
@@ -80,6 +82,41 @@ class DatabaseLoginTest {
         assertEquals("copy", postgres.facts().get("slot"));
         assertTrue(postgres.isAskedFirst());
         assertFalse(watch(new MySqlSourceConfigFactory()).orElseThrow().isAskedFirst());
+    }
+
+    @Test
+    void aSlotIsClaimedWithoutItsName() {
+        Claim slot = claimOf(new PostgresSourceConfigFactory()).orElseThrow();
+        Map<String, Object> told = slot.describe();
+        assertEquals(1172339609413901L, told.get("name"), "the hub computes the same for a run of release 1.0");
+        assertFalse(told.toString().contains("copy") || told.containsKey("server"), told.toString());
+        slot.identity = new Claim.Identity("system", "process", Set.of("copy"));
+        assertEquals(true, slot.describe().get("exists"));
+    }
+
+    @Test
+    void serverIdsAreClaimedAsRanges() {
+        Claim range = claimOfIds("5400-5403").orElseThrow();
+        Claim last = claimOfIds("5403").orElseThrow();
+        assertTrue(range.overlaps(last) && last.overlaps(range));
+        assertFalse(range.overlaps(claimOfIds("5404-5410").orElseThrow()));
+        assertEquals(4L, range.describe().get("count"));
+        assertEquals((Long) range.describe().get("address") + 3, last.describe().get("address"));
+        assertEquals(Optional.empty(), claimOfIds(null));
+
+        range.identity = new Claim.Identity("one", "one", Set.of());
+        last.identity = new Claim.Identity("another", "another", Set.of());
+        assertFalse(range.overlaps(last));
+    }
+
+    private static Optional<Claim> claimOfIds(String range) {
+        MySqlSourceConfigFactory source = new MySqlSourceConfigFactory();
+        source.serverIdRange = range;
+        return claimOf(source);
+    }
+
+    private static Optional<Claim> claimOf(Object part) {
+        return Connectors.ask(Connectors.SOURCES, connector -> connector.findClaim(part));
     }
 
     private static Optional<AskedSource> watch(Object part) {

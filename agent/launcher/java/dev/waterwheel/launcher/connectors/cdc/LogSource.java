@@ -10,6 +10,7 @@ import static dev.waterwheel.internals.ConnectorMembers.USERNAME;
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.internals.DeclaredField;
 import dev.waterwheel.launcher.connectors.AskedSource;
+import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Restore;
 import java.io.IOException;
@@ -21,14 +22,17 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 
 /** A source of Flink CDC that reads the log of a database. It asks with the source's own login. */
-public abstract class LogSource extends AskedSource {
+public abstract class LogSource extends AskedSource implements Claim.Server {
     protected static final String DATABASE = "database.";
     private static final String FUNCTION = "DebeziumSourceFunction";
 
@@ -88,14 +92,31 @@ public abstract class LogSource extends AskedSource {
         if (offset == null) {
             return;
         }
+        try (Connection database = connect(classes)) {
+            askLog(database, offset, restore.isFirst);
+        }
+    }
+
+    @Override
+    public final String address() {
+        String host = settings.getProperty(DATABASE + "hostname", "").toLowerCase(Locale.ROOT);
+        return host + ":" + settings.getProperty(DATABASE + "port");
+    }
+
+    @Override
+    public final Object login() {
+        return Stream.of("hostname", "port", "user", "password", "dbname")
+                .map(name -> settings.getProperty(DATABASE + name, ""))
+                .collect(Collectors.toList());
+    }
+
+    protected final Connection connect(ClassLoader classes) throws Exception {
         Properties login = new Properties();
         settings.stringPropertyNames().stream()
                 .filter(name -> name.startsWith(DATABASE))
                 .forEach(name -> login.put(name.substring(DATABASE.length()), settings.getProperty(name)));
         String server = "//" + login.remove("hostname") + ":" + login.remove("port") + "/";
-        try (Connection database = connect(server, login, classes)) {
-            askLog(database, offset, restore.isFirst);
-        }
+        return connect(server, login, classes);
     }
 
     /** The JSON of the saved offset; empty: the source still reads its table. Each kind of source has a state of its own. */

@@ -1,18 +1,42 @@
 package dev.waterwheel.launcher.connectors.mysql;
 
 import static dev.waterwheel.internals.ConnectorMembers.JDBC_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.SERVER_IDS;
 
+import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 
 /** A source that reads MySQL's binary log. */
 final class BinlogSource extends LogSource {
+    private static final String ID = DATABASE + "server.id";
+
     BinlogSource(Object part) {
-        super(part, Map.of(JDBC_SETTINGS, DATABASE), "file");
+        super(part, Map.of(JDBC_SETTINGS, DATABASE, SERVER_IDS, ID), "file");
+    }
+
+    /** A source without the option draws its id at each start, and claims none. */
+    Optional<Claim> claim() {
+        return Optional.ofNullable(settings.getProperty(ID)).map(range -> {
+            String[] ends = range.split("-");
+            long first = Long.parseLong(ends[0].trim());
+            return Claim.ofNumbers("server-id", this, first, Long.parseLong(ends[ends.length - 1].trim()));
+        });
+    }
+
+    @Override
+    public Claim.Identity identify(ClassLoader classes) throws Exception {
+        try (Connection database = connect(classes);
+                ResultSet server = query(database, "SELECT @@global.server_uuid")) {
+            server.next();
+            return new Claim.Identity(server.getString(1), server.getString(1), Set.of());
+        }
     }
 
     @Override

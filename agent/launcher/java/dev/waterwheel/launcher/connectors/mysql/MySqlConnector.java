@@ -1,12 +1,18 @@
 package dev.waterwheel.launcher.connectors.mysql;
 
 import dev.waterwheel.launcher.connectors.AskedSource;
+import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.WatchedJob;
 import dev.waterwheel.launcher.connectors.cdc.ChangeCapture;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import java.util.Optional;
 
 public final class MySqlConnector extends ChangeCapture {
+    @Override
+    public Optional<Claim> findClaim(Object part) {
+        return LogSource.reads(part, "MySql") ? new BinlogSource(part).claim() : Optional.empty();
+    }
+
     @Override
     public Optional<AskedSource> watchPosition(Object part, WatchedJob job) {
         return LogSource.reads(part, "MySql") ? Optional.of(new BinlogSource(part)) : Optional.empty();

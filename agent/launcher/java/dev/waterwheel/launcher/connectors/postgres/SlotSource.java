@@ -3,6 +3,7 @@ package dev.waterwheel.launcher.connectors.postgres;
 import static dev.waterwheel.internals.ConnectorMembers.DATABASE_NAME;
 import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
 
+import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 
 /** A source that reads PostgreSQL's log through a replication slot. */
 final class SlotSource extends LogSource {
@@ -24,12 +26,33 @@ final class SlotSource extends LogSource {
     private static final String IS_UNUSED =
             "SELECT total_txns = 0 AND stats_reset IS NULL FROM pg_stat_replication_slots WHERE slot_name = ?";
 
+    /** Each login may ask this. The time is a number, since its text depends on the session's time zone. */
+    private static final String IDENTITY = "SELECT system_identifier, extract(epoch FROM pg_postmaster_start_time()),"
+            + " (SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots) FROM pg_control_system()";
+
     private final String slotName;
 
     SlotSource(Object part) {
         super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT), "lsn");
         slotName = settings.getProperty(SLOT, "debezium");
         tell("slot", slotName);
+    }
+
+    Claim claim() {
+        return Claim.ofName(SLOT, this, slotName);
+    }
+
+    @Override
+    public Claim.Identity identify(ClassLoader classes) throws Exception {
+        try (Connection database = connect(classes);
+                ResultSet server = query(database, IDENTITY)) {
+            server.next();
+            String system = server.getString(1);
+            return new Claim.Identity(
+                    system,
+                    system + " " + server.getString(2),
+                    Set.of(server.getString(3).split(" ")));
+        }
     }
 
     /** The connector creates a slot that is missing. */
