@@ -19,7 +19,7 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.LogicalType;
 
 /** Runs one case of a test. Its files are numbered: first the tables that are read, then those that are written. */
-public final class Case {
+final class Case {
     private final TestedScript script;
     private final SerialRun run;
     private final Values values;
@@ -43,14 +43,14 @@ public final class Case {
         final Map<Integer, List<Object>> elements = new HashMap<>();
     }
 
-    public Case(TestedScript script, SerialRun run) {
+    Case(TestedScript script, SerialRun run) {
         this.script = script;
         this.run = run;
         values = new Values(script.zone);
     }
 
     /** See outcome in internal/sqlcases. */
-    public Map<String, Object> answer(JsonNode contents) {
+    Map<String, Object> answer(JsonNode contents) {
         for (FileTable table : script.detour.tables.values()) {
             CaseFile file = nextFile(contents, table.types);
             file.readInput(table);

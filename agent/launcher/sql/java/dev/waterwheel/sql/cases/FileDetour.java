@@ -22,17 +22,17 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableFactory.Context;
 
 /** Gives a test's files to a script, and refuses the statements whose result would not follow from those files. */
-public final class FileDetour extends Detour {
-    public final ConnectorCheck connectors = new ConnectorCheck();
+final class FileDetour extends Detour {
+    final ConnectorCheck connectors = new ConnectorCheck();
 
     /** They have a placeholder for their value. */
-    public final List<String> unknownVariables = new ArrayList<>();
+    final List<String> unknownVariables = new ArrayList<>();
 
     /** By their names, which are those of their files. */
-    public final Map<String, FileTable> tables = new TreeMap<>();
+    final Map<String, FileTable> tables = new TreeMap<>();
 
     /** Has what the script has set. */
-    public TableConfig config;
+    TableConfig config;
 
     /** In the order of their outputs. */
     private final List<Statement> inserts = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.types.RowKind;
 
 /** A table that a test reads from a file. */
-public final class FileTable {
+final class FileTable {
     final ObjectIdentifier id;
     final ResolvedSchema schema;
     final Map<String, String> options;
@@ -86,7 +86,7 @@ public final class FileTable {
     }
 
     /** See table in internal/sqlcases. */
-    public Map<String, Object> describe() {
+    Map<String, Object> describe() {
         Map<String, Object> about = new LinkedHashMap<>(TestedScript.describe(id.getObjectName(), names, types));
         about.put("format", format.describe());
         about.put("key", key);

@@ -17,7 +17,10 @@ public interface SourceConnector extends Connector {
         return "";
     }
 
-    /** Which rows does the system still have? It changes nothing there. */
+    /**
+     * Which rows does the system still have? It changes nothing there. The answer promises that the source reads these rows when it
+     * starts without state, by itself or after {@link #rewind}.
+     */
     default Past askPast(Reading reading) throws Exception {
         return new Past(Past.Kind.NOT_KNOWN);
     }

@@ -21,7 +21,7 @@ import org.apache.flink.table.data.RowData;
  * Holds the table of one output of a try, and sends it to the launcher's TriedRows in the JobManager. It fails the job when the agent
  * no longer asks for the rows, so no try outlives its agent.
  */
-public final class RowSender extends AbstractStreamOperator<Void> implements OneInputStreamOperator<RowData, Void> {
+final class RowSender extends AbstractStreamOperator<Void> implements OneInputStreamOperator<RowData, Void> {
     private static final long serialVersionUID = 1;
     private static final long EVERY_MILLIS = 200;
 
@@ -43,7 +43,7 @@ public final class RowSender extends AbstractStreamOperator<Void> implements One
     }
 
     /** In the JobManager, before the job starts. */
-    public static void open(String id, List<Output> outputs) {
+    static void open(String id, List<Output> outputs) {
         List<String> empty = outputs.stream()
                 .map(output -> json(output, new HeldRows(output.key, 0, 0)))
                 .collect(Collectors.toList());
