@@ -23,6 +23,7 @@ plugins:
       - waterwheel.agent.v1.SyncService
       - waterwheel.agent.v1.TunnelService
       - waterwheel.agent.v1.JarService
+      - waterwheel.agent.v1.ClaimService
       - waterwheel.agent.v1.EnrolService
       - waterwheel.agent.v1.WorkloadService
   - local: [go, tool, -modfile=.ci/tools/gen.mod, protoc-gen-connect-go]

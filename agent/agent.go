@@ -267,6 +267,7 @@ func (a *Agent) wire(p place) error {
 	}
 	a.tasks = append(a.tasks, run.Task{Name: "calls", Run: a.session.AnswerCalls}, run.Task{Name: "secrets", Run: inspector.Run})
 	actor, courier := act.New(deps.Runtime, deps.Flink), uploads.New(receiver, a.jarHub(), a.neededJars, a.log)
+	actor.Grantor = a.session
 	if takesUploads {
 		actor.Supplier, a.tasks = courier, append(a.tasks, run.Task{Name: "uploads", Run: courier.Run})
 	}

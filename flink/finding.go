@@ -25,11 +25,13 @@ const (
 	RowsMayBeSkipped    FindingKind = "RowsMayBeSkipped"
 	SourceFiltersAll    FindingKind = "SourceFiltersAll"
 	NotWatched          FindingKind = "NotWatched"
+	SourceShared        FindingKind = "SourceShared"
+	SourceMayBeShared   FindingKind = "SourceMayBeShared"
 )
 
 var (
-	harmfulFindings = []FindingKind{RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall}
-	findingKinds    = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows, RowsMayBeSkipped, SourceFiltersAll, NotWatched)
+	harmfulFindings = []FindingKind{RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, SourceShared}
+	findingKinds    = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows, RowsMayBeSkipped, SourceFiltersAll, NotWatched, SourceMayBeShared)
 )
 
 // HarmsOutput reports whether a finding of this kind stops or loses output, or soon will, so that the job needs a person.

@@ -42,10 +42,11 @@ type Program struct {
 	KeyGroups      int32  // see Spec.KeyGroups
 	// WarmUpFor is the id of the job whose start a check prepares; empty: none.
 	WarmUpFor string
-	Uploads   []Library // see Spec.Uploads
-	Files     string    `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
-	Seek      Seek      `json:",omitzero"`
-	ShowsSeek bool      `json:",omitzero"` // the report of a check is what the seek would do
+	Uploads   []Library     // see Spec.Uploads
+	Files     string        `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
+	Seek      Seek          `json:",omitzero"`
+	ShowsSeek bool          `json:",omitzero"` // the report of a check is what the seek would do
+	Claims    ClaimOccasion `json:",omitzero"`
 	// Follows is the directory of the checkpoints of the run whose options a check compares, or one of them; empty: there is none.
 	Follows string `json:",omitzero"`
 }
@@ -117,6 +118,7 @@ const (
 	RefusedProgram   RefusalKind = "Program"        // main() or the class: the program itself
 	RefusedInFlight  RefusalKind = "RowsInFlight"   // see Submission.RefuseRowsInFlight
 	RefusedFormat    RefusalKind = "SnapshotFormat" // the job would not get all state from its snapshot
+	RefusedClaim     RefusalKind = "SourceTaken"    // another job has what a source must use alone
 	RefusedTransient RefusalKind = "Transient"      // ask again
 )
 

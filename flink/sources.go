@@ -18,6 +18,7 @@ type Source struct {
 	Retention time.Duration `json:",omitzero"`
 	Slot      string        `json:",omitempty"` // of PostgreSQL
 	Vertex    string        `json:",omitempty"` // only the agent knows it
+	Shared    bool          `json:"-"`          // another job needs the slot; the hub sets it
 }
 
 // SourcesObserved is what a JobManager has heard from the systems that its job reads.
@@ -28,6 +29,7 @@ type SourcesObserved struct {
 	All      []SourceObserved
 	// Unsaved names, for each partition, the offsets that Kafka had beyond the saved position when the job was last restored.
 	Unsaved []string
+	Claims  *Claims // nil: not told
 }
 
 // SourceObserved is what is known of one source.
@@ -85,6 +87,9 @@ func (s Status) Inheriting(before Status) Status {
 	}
 	if len(skips) > 0 {
 		s.Findings = slices.Concat(skips[max(len(skips)-MaxSkips, 0):], s.Findings)
+	}
+	if tellsOnlyNames := slices.ContainsFunc(s.Sources, func(source Source) bool { return source.Slot != "" }); !tellsOnlyNames {
+		s.Claims = cmp.Or(s.Claims, before.Claims)
 	}
 	if hasNotRun := s.State == Suspended || s.State == Pending; hasNotRun && len(s.Sources) == 0 {
 		s.Sources = before.Sources

@@ -114,6 +114,8 @@ type Status struct {
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
+	// Claims are what its sources use alone; nil: not known.
+	Claims *Claims `json:",omitzero"`
 	// History has the outcomes of intents, and no open ones; nil: the agent keeps none.
 	History *History `json:",omitzero"`
 	// Explanation is what Message says, as data. Read it with Explained: it is nil if the agent reports only sentences.
@@ -168,6 +170,9 @@ func (s Status) Durable(prev Status) bool {
 	if s.History != nil && prev.History != nil && !slices.Equal(s.History.Intents, prev.History.Intents) {
 		return true
 	}
+	if !slices.Equal(s.Claims.List(), prev.Claims.List()) { // a hub that restarts grants by them, also while this agent is away
+		return true
+	}
 	return s.Gone || s.Snapshot.Path != prev.Snapshot.Path && s.Snapshot.Kind == KindSavepoint ||
 		s.State != prev.State && (s.State == Finished || s.State == Failed || s.State == Suspended)
 }
@@ -182,6 +187,9 @@ func (s Status) Equal(o Status) bool {
 		return false
 	}
 	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) || !s.History.Equal(o.History) {
+		return false
+	}
+	if !s.Claims.Equal(o.Claims) {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -15,6 +15,7 @@ type Graph struct {
 	// FromNowOn names the tables of SQL that are right only from now on; empty: all kept state is as if the SQL had always run.
 	FromNowOn string      `json:",omitempty"`
 	Replay    ReplayOffer `json:",omitzero"`
+	Claims    *Claims     `json:"-"` // that are still to be granted; nil: it has none, or they were not asked for
 
 	Options   OptionsCheck     `json:",omitzero"`
 	KeyGroups KeyGroupMismatch `json:",omitzero"`

@@ -21,6 +21,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/admin"
 	"github.com/waterwheel-io/waterwheel/hub/auth"
 	"github.com/waterwheel-io/waterwheel/hub/ca"
+	"github.com/waterwheel-io/waterwheel/hub/claims"
 	"github.com/waterwheel-io/waterwheel/hub/console"
 	"github.com/waterwheel-io/waterwheel/hub/fleet"
 	"github.com/waterwheel-io/waterwheel/hub/internal/expiry"
@@ -152,9 +153,12 @@ func (h *Hub) wire(deps Deps) error {
 		func(outcome string) { metrics.Reattests.Inc(outcome) }, h.log)
 	measured := h.newFigures(registry)
 	h.exportLoss(registry, desired)
+	claimed := claims.New(h.store)
+	desired.WithShared = claimed.WithShared
 	h.sessions, err = session.New(session.Config{
 		Figures: measured.Put, Recovery: h.recovery(desired),
 		Heard: func(uid string) {
+			claimed.Heard(uid)
 			h.traces.Heard(uid)
 			desired.Heard(uid)
 		},
@@ -197,6 +201,7 @@ func (h *Hub) wire(deps Deps) error {
 	h.agents = newAgentServer(handshakes, h.agentsTLS(source), h.streamCaller, metrics.FailedHandshakes, h.log)
 	h.members.Register(h.agents)
 	h.sessions.Register(h.agents)
+	claimed.Register(h.agents, h.callingCluster, wire.OrderFromBytes)
 	if err := h.openJars(desired); err != nil {
 		return err
 	}
@@ -229,7 +234,7 @@ func (h *Hub) wire(deps Deps) error {
 		},
 		IssueAdmin: h.issueAdmin, Backup: h.newDownloads().Open,
 		Roots: rootKeeper{h.members, h.authority}, InviteWorkload: h.inviteWorkload,
-		Session: h.session, Jars: h.jars, Rehearsals: h.rehearsals, Expiry: h.expiry,
+		Session: h.session, Jars: h.jars, Rehearsals: h.rehearsals, Expiry: h.expiry, Claims: claimed,
 		Agent: admin.Release{Version: deps.Version, ImageRepository: h.cfg.AgentImage.Repository, ImageTag: h.cfg.AgentImage.Tag},
 		Now:   measured.Now, Past: measured.Past,
 		Started: time.Now(), Stopping: stopping, CallAgent: h.sessions.Call,

@@ -73,6 +73,7 @@ func (h *Hub) eachJob(api admin.Config, yield func(figures.Job) bool) {
 		for _, j := range view.Jobs(tenant.Name, "", 0) {
 			c, status := h.liveStatus(view, j.UID)
 			r, _ := reportOf(j)
+			status = api.Claims.WithShared(j, status)
 			status.Findings = status.ShownFindings(j.Annotations, j.Acknowledged, time.Now())
 			if !yield(figures.Job{
 				Reason: r.Reason, Severity: r.Severity,

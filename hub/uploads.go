@@ -25,14 +25,17 @@ func (h *Hub) openJars(desired *jobs.Service) (err error) {
 		return err
 	}
 	desired.HasJar = h.jars.Has
-	h.jars.Register(h.agents, desired, func(ctx context.Context) (string, error) {
-		peer, err := h.sessionPeer(ctx)
-		if err == nil && (h.banned(peer) || h.retired(peer)) {
-			err = errors.New("the certificate is no longer valid")
-		}
-
-		return peer.ClusterUID, err
-	})
+	h.jars.Register(h.agents, desired, h.callingCluster)
 
 	return nil
+}
+
+// callingCluster is the uid of the member that calls outside its session.
+func (h *Hub) callingCluster(ctx context.Context) (string, error) {
+	peer, err := h.sessionPeer(ctx)
+	if err == nil && (h.banned(peer) || h.retired(peer)) {
+		err = errors.New("the certificate is no longer valid")
+	}
+
+	return peer.ClusterUID, err
 }

@@ -58,6 +58,10 @@ type Actor struct {
 	flink   Flink
 	// Supplier is nil where no jar is uploaded. Set it before the first action.
 	Supplier Supplier
+	// Grantor is nil where all claims are granted. Set it before the first action.
+	Grantor Grantor
+
+	awaitsHub sync.Map // has the uid of each job that waits for its claims
 
 	mu    sync.Mutex         // guards asked
 	asked map[string]*asking // by job uid: what has a JobManager run main(), until its answer was taken
@@ -139,7 +143,15 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 				if len(graph.Vertices) == 0 && graph.Unread == "" {
 					return plan.Outcome{}, err
 				}
-				return plan.Outcome{Graph: &graph}, err
+				checked := plan.Outcome{Graph: &graph}
+				if wanted := graph.Claims; wanted != nil {
+					graph.Claims = nil
+					checked.Claims, err = d.claim(ctx, a.Run.UID, *wanted, program.Claims)
+				}
+				if program.Claims == flink.ClaimAtTrial {
+					checked.Claims = nil
+				}
+				return checked, err
 			})
 			return d.fetching(ctx, a.Run, e, a.Program, out, err)
 		})
@@ -151,7 +163,7 @@ func (d *Actor) do(ctx context.Context, a plan.Action, seen flink.Observed, out 
 				if err := d.supply(ctx, a.Run, e, s.Program); err != nil {
 					return plan.Outcome{}, err
 				}
-				return plan.Outcome{}, d.flink.Submit(ctx, e, s)
+				return d.submit(ctx, a.Run, e, s)
 			})
 			return d.fetching(ctx, a.Run, e, a.Submission.Program, out, err)
 		})
@@ -193,6 +205,10 @@ func seated(p flink.Program, seen flink.Observed, run flink.Run) flink.Program {
 
 // fetching adds to an answer that has not come yet which jar the JobManager fetches.
 func (d *Actor) fetching(ctx context.Context, run flink.Run, endpoint string, p flink.Program, out *plan.Outcome, err error) error {
+	if _, waits := d.awaitsHub.Load(run.UID); waits {
+		out.Fetching = waitsForHub
+		return err
+	}
 	if !p.Fetched || !errors.Is(err, errAtWork) {
 		return err
 	}

@@ -50,6 +50,9 @@ func bodyOf(class string, p flink.Program) programBody {
 	if p.Returns {
 		b.Settings[keyReturns] = "true"
 	}
+	if p.Claims != "" {
+		b.Settings[keyClaims] = "true"
+	}
 	if p.Edit && p.EntryClass == flink.SQLRunner {
 		b.Settings[keyEdit] = "true"
 	}
@@ -91,6 +94,9 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	graph.Vertices, graph.Options = answer.vertices(), c.compareOptions(ctx, endpoint, p, snapshot)
 	if snapshot != "" || p.EntryClass == flink.SQLRunner || p.ShowsSeek { // else the name is the program's own
 		graph.Report, graph.Unproven = report(answer.Plan.Name)
+	}
+	if p.Claims != "" {
+		graph.Claims = checkedClaims(answer.Plan.Name)
 	}
 	if p.Unchecked {
 		graph.Vertices = nil // they are those of the answer
@@ -176,6 +182,9 @@ func (c *Client) Submit(ctx context.Context, endpoint string, s flink.Submission
 		return fmt.Errorf("submit the job: the JobManager answered with job %q instead of %q", failure.OneLine(answer.JobID), s.JobID)
 	case err == nil || knowsJob(err):
 		return nil
+	}
+	if open := openClaims(err); open != nil && s.Claims != "" {
+		return &flink.OpenClaimsError{Claims: *open}
 	}
 	if r := cmp.Or(stateRefusal(err), refusal(err)); r != nil {
 		return r

@@ -81,6 +81,7 @@ type answerError struct {
 	text   string         // that Chain was read from
 
 	stateRefusal *flink.Refusal // read from the whole text, whose end a link may lack; nil: it is none
+	openClaims   *flink.Claims  // the same
 }
 
 func (e *answerError) Error() string {
@@ -172,7 +173,9 @@ func (c *Client) do(req *http.Request, path string, into any) error {
 	}
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
 		chain, text := errorChain(raw)
-		return fmt.Errorf("%s %s: %w", method, path, &answerError{Status: resp.StatusCode, Chain: chain, text: text, stateRefusal: readStateRefusal(raw)})
+		return fmt.Errorf("%s %s: %w", method, path, &answerError{
+			Status: resp.StatusCode, Chain: chain, text: text, stateRefusal: readStateRefusal(raw), openClaims: readOpenClaims(raw),
+		})
 	}
 	if into == nil {
 		return nil

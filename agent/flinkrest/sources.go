@@ -82,6 +82,7 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 		Watching bool           `json:"watching"`
 		Asking   bool           `json:"asking"`
 		Sources  []sourceAnswer `json:"sources"`
+		Claims   []claimAnswer  `json:"claims"`
 	}
 	if err := c.Tool(ctx, endpoint, "Sources", []string{job.ID}, &a); err != nil && !errors.Is(err, ErrNoTools) {
 		c.log.DebugContext(ctx, "it is not known whether the job's sources have their positions", "err", err)
@@ -91,6 +92,7 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 		c.watches.noteAnswer(restoreOf(job))
 	}
 	job.Sources = &flink.SourcesObserved{Asking: a.Asking, Watching: a.Watching, Omitted: max(len(a.Sources)-maxAskedSources, 0)}
+	job.Sources.Claims = claimsOf(a.Claims)
 	if a.Sources != nil {
 		job.Sources.All = []flink.SourceObserved{}
 	}

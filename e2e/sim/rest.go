@@ -114,6 +114,9 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 		if ok && c.launch.Spec.SQL != "" {
 			f.sql.tellCheck(c.launch.Spec, p, &g)
 		}
+		if p.Claims != "" {
+			g.Claims = claimsOf(c.launch.Spec)
+		}
 		return cmp.Or(r.place.fault.Main, runMain(c.launch.Spec))
 	})
 	return g, err
@@ -126,6 +129,9 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		c = r.place.of(c, s.JobID)
 		if err := cmp.Or(r.place.fault.Main, runMain(c.launch.Spec)); err != nil || c.job != nil {
 			return err
+		}
+		if open := claimsOf(c.launch.Spec); open != nil && s.Claims != "" {
+			return &flink.OpenClaimsError{Claims: *open}
 		}
 		storage, path, now := r.place.Storage, flink.NormalizePath(s.SnapshotPath), time.Now()
 		from := storage.files[path]

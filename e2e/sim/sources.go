@@ -14,6 +14,7 @@ func (s *Storage) ExpireRows() {
 
 // tellSources adds the gap that a job found at its start.
 func (j *job) tellSources(q flink.RESTQuery, o *flink.JobObserved) {
+	j.tellClaims(q, o)
 	if !q.Sources || !j.skipped {
 		return
 	}

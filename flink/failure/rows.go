@@ -35,6 +35,12 @@ var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRow
 		Kind:     Permanent,
 		Sentence: "PostgreSQL has logged a change without its old row; set the table's REPLICA IDENTITY to FULL, and then have the source read its table again, since that change stays in the log as it is",
 	},
+	{
+		ID: "source-taken", Where: []Where{AtStart},
+		Texts:    []string{"' on the same server"},
+		Kind:     Permanent,
+		Sentence: "another job uses the replication slot or server id of a source; give this job its own, or restart it when the other job is deleted",
+	},
 	damagedRow, // it arrives as a failure of main()
 	// The program.
 	{

@@ -96,7 +96,8 @@ type Outcome struct {
 	AtWork  bool           // no answer yet, since main() runs: it comes when the same act is done again
 	// Fetching is which jar is fetched before Flink or main() can run, with AtWork; empty: none.
 	Fetching string
-	Graph    *Graph // of the job that a Preflight checked; nil: not known
+	Graph    *Graph        // of the job that a Preflight checked; nil: not known
+	Claims   *flink.Claims // that the run was granted; nil: it asked for none
 
 	Rescale  *flink.RescaleCheck // the answer to a CheckRescale
 	Fetched  *flink.Fetched      // the answer to a FetchAhead

@@ -35,6 +35,7 @@ func (p *ledger) note() {
 	if c.End != nil {
 		p.noteEnd(c, s)
 	}
+	p.noteClaims(c)
 	p.noteInstability(c, s.REST.Job)
 }
 
@@ -444,6 +445,9 @@ func Note(m Memory, a Action, out Outcome, now time.Time) Memory {
 	r := m.of(a)
 	if r == nil {
 		return m
+	}
+	if out.Claims != nil {
+		r.Sources.Claims = out.Claims.After(m.Sources.Claims)
 	}
 	if out.AtWork {
 		if r.AtWork.IsZero() {

@@ -60,6 +60,7 @@ func settleVersion(p *pass, c *RunRecord) *Plan {
 
 func (p *ledger) hasSettled(c *RunRecord) {
 	p.hasSaved()
+	p.releaseClaims(c)
 	p.m.Writer = nil
 	p.noteVerdict(c.startedAs(), flink.VersionSettled, c.Run)
 	if s := p.m.Stable; s == nil || s.Wanted != c.startedAs() {

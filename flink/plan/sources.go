@@ -21,6 +21,8 @@ type SourcesRecord struct {
 	// Furthest is the last run that has completed a snapshot, and so has confirmed its position to these systems.
 	Furthest   flink.Run `json:",omitzero"`
 	ReadAnewAt time.Time `json:",omitzero"`
+	// Claims are those of the last version that settled, and of each that has started since.
+	Claims *flink.Claims `json:",omitempty"`
 }
 
 // Skip is a gap between a saved position and what its source still has.
@@ -47,6 +49,8 @@ type RunSources struct {
 	Watched  bool      `json:",omitzero"` // its JobManager has kept asking
 	// Gaps is a checksum of the gaps in its last answer. A gap that Skips had no room for must not come back as a new one.
 	Gaps uint32 `json:",omitzero"`
+	// Claims are as they were granted, or as its JobManager has told them; nil: neither has happened.
+	Claims *flink.Claims `json:",omitempty"`
 }
 
 func (p *ledger) goesBack(r *RunRecord) bool {
@@ -65,6 +69,9 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 	if a := j.Sources; a != nil {
 		record.takeAnswer(c, a, p.now)
 		p.noteUnsaved(a)
+		if a.Claims != nil {
+			c.Sources.Claims = a.Claims.After(p.claims())
+		}
 		if a.All != nil {
 			run.Gaps = checksumOfGaps(a.All)
 		}

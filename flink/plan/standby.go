@@ -63,6 +63,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 	case n.Phase == PhaseWarming:
 		preflight := p.preflight(n, r.Target)
 		preflight.Program.Edit = p.order.Annotations[flink.CheckAnnotation] != "" && !preflight.Program.ShowsSeek
+		preflight.Program.Claims = p.claimsAtCheck(preflight.Program)
 		purpose := toTakeOver
 		if p.isForTries() {
 			purpose = forTries

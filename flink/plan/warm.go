@@ -206,6 +206,7 @@ func check(p *pass, r *RunRecord) *Plan {
 	}
 	preflight := p.preflight(r, p.stateToTake())
 	preflight.Program.Edit = !r.Good && !p.differs(r) // a system that is away must not block the return to the last good version
+	preflight.Program.Claims = p.claimsAtCheck(preflight.Program)
 	return p.act(Checking, p.state(r), preflight,
 		checkingProgram, r.Run, p.reason(r), p.atWork(r))
 }
@@ -251,8 +252,10 @@ func (p *pass) abandon(r *RunRecord, why string) *Plan {
 // submit hands in the job of the current run. The phase is on record before the act.
 func submit(p *pass, r *RunRecord) *Plan {
 	p.handedIn(r)
+	program := p.programOf(r, r.Intended)
+	program.Claims = p.claimsAtStart(r)
 	return p.act(Submitting, p.state(r), Submit{Run: r.Run, Submission: flink.Submission{
-		Program: p.programOf(r, r.Intended), JobID: r.Run.JobID(), SnapshotPath: r.Intended,
+		Program: program, JobID: r.Run.JobID(), SnapshotPath: r.Intended,
 		AllowNonRestoredState: r.Spec.AllowNonRestoredState, RefuseRowsInFlight: p.refusesRowsInFlight(r),
 	}}, startingJob, r.Run, p.reason(r), p.atWork(r))
 }

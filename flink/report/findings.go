@@ -40,7 +40,7 @@ func (f *Facts) remediesFor(one flink.Finding) []flink.Remedy {
 	switch {
 	case one.Cause == flink.CauseNewJobManager:
 		return f.allowed(flink.Remedies(flink.RemedyRestart))
-	case one.Kind == flink.NotWatched, one.Kind == flink.SourceFiltersAll:
+	case one.Kind == flink.SourceMayBeShared, one.Kind == flink.NotWatched, one.Kind == flink.SourceFiltersAll:
 		return nil
 	case one.Cause == flink.CauseOvertaken, one.Kind == flink.RowsMayBeSkipped: // a replay would lack the same records, or be in vain
 		return flink.Remedies(flink.RemedyAcknowledge)
@@ -73,6 +73,8 @@ var meaningOf = map[flink.FindingKind]string{
 	flink.Skew:                "One task has most of the work of its step",
 	flink.StateGrows:          "The job's state keeps growing",
 	flink.RowsMayBeSkipped:    "It is not known whether a source has skipped rows",
+	flink.SourceShared:        "Another job uses the same replication slot or server id, so both can fail or miss changes",
+	flink.SourceMayBeShared:   "Another job has a replication slot of the same name",
 	flink.SourceFiltersAll:    "A source filters out each record that it reads, which may be as intended",
 }
 
@@ -94,6 +96,8 @@ func figuresOf(f flink.Finding) string {
 		return blindSpotOf(f).cause
 	case flink.RowsSkipped, flink.RowsMayBeSkipped:
 		return gapOf(f)
+	case flink.SourceShared, flink.SourceMayBeShared:
+		return sharingOf(f)
 	case flink.RetentionNears:
 		return RetentionWords(f)
 	case flink.EventTimeStands:
@@ -134,6 +138,17 @@ func figuresOf(f flink.Finding) string {
 	}
 }
 
+func sharingOf(f flink.Finding) string {
+	if f.Kind == flink.SourceMayBeShared {
+		return "job " + f.Origin + " has it. It is not known whether the server is the same, until both jobs have started a run of this release"
+	}
+	other := "another job"
+	if f.Origin != "" {
+		other = "job " + f.Origin
+	}
+	return fmt.Sprintf("%s uses its '%s' on the same server", other, f.Cause)
+}
+
 // cureFor is the key of cures.
 func cureFor(f flink.Finding) string {
 	if slices.Contains([]string{flink.CauseFutureRow, flink.CauseSameTime, flink.CauseTotals}, f.Cause) {
@@ -168,6 +183,9 @@ var cures = map[string]cure{
 		"Correct the source's format", "Remove 'ignore-parse-errors' to see why records cannot be read, and correct the table's format.",
 		"Correct the source's deserializer.", "Records that were dropped stay missing until the source reads them again.",
 	},
+	string(flink.SourceShared): {
+		"Give one of the jobs its own", ownSlotOrID, ownSlotOrID, "A new slot lacks earlier changes, so that job must read its tables again.",
+	},
 	string(flink.NoOutput): {"Correct the last edit", "Check its filters and joins, or roll it back.", "Check its filters and joins, or roll it back.", ""},
 	string(flink.CheckpointsStall): {
 		"Let checkpoints pass", unblockCheckpoints, unblockCheckpoints, "",
@@ -192,6 +210,7 @@ const (
 	unblockCheckpoints = "If the step is full, raise spec.parallelism or set execution.checkpointing.unaligned.enabled. Otherwise look at its log."
 	catchUp            = "Raise spec.parallelism, or switch on spec.autoscale. To gain time, raise the topic's retention.ms and restart the job."
 	toRocksDB          = "If all of it is needed, move it from the heap to disk while the job still works: add state.backend.type: rocksdb to spec.flinkConfiguration."
+	ownSlotOrID        = "Set a slot.name or server-id that no other job has on that server, or delete one of the jobs."
 	moreTasks          = "Raise spec.parallelism, or switch on spec.autoscale. If the step waits for another system, make that one faster."
 )
 

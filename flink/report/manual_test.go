@@ -39,7 +39,7 @@ The first reason that applies is 'status.summary.reason'. It is *critical* if th
 | 'ClusterLost' | the cluster has had no connection for 10 s, so whether the job runs is not known |
 | 'StateDamaged' | a file of the newest snapshot is [damaged](jobs/snapshots.md#damaged-files), and that is not repaired yet |
 | 'AutoFailoverRefused' | automatic failover is not proven to be safe for the job |
-| 'RowsSkipped', 'RetentionNears', 'EventTimeStands', 'RowsAreLate', 'SourcePassesNothing', 'NoOutput', 'CheckpointsStall' | the job [loses rows or writes none](jobs/findings.md), or soon will |
+| 'RowsSkipped', 'RetentionNears', 'EventTimeStands', 'RowsAreLate', 'SourcePassesNothing', 'NoOutput', 'CheckpointsStall', 'SourceShared' | the job [loses rows or writes none](jobs/findings.md), or soon will |
 | 'Lagging' | the job is further behind than 'spec.autoscale.maxLag', or without one than a minute |
 
 ## What the agent reports

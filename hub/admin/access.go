@@ -63,6 +63,7 @@ var rules = map[string]rule{
 	"/waterwheel.agent.v1.TunnelService/Answer":  {caller: Cluster},
 	"/waterwheel.agent.v1.JarService/Fetch":      {caller: Cluster},
 	"/waterwheel.agent.v1.JarService/ReportKept": {caller: Cluster},
+	"/waterwheel.agent.v1.ClaimService/Claim":    {caller: Cluster},
 
 	"/waterwheel.admin.v1.RootService/GetRoots":    hub(access.Admin),
 	"/waterwheel.admin.v1.RootService/RotateRoot":  hubPerson(),

@@ -60,6 +60,8 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.SnapshotError = st.Inventory.Trouble
 		st.Inventory = flink.Inventory{} // ListSnapshots has it
 		st.Check.Message = st.Check.Explanation()
+		st = s.cfg.Claims.WithShared(job, st)
+		st.Claims = nil // only the hub compares them
 		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)
 		grows := slices.ContainsFunc(st.Findings, func(f flink.Finding) bool { return f.Kind == flink.StateGrows })
 		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL

@@ -23,5 +23,5 @@ func (s *service) AcknowledgeSkippedRows(ctx context.Context, req *adminv1.Ackno
 func (s *service) lastReported(job store.Job) flink.Status {
 	row, _ := s.cfg.Store.Status(job.UID)
 
-	return row.Status
+	return s.cfg.Claims.WithShared(job, row.Status)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/auth"
+	"github.com/waterwheel-io/waterwheel/hub/claims"
 	"github.com/waterwheel-io/waterwheel/hub/internal/expiry"
 	"github.com/waterwheel-io/waterwheel/hub/jars"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
@@ -43,6 +44,7 @@ type Config struct {
 	Credentials Credentials
 	// Access has the roles of people, and the limits of tenants; nil: there are none.
 	Access *auth.Service
+	Claims *claims.Registry // nil: no job is known to share anything
 	// Expiry knows which credentials expire soon, and when tokens were used; nil: callers are told neither.
 	Expiry *expiry.Tracker
 	// TokenAddress is where callers with a token reach the hub, and the roots (PEM) that they need for it.

@@ -50,6 +50,9 @@ func (s *Service) jobNow(t *store.Txn, j store.Job, heard flink.Status) *preview
 	mayHaveRun := unreported || heard.Run > 0 || !heard.Snapshot.IsZero()
 	asked := s.RequestsOf(t, j)
 	j.History = asked.Job.History
+	if s.WithShared != nil {
+		heard = s.WithShared(j, heard)
+	}
 	return &preview.Job{
 		Job: s.store.Reported(j, holder.UID).Job, Status: heard, MayHaveRun: mayHaveRun, MayHaveState: mayHaveRun && mayHaveState(heard),
 		Requests: asked, Now: time.Now(),

@@ -55,6 +55,8 @@ type Service struct {
 	Decode func(body []byte) (flink.Order, error)
 	// HasJar reports whether the hub has an uploaded jar, and keeps it; nil: it has all. Set it before the first call.
 	HasJar func(tenant, checksum string) bool
+	// WithShared adds to a status what its job shares with other jobs; nil: nothing. Set it before the first call.
+	WithShared func(store.Job, flink.Status) flink.Status
 	// RefusePlainPasswords refuses new variables that hold a password. Set it before the first call.
 	RefusePlainPasswords bool
 

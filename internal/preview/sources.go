@@ -14,6 +14,8 @@ func SourcesAtStop(s flink.Status, isDeleted bool) (notes []string) {
 	saysRetention := !isDeleted
 	for _, source := range s.Sources {
 		switch {
+		case source.Shared && isDeleted:
+			notes = append(notes, fmt.Sprintf("Replication slot %s stays. Do not drop it: another job has a slot of that name, and may need it.", source.Slot))
 		case source.Slot != "" && isDeleted:
 			notes = append(notes, fmt.Sprintf("Replication slot %s stays, and PostgreSQL keeps its log for it until the disk is full. "+
 				"If no job will continue from this state, drop the slot with pg_drop_replication_slot.", source.Slot))

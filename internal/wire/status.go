@@ -78,6 +78,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.History = HistoryToProto(s.History)
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
+	p.Claims = ClaimsToProto(s.Claims)
 	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
 	if f := s.Files; f != (flink.StateFiles{}) {
 		p.StateFiles = flinkv1.StateFiles_builder{Bytes: f.Bytes, Obstacle: string(f.Obstacle), Final: f.Final}.Build()
@@ -155,6 +156,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	}
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
 	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
+	s.Claims = ClaimsFromProto(p.GetClaims())
 	s.Findings, s.Sources, s.ReadAnewAt = findingsFromProto(p.GetFindings()), sourcesFromProto(p.GetSources()), moment(p.GetReadAnewAt())
 	s.TaskLimit = flink.TaskLimit{Tasks: p.GetTaskLimit().GetTasks(), Table: p.GetTaskLimit().GetTable()}
 	return s

@@ -3384,6 +3384,7 @@ type JobStatus struct {
 	xxx_hidden_StateChangeUsedUp    bool                   `protobuf:"varint,47,opt,name=state_change_used_up,json=stateChangeUsedUp"`
 	xxx_hidden_Slots                *[]*Slot               `protobuf:"bytes,48,rep,name=slots"`
 	xxx_hidden_SlotsKnown           bool                   `protobuf:"varint,49,opt,name=slots_known,json=slotsKnown"`
+	xxx_hidden_Claims               *Claims                `protobuf:"bytes,60,opt,name=claims"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3776,6 +3777,13 @@ func (x *JobStatus) GetSlotsKnown() bool {
 	return false
 }
 
+func (x *JobStatus) GetClaims() *Claims {
+	if x != nil {
+		return x.xxx_hidden_Claims
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3972,6 +3980,10 @@ func (x *JobStatus) SetSlotsKnown(v bool) {
 	x.xxx_hidden_SlotsKnown = v
 }
 
+func (x *JobStatus) SetClaims(v *Claims) {
+	x.xxx_hidden_Claims = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -4140,6 +4152,13 @@ func (x *JobStatus) HasHistory() bool {
 	return x.xxx_hidden_History != nil
 }
 
+func (x *JobStatus) HasClaims() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Claims != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -4234,6 +4253,10 @@ func (x *JobStatus) ClearReadAnewAt() {
 
 func (x *JobStatus) ClearHistory() {
 	x.xxx_hidden_History = nil
+}
+
+func (x *JobStatus) ClearClaims() {
+	x.xxx_hidden_Claims = nil
 }
 
 type JobStatus_builder struct {
@@ -4338,6 +4361,8 @@ type JobStatus_builder struct {
 	Slots []*Slot
 	// A run in this term has told which slots the job reads.
 	SlotsKnown bool
+	// Only between agent and hub: what the job's sources use alone. Absent: not known.
+	Claims *Claims
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4393,6 +4418,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_StateChangeUsedUp = b.StateChangeUsedUp
 	x.xxx_hidden_Slots = &b.Slots
 	x.xxx_hidden_SlotsKnown = b.SlotsKnown
+	x.xxx_hidden_Claims = b.Claims
 	return m0
 }
 
@@ -4511,6 +4537,216 @@ func (b0 Slot_builder) Build() *Slot {
 	return m0
 }
 
+// Claims are what the sources of a job use alone.
+type Claims struct {
+	state          protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_All *[]*Claim              `protobuf:"bytes,1,rep,name=all"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Claims) Reset() {
+	*x = Claims{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Claims) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Claims) ProtoMessage() {}
+
+func (x *Claims) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Claims) GetAll() []*Claim {
+	if x != nil {
+		if x.xxx_hidden_All != nil {
+			return *x.xxx_hidden_All
+		}
+	}
+	return nil
+}
+
+func (x *Claims) SetAll(v []*Claim) {
+	x.xxx_hidden_All = &v
+}
+
+type Claims_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// At most 256.
+	All []*Claim
+}
+
+func (b0 Claims_builder) Build() *Claims {
+	m0 := &Claims{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_All = &b.All
+	return m0
+}
+
+// Claim is a name or a range of numbers on a server. Its marks are digests, plus the first number. 0: the mark is not known.
+type Claim struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Option  string                 `protobuf:"bytes,1,opt,name=option"`
+	xxx_hidden_Count   int64                  `protobuf:"varint,2,opt,name=count"`
+	xxx_hidden_Address int64                  `protobuf:"varint,3,opt,name=address"`
+	xxx_hidden_Server  int64                  `protobuf:"varint,4,opt,name=server"`
+	xxx_hidden_Process int64                  `protobuf:"varint,5,opt,name=process"`
+	xxx_hidden_Name    int64                  `protobuf:"varint,6,opt,name=name"`
+	xxx_hidden_Exists  bool                   `protobuf:"varint,7,opt,name=exists"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *Claim) Reset() {
+	*x = Claim{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Claim) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Claim) ProtoMessage() {}
+
+func (x *Claim) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Claim) GetOption() string {
+	if x != nil {
+		return x.xxx_hidden_Option
+	}
+	return ""
+}
+
+func (x *Claim) GetCount() int64 {
+	if x != nil {
+		return x.xxx_hidden_Count
+	}
+	return 0
+}
+
+func (x *Claim) GetAddress() int64 {
+	if x != nil {
+		return x.xxx_hidden_Address
+	}
+	return 0
+}
+
+func (x *Claim) GetServer() int64 {
+	if x != nil {
+		return x.xxx_hidden_Server
+	}
+	return 0
+}
+
+func (x *Claim) GetProcess() int64 {
+	if x != nil {
+		return x.xxx_hidden_Process
+	}
+	return 0
+}
+
+func (x *Claim) GetName() int64 {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return 0
+}
+
+func (x *Claim) GetExists() bool {
+	if x != nil {
+		return x.xxx_hidden_Exists
+	}
+	return false
+}
+
+func (x *Claim) SetOption(v string) {
+	x.xxx_hidden_Option = v
+}
+
+func (x *Claim) SetCount(v int64) {
+	x.xxx_hidden_Count = v
+}
+
+func (x *Claim) SetAddress(v int64) {
+	x.xxx_hidden_Address = v
+}
+
+func (x *Claim) SetServer(v int64) {
+	x.xxx_hidden_Server = v
+}
+
+func (x *Claim) SetProcess(v int64) {
+	x.xxx_hidden_Process = v
+}
+
+func (x *Claim) SetName(v int64) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *Claim) SetExists(v bool) {
+	x.xxx_hidden_Exists = v
+}
+
+type Claim_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The option of the connector that chooses it.
+	Option string
+	// How many numbers it has; 1 for a name.
+	Count int64
+	// The mark by host and port.
+	Address int64
+	// The mark by the id that the server keeps at a restart.
+	Server int64
+	// The mark by an id that no copy of the server has.
+	Process int64
+	// A digest of the name alone.
+	Name int64
+	// In a request: the server has the name already.
+	Exists bool
+}
+
+func (b0 Claim_builder) Build() *Claim {
+	m0 := &Claim{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Option = b.Option
+	x.xxx_hidden_Count = b.Count
+	x.xxx_hidden_Address = b.Address
+	x.xxx_hidden_Server = b.Server
+	x.xxx_hidden_Process = b.Process
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Exists = b.Exists
+	return m0
+}
+
 // Source is a topic that keeps records only for a time, or a replication slot that keeps PostgreSQL's log for the job.
 type Source struct {
 	state                       protoimpl.MessageState `protogen:"opaque.v1"`
@@ -4525,7 +4761,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4537,7 +4773,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4653,7 +4889,7 @@ type Finding struct {
 
 func (x *Finding) Reset() {
 	*x = Finding{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4665,7 +4901,7 @@ func (x *Finding) String() string {
 func (*Finding) ProtoMessage() {}
 
 func (x *Finding) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4855,12 +5091,13 @@ func (x *Finding) ClearWatermark() {
 type Finding_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, TableNotPublished
-	// or SourceWaits, with which the job needs a person; SlotRests or SlotLeft, with which PostgreSQL's disk fills; SlowStep, Skew,
-	// StateGrows, NotWatched, RowsMayBeSkipped, SourceFiltersAll or FirstRead.
+	// RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, TableNotPublished,
+	// SourceWaits or SourceShared, with which the job needs a person; SlotRests or SlotLeft, with which PostgreSQL's disk fills;
+	// SlowStep, Skew, StateGrows, NotWatched, RowsMayBeSkipped, SourceFiltersAll, FirstRead or SourceMayBeShared.
 	Kind string
 	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Of RowsSkipped: Retention,
-	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead or BinlogPurged. Of NotWatched: what stands in the way. Empty: not known.
+	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead or BinlogPurged. Of NotWatched: what stands in the way. Of
+	// SourceShared: the connector's option. Empty: not known.
 	Cause string
 	// Since when this is so.
 	Since *timestamppb.Timestamp
@@ -4889,6 +5126,7 @@ type Finding_builder struct {
 	Silenced bool
 	// Of RowsSkipped and RetentionNears: the topics, the replication slot, or the file of the binary log. Of TableNotPublished: the
 	// first table.
+	// Of SourceShared and SourceMayBeShared: the other job, if it is of the same tenant.
 	Origin string
 	// Of TableNotPublished: the publication that lacks the table.
 	Publication string
@@ -4926,7 +5164,7 @@ type TaskLimit struct {
 
 func (x *TaskLimit) Reset() {
 	*x = TaskLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4938,7 +5176,7 @@ func (x *TaskLimit) String() string {
 func (*TaskLimit) ProtoMessage() {}
 
 func (x *TaskLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5004,7 +5242,7 @@ type ReplayStatus struct {
 
 func (x *ReplayStatus) Reset() {
 	*x = ReplayStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5016,7 +5254,7 @@ func (x *ReplayStatus) String() string {
 func (*ReplayStatus) ProtoMessage() {}
 
 func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5152,7 +5390,7 @@ type ReplayProgress struct {
 
 func (x *ReplayProgress) Reset() {
 	*x = ReplayProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5164,7 +5402,7 @@ func (x *ReplayProgress) String() string {
 func (*ReplayProgress) ProtoMessage() {}
 
 func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5347,7 +5585,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5359,7 +5597,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5443,7 +5681,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5455,7 +5693,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5664,7 +5902,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5676,7 +5914,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5787,7 +6025,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5799,7 +6037,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5963,7 +6201,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5975,7 +6213,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6096,7 +6334,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6108,7 +6346,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6170,7 +6408,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6182,7 +6420,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6273,7 +6511,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6285,7 +6523,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6582,7 +6820,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6594,7 +6832,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6866,7 +7104,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6878,7 +7116,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7129,7 +7367,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7141,7 +7379,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7219,7 +7457,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7231,7 +7469,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7334,7 +7572,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7346,7 +7584,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7593,7 +7831,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7605,7 +7843,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7754,7 +7992,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7766,7 +8004,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8013,7 +8251,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8025,7 +8263,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8105,7 +8343,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8117,7 +8355,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8303,7 +8541,7 @@ type StateFiles struct {
 
 func (x *StateFiles) Reset() {
 	*x = StateFiles{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8315,7 +8553,7 @@ func (x *StateFiles) String() string {
 func (*StateFiles) ProtoMessage() {}
 
 func (x *StateFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8400,7 +8638,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8412,7 +8650,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8643,7 +8881,7 @@ type Scrub struct {
 
 func (x *Scrub) Reset() {
 	*x = Scrub{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8655,7 +8893,7 @@ func (x *Scrub) String() string {
 func (*Scrub) ProtoMessage() {}
 
 func (x *Scrub) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8859,7 +9097,7 @@ type Damage struct {
 
 func (x *Damage) Reset() {
 	*x = Damage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8871,7 +9109,7 @@ func (x *Damage) String() string {
 func (*Damage) ProtoMessage() {}
 
 func (x *Damage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8961,7 +9199,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8973,7 +9211,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9276,7 +9514,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9288,7 +9526,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9413,7 +9651,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9425,7 +9663,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9540,7 +9778,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9552,7 +9790,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9796,7 +10034,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9808,7 +10046,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10026,7 +10264,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10038,7 +10276,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10167,7 +10405,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10179,7 +10417,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10257,7 +10495,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10269,7 +10507,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10389,7 +10627,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10401,7 +10639,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10559,7 +10797,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10571,7 +10809,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10662,7 +10900,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10674,7 +10912,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10962,7 +11200,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xd2\x13\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x87\x14\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -11020,12 +11258,23 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x14state_change_used_up\x18/ \x01(\bR\x11stateChangeUsedUp\x12/\n" +
 	"\x05slots\x180 \x03(\v2\x19.waterwheel.flink.v1.SlotR\x05slots\x12\x1f\n" +
 	"\vslots_known\x181 \x01(\bR\n" +
-	"slotsKnown\"\x81\x01\n" +
+	"slotsKnown\x123\n" +
+	"\x06claims\x18< \x01(\v2\x1b.waterwheel.flink.v1.ClaimsR\x06claims\"\x81\x01\n" +
 	"\x04Slot\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
 	"\x05table\x18\x03 \x01(\tR\x05table\x123\n" +
-	"\aleft_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x06leftAt\"\xa1\x01\n" +
+	"\aleft_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x06leftAt\"6\n" +
+	"\x06Claims\x12,\n" +
+	"\x03all\x18\x01 \x03(\v2\x1a.waterwheel.flink.v1.ClaimR\x03all\"\xad\x01\n" +
+	"\x05Claim\x12\x16\n" +
+	"\x06option\x18\x01 \x01(\tR\x06option\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x03R\x05count\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\x03R\aaddress\x12\x16\n" +
+	"\x06server\x18\x04 \x01(\x03R\x06server\x12\x18\n" +
+	"\aprocess\x18\x05 \x01(\x03R\aprocess\x12\x12\n" +
+	"\x04name\x18\x06 \x01(\x03R\x04name\x12\x16\n" +
+	"\x06exists\x18\a \x01(\bR\x06exists\"\xa1\x01\n" +
 	"\x06Source\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12+\n" +
 	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
@@ -11375,7 +11624,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -11404,83 +11653,85 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
 	(*Slot)(nil),                  // 26: waterwheel.flink.v1.Slot
-	(*Source)(nil),                // 27: waterwheel.flink.v1.Source
-	(*Finding)(nil),               // 28: waterwheel.flink.v1.Finding
-	(*TaskLimit)(nil),             // 29: waterwheel.flink.v1.TaskLimit
-	(*ReplayStatus)(nil),          // 30: waterwheel.flink.v1.ReplayStatus
-	(*ReplayProgress)(nil),        // 31: waterwheel.flink.v1.ReplayProgress
-	(*Outdated)(nil),              // 32: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 33: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 34: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 35: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 36: waterwheel.flink.v1.Fence
-	(*SinkLimit)(nil),             // 37: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 38: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 39: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 40: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 41: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 42: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 43: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 44: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 45: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 46: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 47: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 48: waterwheel.flink.v1.SpecCheck
-	(*StateFiles)(nil),            // 49: waterwheel.flink.v1.StateFiles
-	(*Inventory)(nil),             // 50: waterwheel.flink.v1.Inventory
-	(*Scrub)(nil),                 // 51: waterwheel.flink.v1.Scrub
-	(*Damage)(nil),                // 52: waterwheel.flink.v1.Damage
-	(*Sign)(nil),                  // 53: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 54: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 55: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 56: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 57: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 58: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 59: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 60: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 61: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 62: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 63: waterwheel.flink.v1.Nack
-	nil,                           // 64: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 65: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 66: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 67: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 68: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 69: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 70: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 71: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 72: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 73: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 74: google.protobuf.Duration
-	(*History)(nil),               // 75: waterwheel.flink.v1.History
-	(*JobRequest)(nil),            // 76: waterwheel.flink.v1.JobRequest
+	(*Claims)(nil),                // 27: waterwheel.flink.v1.Claims
+	(*Claim)(nil),                 // 28: waterwheel.flink.v1.Claim
+	(*Source)(nil),                // 29: waterwheel.flink.v1.Source
+	(*Finding)(nil),               // 30: waterwheel.flink.v1.Finding
+	(*TaskLimit)(nil),             // 31: waterwheel.flink.v1.TaskLimit
+	(*ReplayStatus)(nil),          // 32: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 33: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 34: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 35: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 36: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 37: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 38: waterwheel.flink.v1.Fence
+	(*SinkLimit)(nil),             // 39: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 40: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 41: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 42: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 43: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 44: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 45: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 46: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 47: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 48: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 49: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 50: waterwheel.flink.v1.SpecCheck
+	(*StateFiles)(nil),            // 51: waterwheel.flink.v1.StateFiles
+	(*Inventory)(nil),             // 52: waterwheel.flink.v1.Inventory
+	(*Scrub)(nil),                 // 53: waterwheel.flink.v1.Scrub
+	(*Damage)(nil),                // 54: waterwheel.flink.v1.Damage
+	(*Sign)(nil),                  // 55: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 56: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 57: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 58: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 59: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 60: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 61: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 62: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 63: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 64: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 65: waterwheel.flink.v1.Nack
+	nil,                           // 66: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 67: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 68: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 69: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 70: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 71: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 72: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 73: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 74: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 75: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 76: google.protobuf.Duration
+	(*History)(nil),               // 77: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 78: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	64,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	72,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	72,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	65,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	66,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	74,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	74,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	67,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	66,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	68,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	67,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	73,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	69,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	75,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	68,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	70,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -11491,102 +11742,104 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	69,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	71,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	70,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	71,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	72,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	73,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	57,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	58,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	59,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	72,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	60,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	61,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	62,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	63,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	50,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	48,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	74,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	49,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
-	46,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	46,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	45,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	46,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	44,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	41,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	43,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	72,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	39,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	36,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	38,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	35,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	33,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	32,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	30,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	28,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	29,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	27,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	72,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	75,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	76,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	59,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	60,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	61,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	74,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	62,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	63,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	64,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	65,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	52,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	50,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	76,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	51,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
+	48,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	48,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	47,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	48,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	46,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	43,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	45,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	74,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	41,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	38,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	40,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	37,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	35,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	34,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	32,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	30,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	31,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	29,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	74,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	77,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	78,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
 	26,  // 73: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
-	72,  // 74: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
-	72,  // 75: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	72,  // 76: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	31,  // 77: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	72,  // 78: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	72,  // 79: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	34,  // 80: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	40,  // 81: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	72,  // 82: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	72,  // 83: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	37,  // 84: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	72,  // 85: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	40,  // 86: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	34,  // 87: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 88: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	72,  // 89: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	42,  // 90: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	72,  // 91: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	72,  // 92: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	72,  // 93: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	72,  // 94: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	74,  // 95: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	72,  // 96: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	72,  // 97: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	74,  // 98: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	47,  // 99: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	72,  // 100: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	72,  // 101: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	35,  // 102: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	72,  // 103: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	56,  // 104: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	55,  // 105: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	53,  // 106: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	51,  // 107: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	72,  // 108: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	52,  // 109: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	72,  // 110: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	72,  // 111: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	74,  // 112: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	74,  // 113: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	74,  // 114: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	54,  // 115: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	74,  // 116: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	74,  // 117: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	74,  // 118: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	72,  // 119: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	52,  // 120: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	72,  // 121: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	72,  // 122: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	72,  // 123: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	72,  // 124: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	72,  // 125: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	126, // [126:126] is the sub-list for method output_type
-	126, // [126:126] is the sub-list for method input_type
-	126, // [126:126] is the sub-list for extension type_name
-	126, // [126:126] is the sub-list for extension extendee
-	0,   // [0:126] is the sub-list for field type_name
+	27,  // 74: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
+	74,  // 75: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
+	28,  // 76: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
+	74,  // 77: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	74,  // 78: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	33,  // 79: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	74,  // 80: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	74,  // 81: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	36,  // 82: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	42,  // 83: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	74,  // 84: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	74,  // 85: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	39,  // 86: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	74,  // 87: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	42,  // 88: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	36,  // 89: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 90: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	74,  // 91: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	44,  // 92: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	74,  // 93: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	74,  // 94: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	74,  // 95: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	74,  // 96: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	76,  // 97: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	74,  // 98: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	74,  // 99: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	76,  // 100: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	49,  // 101: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	74,  // 102: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	74,  // 103: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	37,  // 104: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	74,  // 105: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	58,  // 106: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	57,  // 107: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	55,  // 108: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	53,  // 109: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	74,  // 110: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	54,  // 111: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	74,  // 112: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	74,  // 113: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	76,  // 114: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	76,  // 115: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	76,  // 116: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	56,  // 117: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	76,  // 118: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	76,  // 119: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	76,  // 120: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	74,  // 121: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	54,  // 122: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	74,  // 123: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	74,  // 124: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	74,  // 125: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	74,  // 126: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	74,  // 127: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	128, // [128:128] is the sub-list for method output_type
+	128, // [128:128] is the sub-list for method input_type
+	128, // [128:128] is the sub-list for extension type_name
+	128, // [128:128] is the sub-list for extension extendee
+	0,   // [0:128] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -11601,7 +11854,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   72,
+			NumMessages:   74,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

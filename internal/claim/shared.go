@@ -1,0 +1,62 @@
+package claim
+
+import (
+	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// WithShared adds to the status of a tenant's job what it shares with other jobs already: a finding, and a note on each slot.
+// A job that is being deleted needs nothing any more.
+func WithShared(tenant string, s flink.Status, others []Holder) flink.Status {
+	own := Held(s)
+	var found flink.Finding
+	var names []int64
+	for _, other := range ownFirst(tenant, others) {
+		for _, claim := range own {
+			kind := compare(claim, other, other.Tenant == tenant)
+			if kind == "" || other.Deleting {
+				continue
+			}
+			names = append(names, claim.Name)
+			if found.Kind == "" || found.Kind == flink.SourceMayBeShared && kind == flink.SourceShared {
+				found = findingOf(kind, claim, other, tenant)
+			}
+		}
+	}
+	if found.Kind == "" {
+		return s
+	}
+	found.Since = s.Flink.StartTime
+	follows := slices.IndexFunc(s.Findings, func(f flink.Finding) bool { return found.Kind.HarmsOutput() && f.Kind != flink.RowsSkipped })
+	if follows < 0 {
+		follows = len(s.Findings)
+	}
+	s.Findings = slices.Insert(slices.Clone(s.Findings), follows, found)
+	s.Sources = slices.Clone(s.Sources)
+	for i, source := range s.Sources {
+		mark := NameMark(source.Slot)
+		isMasked := !slices.ContainsFunc(own, func(c flink.Claim) bool { return c.Name == mark }) // so it can be any of them
+		s.Sources[i].Shared = source.Slot != "" && (isMasked || slices.Contains(names, mark))
+	}
+	return s
+}
+
+// compare returns the kind of finding that a claim has with another job; empty: none.
+func compare(claim flink.Claim, other Holder, isOfTenant bool) flink.FindingKind {
+	switch {
+	case slices.ContainsFunc(other.Claims, func(c flink.Claim) bool { return meets(c, claim, isOfTenant) }):
+		return flink.SourceShared
+	case isOfTenant && slices.ContainsFunc(other.Claims, func(c flink.Claim) bool { return haveOnlyNameInCommon(c, claim) }):
+		return flink.SourceMayBeShared
+	}
+	return ""
+}
+
+func findingOf(kind flink.FindingKind, claim flink.Claim, other Holder, tenant string) flink.Finding {
+	found := flink.Finding{Kind: kind, Cause: claim.Option}
+	if other.Tenant == tenant {
+		found.Origin = other.Name
+	}
+	return found
+}
