@@ -204,6 +204,29 @@ func (g *Guard) Observed(ctx context.Context, o flink.Order, seen flink.Observed
 	return seen
 }
 
+// sources masks the names of slots, which can be secrets. The job's record keeps them when no JobManager is left to ask.
+func (m masking) sources(old *flink.SourcesObserved) *flink.SourcesObserved {
+	if old == nil {
+		return nil
+	}
+	masked := *old
+	masked.All = slices.Clone(old.All)
+	for i, source := range old.All {
+		if source.Slot != "" {
+			masked.All[i].Slot, masked.All[i].Gap.Origin = m.name(source.Slot), m.name(source.Gap.Origin)
+		}
+	}
+	return &masked
+}
+
+// name is hidden as a whole if the run's secrets are not known.
+func (m masking) name(name string) string {
+	if name == "" || m.learned() {
+		return m.mask(name)
+	}
+	return secret.Masked
+}
+
 func (m masking) rest(r flink.REST) flink.REST {
 	if r.JobsListed { // a JobManager that is still starting has run no program
 		r.Err = m.err(r.Err)
@@ -211,6 +234,7 @@ func (m masking) rest(r flink.REST) flink.REST {
 	if r.Job != nil {
 		r.Job = new(*r.Job)
 		r.Job.Cause, r.Job.CheckpointFailure = m.cause(r.Job.Cause), m.text(r.Job.CheckpointFailure)
+		r.Job.Sources = m.sources(r.Job.Sources)
 	}
 	if r.Trigger != nil {
 		r.Trigger = new(*r.Trigger)
