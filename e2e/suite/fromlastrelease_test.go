@@ -99,6 +99,11 @@ func startMixedReleases(t *testing.T, env *framework.Env) mixedReleases {
 	s.jar = newJarTally(t, env, broker, largeStateMiB, output, env.Path(t, output))
 	s.alone = []*tally{s.sql, s.jar}
 	s.all = []*tally{s.sql, s.jar, s.shared}
+	for _, j := range s.alone {
+		// Without a pause, the second checkpoint after a native savepoint can reach a task before the news of the first. It then
+		// names the savepoint's files, and Flink leaves it open until its timeout.
+		j.options = append(j.options, "execution.checkpointing.min-pause: 2s")
+	}
 	for _, j := range s.all {
 		j.fields = append(j.fields, "checkpointing: {interval: 3s}") // Each step waits for committed rows.
 		j.start(t)
