@@ -118,10 +118,16 @@ public final class ConnectorMembers {
     public static final DeclaredField USERNAME = CAPTURE.field("username", SOURCE_CHECK);
     public static final DeclaredField PASSWORD = CAPTURE.field("password", SOURCE_CHECK);
     public static final DeclaredField DEBEZIUM_SETTINGS = CAPTURE.field("dbzProperties", SOURCE_CHECK);
+    public static final DeclaredField TABLE_LIST = CAPTURE.field("tableList", SOURCE_CHECK);
     public static final DeclaredField DATABASE_NAME = library(POSTGRES_SETTINGS).field("database", SOURCE_CHECK);
     public static final DeclaredField SLOT_NAME = library(POSTGRES_SETTINGS).field("slotName", SOURCE_CHECK);
+    public static final DeclaredField PLUGIN_NAME = library(POSTGRES_SETTINGS).field("pluginName", SOURCE_CHECK);
     public static final DeclaredField JDBC_SETTINGS = library(MYSQL_SETTINGS).field("jdbcProperties", SOURCE_CHECK);
     public static final DeclaredField SERVER_IDS = library(MYSQL_SETTINGS).field("serverIdRange", SOURCE_CHECK);
+
+    // Paimon.
+    public static final DeclaredField TABLE_OPTIONS =
+            library("org.apache.paimon.flink.source.ContinuousFileStoreSource").field("options", SOURCE_CHECK);
 
     // Iceberg.
     public static final DeclaredField LAST_COMMITTED = library("org.apache.iceberg.flink.sink.IcebergFilesCommitter")

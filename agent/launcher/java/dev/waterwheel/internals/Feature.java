@@ -13,12 +13,10 @@ public enum Feature {
     SINK_CHECK("sink-check", "connectors/Sinks", "connectors/files/FileSinks"),
     SOURCE_CHECK(
             "source-check",
-            "patch/Code",
-            "patch/Methods",
-            "patch/Patch",
             "connectors/AskedSource",
             "connectors/kafka/TopicSource",
             "connectors/cdc/LogSource",
+            "connectors/paimon/TableSource",
             "connectors/postgres/SlotSource",
             "connectors/mysql/BinlogSource"),
     COMMIT_CHECK("commit-check", "connectors/kafka/KafkaCommits", "connectors/iceberg/IcebergCommitters"),

@@ -47,6 +47,11 @@ public abstract class AskedSource {
         return false;
     }
 
+    /** Whether it has not come to its steady work yet, so that it gets a {@link #look} every few seconds. */
+    public boolean isStarting() {
+        return false;
+    }
+
     /** Looks at the system while the job runs. Takes the source's state in the newest checkpoint, and that checkpoint's number. */
     public void look(OperatorState newest, long checkpoint) throws Exception {}
 

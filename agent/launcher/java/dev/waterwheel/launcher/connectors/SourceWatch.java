@@ -37,6 +37,7 @@ public final class SourceWatch {
 
     private static final Duration TOOL_WAITS = Duration.ofSeconds(3);
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(30);
+    private static final Duration BETWEEN_FIRST_LOOKS = Duration.ofSeconds(5);
 
     /** By the ids of their operators. */
     private final Map<String, AskedSource> sources;
@@ -180,13 +181,29 @@ public final class SourceWatch {
         try (job) {
             claims.identifyServers(job.classes);
             hasAskedServers = true;
-            while (!ended.await(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS)) {
+            while (awaitNextRound()) {
                 sources.forEach(this::look);
                 claims.identifyServers(job.classes);
             }
         } catch (InterruptedException | InterruptedIOException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Meanwhile it looks at the sources that start. It returns false when the job has ended. */
+    private boolean awaitNextRound() throws InterruptedException {
+        long due = System.nanoTime() + BETWEEN_LOOKS.toNanos();
+        while (!ended.await(BETWEEN_FIRST_LOOKS.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - due >= 0) {
+                return true;
+            }
+            sources.forEach((id, source) -> {
+                if (source.isStarting()) {
+                    look(id, source);
+                }
+            });
+        }
+        return false;
     }
 
     private void look(String id, AskedSource source) {

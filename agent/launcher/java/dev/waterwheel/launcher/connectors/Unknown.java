@@ -10,7 +10,8 @@ public enum Unknown {
     NO_ACCESS("NoAccess"),
     NO_POSITION("NoPosition"),
     NO_TOPIC_ID("NoTopicID"),
-    NO_RETENTION("NoRetention");
+    NO_RETENTION("NoRetention"),
+    NO_LOOK("NoLook");
 
     /** Of the finding NotWatched. */
     public final String cause;

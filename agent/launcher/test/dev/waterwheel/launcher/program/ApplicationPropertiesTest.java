@@ -3,7 +3,6 @@ package dev.waterwheel.launcher.program;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.waterwheel.launcher.jars.Derived;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ class ApplicationPropertiesTest {
         }
         Files.delete(copy);
         assertEquals(Map.of("application_properties_file", file.toString(), "own", "1"), settings);
-        assertEquals(jar, Derived.originalOf(copy));
+        assertEquals(jar, ApplicationProperties.originalOf(copy));
     }
 
     @Test

@@ -5,14 +5,17 @@ import static dev.waterwheel.internals.ConnectorMembers.FUNCTION_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.HOSTNAME;
 import static dev.waterwheel.internals.ConnectorMembers.PASSWORD;
 import static dev.waterwheel.internals.ConnectorMembers.PORT;
+import static dev.waterwheel.internals.ConnectorMembers.TABLE_LIST;
 import static dev.waterwheel.internals.ConnectorMembers.USERNAME;
 
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.internals.DeclaredField;
+import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.connectors.AskedSource;
 import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.Restore;
+import dev.waterwheel.launcher.connectors.Unknown;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +24,7 @@ import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,19 +40,36 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
     protected static final String DATABASE = "database.";
     private static final String FUNCTION = "DebeziumSourceFunction";
 
+    /** A look takes one connection. With the rounds of the watch, that is one each minute, or four before the first position. */
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(50);
+
+    private static final Duration BETWEEN_FIRST_LOOKS = Duration.ofSeconds(15);
+
     /** With Debezium's names. */
     protected final Properties settings = new Properties();
 
     /** An offset without this value has no position in the log. */
     private final String position;
 
+    private final FirstRead firstRead;
+
+    /** Null: Flink has not restored the job yet. */
+    private volatile ClassLoader jobClasses;
+
+    private long nextLook = System.nanoTime();
+
     /** Takes a part that {@link #reads} the database, and the fields that only its kind has, each with its name in the settings. */
     protected LogSource(Object part, Map<DeclaredField, String> ownFields, String position) {
         this.position = position;
+        tell("captures", true);
         if (Connectors.isCalled(part, FUNCTION)) {
             settings.putAll(FUNCTION_SETTINGS.<Properties>get(part));
+            firstRead = FirstRead.inOnePiece(settings.getProperty("snapshot.mode", "initial"));
             return;
         }
+        firstRead = FirstRead.inChunks(Fields.find(part, field -> Connectors.isCalled(field, "StartupMode")));
+        List<String> tables = TABLE_LIST.ofAny(part);
+        copy(tables == null ? null : String.join(",", tables), TableFilter.TABLES);
         Map.of(HOSTNAME, "hostname", PORT, "port", USERNAME, "user", PASSWORD, "password")
                 .forEach((field, name) -> copy(field.ofAny(part), DATABASE + name));
         ownFields.forEach((field, name) -> copy(field.ofAny(part), name));
@@ -88,7 +109,9 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
 
     @Override
     public final void ask(Restore restore, ClassLoader classes) throws Exception {
+        jobClasses = classes;
         String offset = positionIn(restore.saved);
+        notePosition(offset != null);
         if (offset == null) {
             return;
         }
@@ -117,6 +140,60 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
                 .forEach(name -> login.put(name.substring(DATABASE.length()), settings.getProperty(name)));
         String server = "//" + login.remove("hostname") + ":" + login.remove("port") + "/";
         return connect(server, login, classes);
+    }
+
+    /** Whether a look needs a connection. */
+    protected boolean hasQuestions(FirstRead read) {
+        return true;
+    }
+
+    /** Tells what the database shows of the source while the job runs. It changes nothing there. */
+    protected abstract void lookAt(Connection database, FirstRead read) throws SQLException;
+
+    @Override
+    public final boolean isStarting() {
+        return firstRead.lacksPosition();
+    }
+
+    @Override
+    public final void look(OperatorState newest, long checkpoint) throws Exception {
+        if (isStarting()) {
+            notePosition(hasPosition(newest));
+        }
+        if (hasQuestions(firstRead) && jobClasses != null && System.nanoTime() - nextLook >= 0) {
+            nextLook = System.nanoTime() + (isStarting() ? BETWEEN_FIRST_LOOKS : BETWEEN_LOOKS).toNanos();
+            lookOnce();
+        }
+    }
+
+    private void lookOnce() {
+        try (Connection database = connect(jobClasses)) {
+            lookAt(database, firstRead);
+            tellUnknown(Unknown.NO_LOOK, false);
+        } catch (Exception | LinkageError e) {
+            logSilence(e);
+            tellUnknown(Unknown.NO_LOOK, true);
+        }
+        tell("firstRead", firstRead.describe());
+    }
+
+    /** A state that cannot be read counts as a position, or the first read would never end. */
+    private boolean hasPosition(OperatorState state) {
+        try {
+            return positionIn(state) != null;
+        } catch (IOException | IndexOutOfBoundsException e) {
+            return true;
+        }
+    }
+
+    /** It is synchronized with the facts, so the last report of a source never has a read that has ended. */
+    private synchronized void notePosition(boolean isSaved) {
+        firstRead.notePosition(isSaved);
+        tell("firstRead", firstRead.describe());
+        if (isSaved) {
+            tell("waits", null);
+            tellUnknown(Unknown.NO_LOOK, false);
+        }
     }
 
     /** The JSON of the saved offset; empty: the source still reads its table. Each kind of source has a state of its own. */
@@ -152,7 +229,7 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
         return ((Driver) Classes.instantiate(driver, classes)).connect(url, login);
     }
 
-    protected static ResultSet query(Connection database, String sql, String... values) throws SQLException {
+    public static ResultSet query(Connection database, String sql, String... values) throws SQLException {
         PreparedStatement query = database.prepareStatement(sql);
         query.closeOnCompletion();
         for (int i = 0; i < values.length; i++) {

@@ -4,7 +4,9 @@ import static dev.waterwheel.internals.ConnectorMembers.JDBC_SETTINGS;
 import static dev.waterwheel.internals.ConnectorMembers.SERVER_IDS;
 
 import dev.waterwheel.launcher.connectors.Claim;
+import dev.waterwheel.launcher.connectors.cdc.FirstRead;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import dev.waterwheel.launcher.connectors.cdc.TableFilter;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -65,6 +67,47 @@ final class BinlogSource extends LogSource {
         }
         if (!isThere) {
             tellLostPosition("BinlogPurged", file, offset, 0, 0);
+        }
+    }
+
+    @Override
+    public boolean isWatched() {
+        return isStarting();
+    }
+
+    @Override
+    protected boolean hasQuestions(FirstRead read) {
+        return read.needsEstimate();
+    }
+
+    @Override
+    protected void lookAt(Connection database, FirstRead read) throws SQLException {
+        read.noteEstimate(estimateRows(database));
+    }
+
+    /** It lists the names first, since MySQL may open each table of which it is asked the size. */
+    private long estimateRows(Connection database) throws SQLException {
+        TableFilter filter = new TableFilter(settings);
+        long rows = 0;
+        try (ResultSet table = query(
+                database,
+                "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE'")) {
+            while (table.next()) {
+                if (filter.includes(table.getString(1), table.getString(2))) {
+                    rows += estimateRows(database, table.getString(1), table.getString(2));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static long estimateRows(Connection database, String schema, String table) throws SQLException {
+        try (ResultSet size = query(
+                database,
+                "SELECT table_rows FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
+                schema,
+                table)) {
+            return size.next() ? size.getLong(1) : 0;
         }
     }
 

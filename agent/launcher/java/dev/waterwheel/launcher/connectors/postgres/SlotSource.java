@@ -1,9 +1,11 @@
 package dev.waterwheel.launcher.connectors.postgres;
 
 import static dev.waterwheel.internals.ConnectorMembers.DATABASE_NAME;
+import static dev.waterwheel.internals.ConnectorMembers.PLUGIN_NAME;
 import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
 
 import dev.waterwheel.launcher.connectors.Claim;
+import dev.waterwheel.launcher.connectors.cdc.FirstRead;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +33,17 @@ final class SlotSource extends LogSource {
             + " (SELECT coalesce(string_agg(slot_name, ' '), '') FROM pg_replication_slots) FROM pg_control_system()";
 
     private final String slotName;
+    private final DatabaseWatch watch;
 
     SlotSource(Object part) {
-        super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT), "lsn");
+        super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT, PLUGIN_NAME, "plugin.name"), "lsn");
         slotName = settings.getProperty(SLOT, "debezium");
         tell("slot", slotName);
+        tell(
+                "database",
+                settings.getProperty(DATABASE + "hostname") + ":" + settings.getProperty(DATABASE + "port") + "/"
+                        + settings.getProperty(DATABASE + "dbname"));
+        watch = new DatabaseWatch(slotName, settings, this::tell);
     }
 
     Claim claim() {
@@ -59,6 +67,16 @@ final class SlotSource extends LogSource {
     @Override
     public boolean isAskedFirst() {
         return true;
+    }
+
+    @Override
+    public boolean isWatched() {
+        return true;
+    }
+
+    @Override
+    protected void lookAt(Connection database, FirstRead read) throws SQLException {
+        watch.look(database, read);
     }
 
     @Override
