@@ -37,6 +37,20 @@ function UndeleteButton({ job, kind }: { job: DeletedJob; kind?: string }) {
   );
 }
 
+function LeftSlots({ job: { tenant, name, slots } }: { job: DeletedJob }) {
+  if (slots.length === 0) return null;
+  return (
+    <>
+      {slots.map((words) => (
+        <p key={words}>{words}</p>
+      ))}
+      <p>
+        To acknowledge that: <code>{`waterwheel acknowledge ${name} --tenant ${tenant}`}</code>
+      </p>
+    </>
+  );
+}
+
 /** The page of a job that does not exist. `why` is said unless the hub knows a deleted job of that name. */
 export function Gone({ id, why }: { id: JobId; why: string }) {
   const deleted = useLoad(id, (call) => api.deleted.listDeletedJobs({ ...id, pageSize: 1 }, call)).data?.items[0];
@@ -48,6 +62,7 @@ export function Gone({ id, why }: { id: JobId; why: string }) {
             Its last snapshot is <code>{deleted.snapshot}</code>.
           </p>
         )}
+        {deleted && <LeftSlots job={deleted} />}
         {deleted && <UndeleteButton job={deleted} kind="primary" />}
         <a href="/jobs">See all jobs</a>
       </Empty>
@@ -101,7 +116,10 @@ function DeletedTable({ tenant }: { tenant: string }) {
                   <td>
                     <Ago at={job.deletedAt} />
                   </td>
-                  <td>{job.snapshot ? <code class="path">{job.snapshot}</code> : unknown}</td>
+                  <td>
+                    {job.snapshot ? <code class="path">{job.snapshot}</code> : unknown}
+                    <LeftSlots job={job} />
+                  </td>
                   <td class="end">
                     <UndeleteButton job={job} kind="small" />
                   </td>
