@@ -79,9 +79,10 @@ func (v *view) running() []figures.Running {
 		j := v.jobs[uid]
 		s := j.status
 		hasTasks := s.State == flink.Running || s.State == flink.Upgrading || s.State == flink.Failing
-		if hasTasks && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
+		readsTable := slices.ContainsFunc(s.Findings, func(f flink.Finding) bool { return f.Kind == flink.FirstRead }) // also during a stop
+		if (hasTasks || readsTable) && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
-				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales,
+				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales, Captures: s.Captures,
 				Version: &diagnose.Job{Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources},
 				Scaled:  s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})

@@ -27,15 +27,27 @@ const (
 	NotWatched          FindingKind = "NotWatched"
 	SourceShared        FindingKind = "SourceShared"
 	SourceMayBeShared   FindingKind = "SourceMayBeShared"
+	TableNotPublished   FindingKind = "TableNotPublished"
+	SourceWaits         FindingKind = "SourceWaits"
+	FirstRead           FindingKind = "FirstRead"
+	SlotRests           FindingKind = "SlotRests"
+	SlotLeft            FindingKind = "SlotLeft"
 )
 
 var (
-	harmfulFindings = []FindingKind{RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, SourceShared}
-	findingKinds    = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows, RowsMayBeSkipped, SourceFiltersAll, NotWatched, SourceMayBeShared)
+	harmfulFindings = []FindingKind{
+		RowsSkipped, RetentionNears, EventTimeStands, RowsAreLate, SourcePassesNothing, NoOutput, CheckpointsStall, TableNotPublished, SourceWaits,
+		SourceShared,
+	}
+	findingKinds = append(slices.Clone(harmfulFindings), SlowStep, Skew, StateGrows, RowsMayBeSkipped, SourceFiltersAll, NotWatched, SourceMayBeShared,
+		FirstRead, SlotRests, SlotLeft)
 )
 
 // HarmsOutput reports whether a finding of this kind stops or loses output, or soon will, so that the job needs a person.
 func (k FindingKind) HarmsOutput() bool { return slices.Contains(harmfulFindings, k) }
+
+// IsOfSlots reports whether a finding of this kind is about the log that PostgreSQL keeps, and not about the job's rows.
+func (k FindingKind) IsOfSlots() bool { return k == SlotRests || k == SlotLeft }
 
 // IsKnown is false for a kind of a later agent.
 func (k FindingKind) IsKnown() bool { return slices.Contains(findingKinds, k) }
@@ -59,6 +71,16 @@ const (
 
 // CauseTotals is a cause of SlowStep: the step keeps totals of GROUP BY, and spec.maxDelay would let it work in batches.
 const CauseTotals = "Totals"
+
+// Causes that the watch of a database or a lake finds.
+const (
+	CauseSlotCreation = "SlotCreation" // of SourceWaits: PostgreSQL creates a slot only when the open transactions have ended
+	CauseTableLock    = "TableLock"    // of SourceWaits: another session has locked the table
+	CauseInOnePiece   = "InOnePiece"   // of FirstRead: no checkpoint and no stop completes before its end
+	CauseUnpublished  = "Unpublished"  // of RowsSkipped: a table was outside its publication for some time
+	CauseSnapshots    = "Snapshots"    // of RetentionNears: those of a lake's table expire
+	CauseNoLook       = "NoLook"       // of NotWatched: a database does not answer while the job runs
+)
 
 // Causes of RowsMayBeSkipped.
 const (
@@ -113,6 +135,8 @@ type Finding struct {
 	Watermark  time.Time `json:",omitzero"`
 	Silenced   bool      `json:"-"`         // by the job's owner; the hub sets it
 	Term       int32     `json:",omitzero"` // in which it was found, if the hub has kept it from an earlier one
+
+	Publication string `json:",omitempty"` // of TableNotPublished
 }
 
 // IsSkipAfter reports whether the finding is of rows that were skipped after a time, or may have been.

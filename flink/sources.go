@@ -19,6 +19,9 @@ type Source struct {
 	Slot      string        `json:",omitempty"` // of PostgreSQL
 	Vertex    string        `json:",omitempty"` // only the agent knows it
 	Shared    bool          `json:"-"`          // another job needs the slot; the hub sets it
+	// IsTable says that Topic is a table of a lake, which keeps its snapshots for Retention, and at most MostSnapshots of them.
+	IsTable       bool  `json:",omitzero"`
+	MostSnapshots int32 `json:",omitzero"`
 }
 
 // SourcesObserved is what a JobManager has heard from the systems that its job reads.
@@ -30,6 +33,8 @@ type SourcesObserved struct {
 	// Unsaved names, for each partition, the offsets that Kafka had beyond the saved position when the job was last restored.
 	Unsaved []string
 	Claims  *Claims // nil: not told
+	// SlotsIn has the names of all slots in each database that has told them, by Slot.Database.
+	SlotsIn map[string][]string
 }
 
 // SourceObserved is what is known of one source.
@@ -41,6 +46,12 @@ type SourceObserved struct {
 	Gap      Finding // of the kind RowsSkipped or RowsMayBeSkipped, without its place and time; zero: none is known
 	Position string  // digest of the position before the gap
 	Unknown  string  // a cause of NotWatched; empty: each question was answered
+
+	Captures bool   // it reads the log of a database, so the time of a row is that of its change
+	Database string // see Slot
+	// The findings of the watch have no place and time. Each is zero if it does not hold, or is not known.
+	FirstRead, Waits, Unpublished Finding
+	IsPublished                   bool // the database has confirmed that it sends the changes of all tables
 }
 
 // retentionNears is the share of a topic's retention from which a job that is behind gets a warning.
@@ -53,12 +64,15 @@ func (s Source) Nears(age time.Duration, now time.Time) (Finding, bool) {
 		Kind: RetentionNears, Since: now.Add(warnsAt - age).UTC().Truncate(time.Second), Vertex: s.Vertex, Origin: s.Topic,
 		Count: age.Truncate(time.Minute).Seconds(), Of: s.Retention.Seconds(),
 	}
+	if s.IsTable {
+		f.Cause = CauseSnapshots
+	}
 	return f, s.Retention > 0 && age >= warnsAt
 }
 
 // RetentionAtRest is the finding of a job that has not read its topics for too long, since it does not run.
 func (s Status) RetentionAtRest(now time.Time) (Finding, bool) {
-	if rests := s.State == Suspended || s.State == Failed; rests && !s.Snapshot.CompletedAt.IsZero() {
+	if s.rests() && !s.Snapshot.CompletedAt.IsZero() {
 		for _, source := range s.Sources {
 			if f, nears := source.Nears(now.Sub(s.Snapshot.CompletedAt), now); nears {
 				return f, true
@@ -68,13 +82,13 @@ func (s Status) RetentionAtRest(now time.Time) (Finding, bool) {
 	return Finding{}, false
 }
 
-// ShownFindings are the findings that a job's owner gets. Rows that were skipped up to acknowledged are left out.
+// ShownFindings are the findings that a job's owner gets. Skipped rows and slots up to acknowledged are left out.
 func (s Status) ShownFindings(annotations map[string]string, acknowledged, now time.Time) []Finding {
 	shown := slices.DeleteFunc(slices.Clone(s.Findings), func(f Finding) bool { return f.isSkip() && !f.IsSkipAfter(acknowledged) })
 	if f, nears := s.RetentionAtRest(now); nears {
 		shown = append(shown, f)
 	}
-	return WithSilence(shown, annotations)
+	return WithSilence(append(shown, s.SlotFindings(acknowledged)...), annotations)
 }
 
 // Inheriting adds to a status what its agent cannot know, since the job ran in an earlier term then.
@@ -94,5 +108,5 @@ func (s Status) Inheriting(before Status) Status {
 	if hasNotRun := s.State == Suspended || s.State == Pending; hasNotRun && len(s.Sources) == 0 {
 		s.Sources = before.Sources
 	}
-	return s
+	return s.inheritingSlots(before)
 }

@@ -28,11 +28,11 @@ func TestASuspendedJobIsWarnedBeforeItsRetentionPasses(t *testing.T) {
 	stopped := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	s := flink.Status{State: flink.Suspended, Sources: []flink.Source{{Slot: "orders"}, {Topic: "clicks", Retention: 4 * time.Hour}}}
 	s.Snapshot.CompletedAt = stopped
-	if early := s.ShownFindings(nil, time.Time{}, stopped.Add(179*time.Minute)); len(early) > 0 {
+	if early := s.ShownFindings(nil, time.Time{}, stopped.Add(179*time.Minute)); len(early) != 1 || early[0].Kind != flink.SlotRests {
 		t.Errorf("too early: %+v", early)
 	}
 	late := s.ShownFindings(nil, time.Time{}, stopped.Add(5*time.Hour))
-	if len(late) != 1 || late[0].Kind != flink.RetentionNears || late[0].Origin != "clicks" || !late[0].Since.Equal(stopped.Add(3*time.Hour)) {
+	if len(late) != 2 || late[0].Kind != flink.RetentionNears || late[0].Origin != "clicks" || !late[0].Since.Equal(stopped.Add(3*time.Hour)) {
 		t.Errorf("after five hours: %+v", late)
 	}
 }

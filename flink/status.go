@@ -111,6 +111,10 @@ type Status struct {
 	TaskLimit     TaskLimit     `json:",omitzero"`
 	Sources       []Source      `json:",omitzero"` // at most MaxSources: slots first, then by their retention
 	ReadAnewAt    time.Time     `json:",omitzero"` // when all sources that can be asked last started without a position
+	Slots         Slots         `json:",omitzero"` // at most MaxReplicationSlots; read them with AllSlots
+	SlotsKnown    bool          `json:",omitzero"` // a run in this term has told which slots the job reads
+	RestsSince    time.Time     `json:",omitzero"` // when the job stopped reading its slots; the hub sets it
+	Captures      []string      `json:"-"`         // the vertices of its sources of change capture; only the agent knows them
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
@@ -173,6 +177,9 @@ func (s Status) Durable(prev Status) bool {
 	if !slices.Equal(s.Claims.List(), prev.Claims.List()) { // a hub that restarts grants by them, also while this agent is away
 		return true
 	}
+	if s.SlotsKnown && len(s.Slots.lackedBy(prev.Slots)) > 0 { // after a move, only the hub knows them
+		return true
+	}
 	return s.Gone || s.Snapshot.Path != prev.Snapshot.Path && s.Snapshot.Kind == KindSavepoint ||
 		s.State != prev.State && (s.State == Finished || s.State == Failed || s.State == Suspended)
 }
@@ -190,6 +197,9 @@ func (s Status) Equal(o Status) bool {
 		return false
 	}
 	if !s.Claims.Equal(o.Claims) {
+		return false
+	}
+	if !slices.Equal(s.Slots, o.Slots) || s.SlotsKnown != o.SlotsKnown || !s.RestsSince.Equal(o.RestsSince) || !slices.Equal(s.Captures, o.Captures) {
 		return false
 	}
 	if !s.Fence.Equal(o.Fence) || !slices.Equal(s.Overrides, o.Overrides) || !slices.EqualFunc(s.Decisions, o.Decisions, Decision.Equal) {

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"maps"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -63,7 +64,21 @@ func (h *Hub) exportHealth(registry prometheus.Registerer, api admin.Config) {
 	registry.MustRegister(agentMetrics{h})
 	registry.MustRegister(figures.Health{
 		Jobs: func(yield func(figures.Job) bool) { h.eachJob(api, yield) }, Clusters: h.eachCluster, MaxJobs: h.cfg.Metrics.MaxJobs,
+		DeletedSlots: h.eachDeletedWithSlots,
 	})
+}
+
+func (h *Hub) eachDeletedWithSlots(yield func(figures.Name, int) bool) {
+	view := h.store.View()
+	counts := map[figures.Name]int{} // several deleted jobs can have one name
+	for _, tenant := range view.Tenants() {
+		for uid, slots := range h.store.SlotsOfDeletedJobs(&view, tenant.Name) {
+			if d, _ := view.DeletedJob(uid); len(slots) > 0 {
+				counts[figures.Name{Tenant: d.Tenant, Job: d.Name, Cluster: d.Cluster}] += len(slots)
+			}
+		}
+	}
+	maps.All(counts)(yield)
 }
 
 func (h *Hub) eachJob(api admin.Config, yield func(figures.Job) bool) {

@@ -101,6 +101,7 @@ func (s *Sampler) note(r Running, before watched, sample diagnose.Sample, partit
 func (s *Sampler) WithFindings(uid string, st flink.Status) flink.Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	st.Findings = s.withRowsRead(uid, st)
 	hasTasks := st.State == flink.Running || st.State == flink.Upgrading
 	if w := s.watches[uid]; hasTasks && w.jobID == st.Flink.JobID && time.Since(w.sampledAt) < findingsLast {
 		st.Findings, st.TaskLimit = diagnose.Listed(slices.Concat(st.Findings, w.Findings)), w.Limit

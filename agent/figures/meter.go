@@ -13,6 +13,7 @@ type meter struct {
 	restarts float64              // after failures
 	counted  float64              // all restarts, as Flink counts them
 	keptUp   map[string]time.Time // when each source last read all that arrived
+	captures []string             // the vertices that read the log of a database
 }
 
 // failures are the restarts that Flink has counted, without those of rescales. A rescale is known before Flink counts it, and a
@@ -95,6 +96,14 @@ func (m *meter) age(v flink.VertexLoad, was flink.VertexCounted, recordAge float
 	}
 	byCount := ageByCount(v, was.Lag, l.Over)
 	behind := v.LagAtLeast() || v.Saturated && v.Lag < 0 || (v.Saturated || v.Rate > 0) && v.Lag > inFlight*v.Rate
+	if slices.Contains(m.captures, v.ID) {
+		// The age is that of the last change, and is exact while changes come. One long transaction makes no backlog.
+		readsOldChanges := v.Rate > 0 && min(recordAge, was.RecordAge) > inFlight
+		if behind || readsOldChanges {
+			return recordAge
+		}
+		return 0
+	}
 	if !behind { // recordAge says nothing then: it stands still while no record comes
 		if v.Rate > 0 && was.Records > 0 { // otherwise it may have waited for its connection
 			m.keptUp[v.ID] = l.At.Add(-l.Over)

@@ -56,3 +56,27 @@ func TestWhatIsShownOfASource(t *testing.T) {
 		}
 	}
 }
+
+// The source is a legacy one, of which Flink does not know how busy it is.
+func TestChangeCaptureIsBehindOnlyWhileItReadsOldChanges(t *testing.T) {
+	for name, c := range map[string]struct {
+		did  []stretch
+		want float64
+	}{
+		"a backlog":            {[]stretch{{rate: 400, age: 110}, {rate: 400, age: 120}}, 120},
+		"idle after a backlog": {[]stretch{{rate: 400, age: 120}, {age: 120}}, 0},
+		"one long transaction": {[]stretch{{rate: 5, age: 0.1}, {rate: 5, age: 300}}, 0},
+		"the first read":       {[]stretch{{rate: 400, age: -1}, {rate: 400, age: -1}}, -1},
+	} {
+		m, v := meter{captures: []string{"cdc"}}, flink.VertexCounted{ID: "cdc", Source: true, Parallelism: 1, Lag: -1, Busy: -1, BackPressure: -1}
+		var f flink.Figures
+		for i, s := range c.did {
+			v.Records, v.RecordAge = v.Records+10*s.rate, s.age
+			at := time.Unix(int64(10*i), 0)
+			f, _ = m.next(flink.Unmeasured(at), flink.Counted{At: at, Vertices: []flink.VertexCounted{v}})
+		}
+		if f.LagSeconds != c.want {
+			t.Errorf("%s: %v seconds, want %v", name, f.LagSeconds, c.want)
+		}
+	}
+}

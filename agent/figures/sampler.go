@@ -30,7 +30,8 @@ type Running struct {
 	Scaled               bool  // its load is wanted too
 	Rescales             int32 // restarts of its tasks that were no failures
 
-	Version *diagnose.Job // that runs, without its Run; nil: not known
+	Version  *diagnose.Job // that runs, without its Run; nil: not known
+	Captures []string      // see flink.Status
 }
 
 // Flink is what a JobManager tells of a job.
@@ -67,6 +68,9 @@ type job struct {
 	meter  meter
 	loads  []flink.Load
 	load   flink.Load // the last one
+
+	read         map[string]rowsRead // by the vertex of a source of change capture
+	hasFirstRead bool                // its last status had a first read, so that needs each new count
 
 	firstSeen time.Time
 	beat      int       // at which its looks start
@@ -126,7 +130,9 @@ func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures
 		return f, flink.Load{}, errors.New("the JobManager has no newer metrics")
 	}
 	f.Restarts = j.meter.failures(f.Restarts, r.Rescales)
+	j.meter.captures = r.Captures
 	f, load := j.meter.next(f, counted)
+	s.noteRowsRead(r, j, counted, load)
 	if j.steady++; len(load.Vertices) == 0 {
 		j.steady = 0
 	}

@@ -1,9 +1,11 @@
 package flinkrest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,7 +25,10 @@ type sourceAnswer struct {
 	Retention struct {
 		Topic  string `json:"topic"`
 		Millis int64  `json:"millis"`
+		Table  string `json:"table"`
+		Most   int32  `json:"most"`
 	} `json:"retention"`
+	captureAnswer
 	Gap *struct {
 		Cause     string  `json:"cause"`
 		Suspected bool    `json:"suspected"`
@@ -36,6 +41,9 @@ type sourceAnswer struct {
 
 // watchEvery is how often a JobManager is asked that has given all answers, and keeps watching its sources.
 const watchEvery = time.Minute
+
+// watchStartEvery is the same while a source has not come to the changes of its database yet.
+const watchStartEvery = 5 * time.Second
 
 // restore is one start of the tasks of a job.
 type restore struct {
@@ -63,11 +71,14 @@ func (w *sourceWatches) isDue(r restore) bool {
 	return time.Since(w.answered[r]) >= watchEvery
 }
 
-func (w *sourceWatches) noteAnswer(r restore) {
+func (w *sourceWatches) noteAnswer(r restore, isStarting bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	maps.DeleteFunc(w.answered, func(_ restore, at time.Time) bool { return time.Since(at) >= watchEvery })
 	w.answered[r] = time.Now()
+	if isStarting {
+		w.answered[r] = time.Now().Add(watchStartEvery - watchEvery)
+	}
 }
 
 // askedSources asks what the JobManager has heard from the systems that a job reads. A failure is none of the observation.
@@ -89,7 +100,7 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 		return
 	}
 	if a.Watching && !a.Asking {
-		c.watches.noteAnswer(restoreOf(job))
+		c.watches.noteAnswer(restoreOf(job), slices.ContainsFunc(a.Sources, sourceAnswer.isStarting))
 	}
 	job.Sources = &flink.SourcesObserved{Asking: a.Asking, Watching: a.Watching, Omitted: max(len(a.Sources)-maxAskedSources, 0)}
 	job.Sources.Claims = claimsOf(a.Claims)
@@ -98,6 +109,7 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 	}
 	for _, s := range a.Sources[:min(len(a.Sources), maxAskedSources)] {
 		job.Sources.All = append(job.Sources.All, s.observed())
+		s.addSlotsTo(job.Sources)
 		for _, offsets := range s.Unsaved {
 			job.Sources.Unsaved = append(job.Sources.Unsaved, flink.FindingText(offsets))
 		}
@@ -116,8 +128,10 @@ func (a sourceAnswer) observed() flink.SourceObserved {
 	s := flink.SourceObserved{Operator: a.Operator, Anew: a.Anew, Unknown: flink.FindingText(a.Unknown)}
 	s.Slot, s.Vertex = flink.FindingText(a.Slot), flink.FindingText(a.Vertex)
 	if millis := a.Retention.Millis; millis > 0 && millis < forEver.Milliseconds() {
-		s.Topic, s.Retention = flink.FindingText(a.Retention.Topic), time.Duration(millis)*time.Millisecond
+		s.Topic, s.Retention = flink.FindingText(cmp.Or(a.Retention.Topic, a.Retention.Table)), time.Duration(millis)*time.Millisecond
+		s.IsTable, s.MostSnapshots = a.Retention.Table != "", max(a.Retention.Most, 0)
 	}
+	a.addTo(&s)
 	if g := a.Gap; g != nil {
 		s.Position = flink.FindingText(g.Position)
 		s.Gap = flink.Finding{Kind: flink.RowsSkipped, Cause: flink.FindingText(g.Cause), Origin: flink.FindingText(g.Origin), Count: g.Count, Of: g.Further}

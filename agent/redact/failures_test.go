@@ -94,3 +94,12 @@ func TestASlotThatASecretNamesIsMasked(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestADatabaseThatASecretNamesIsMasked(t *testing.T) {
+	seen, named := failing(), flink.Finding{Origin: planted, Publication: planted}
+	seen.Runs[0].REST.Job.Sources = &flink.SourcesObserved{All: []flink.SourceObserved{{Database: planted + ":5432/shop", Unpublished: named}}}
+	got := redact.New(&jobManager{}, nil).Observed(t.Context(), withSecrets, seen).Runs[0].REST.Job.Sources.All[0]
+	if got.Database != "***:5432/shop" || got.Unpublished != (flink.Finding{Origin: "***", Publication: "***"}) {
+		t.Errorf("got %+v", got)
+	}
+}

@@ -204,7 +204,7 @@ func (g *Guard) Observed(ctx context.Context, o flink.Order, seen flink.Observed
 	return seen
 }
 
-// sources masks the names of slots, which can be secrets. The job's record keeps them when no JobManager is left to ask.
+// sources masks the names of slots, databases and tables, which can be secrets. The job's record keeps them when no JobManager is left to ask.
 func (m masking) sources(old *flink.SourcesObserved) *flink.SourcesObserved {
 	if old == nil {
 		return nil
@@ -214,6 +214,13 @@ func (m masking) sources(old *flink.SourcesObserved) *flink.SourcesObserved {
 	for i, source := range old.All {
 		if source.Slot != "" {
 			masked.All[i].Slot, masked.All[i].Gap.Origin = m.name(source.Slot), m.name(source.Gap.Origin)
+		}
+		one := &masked.All[i]
+		for _, name := range []*string{&one.Database, &one.Waits.Origin, &one.Unpublished.Origin, &one.Unpublished.Publication} {
+			*name = m.name(*name)
+		}
+		if source.IsTable {
+			one.Topic = m.name(source.Topic)
 		}
 	}
 	return &masked

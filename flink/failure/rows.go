@@ -41,6 +41,12 @@ var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRow
 		Kind:     Permanent,
 		Sentence: "another job uses the replication slot or server id of a source; give this job its own, or restart it when the other job is deleted",
 	},
+	{
+		ID:       "snapshot-expired",
+		Classes:  []string{"paimon.table.source.OutOfRangeException"},
+		Kind:     Permanent,
+		Sentence: "a table of Paimon no longer has the snapshot that the job must read next; restart without state to read the table again, and set 'consumer-id' or keep snapshots for longer",
+	},
 	damagedRow, // it arrives as a failure of main()
 	// The program.
 	{

@@ -23,6 +23,8 @@ type SourcesRecord struct {
 	ReadAnewAt time.Time `json:",omitzero"`
 	// Claims are those of the last version that settled, and of each that has started since.
 	Claims *flink.Claims `json:",omitempty"`
+
+	Captures CapturesRecord `json:",omitzero"`
 }
 
 // Skip is a gap between a saved position and what its source still has.
@@ -87,6 +89,7 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 
 func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
 	r.takeUnknown(c, a, now)
+	r.takeCaptures(c, a, now)
 	if a.All == nil { // its JobManager has restarted, or is of an older agent
 		return
 	}

@@ -25,6 +25,9 @@ type Facts struct {
 	// SnapshotError is what the agent could not do for the job's snapshots. It can quote the job's storage.
 	SnapshotError string
 
+	// SlotsAtRisk are those that the job may leave behind with the change that is refused.
+	SlotsAtRisk flink.Slots
+
 	reported flink.Status // Status before the hub's conditions
 }
 

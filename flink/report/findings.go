@@ -18,7 +18,8 @@ func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
 	var places []string
 	for i, one := range f.Status.Findings {
 		isOutdated := f.Cluster.Freshness != Live && one.Kind != flink.RowsSkipped
-		if one.Silenced || !one.Kind.IsKnown() || isOutdated {
+		hasOwnRule := one.Kind == flink.FirstRead || one.Kind.IsOfSlots()
+		if one.Silenced || !one.Kind.IsKnown() || isOutdated || hasOwnRule {
 			continue
 		}
 		if found.reason == "" && one.Kind.HarmsOutput() {
@@ -26,6 +27,7 @@ func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
 			found.leads = one.Kind == flink.RowsSkipped // no edit helps a job that fails for it
 		}
 		places = append(places, placeOf(one)+": "+figuresOf(one))
+		found.addsToQuote = found.addsToQuote || needsOwnerOfDatabase(one)
 		if !slices.ContainsFunc(f.Status.Findings[:i], func(other flink.Finding) bool { return meaning(other) == meaning(one) }) {
 			found.says = sentences(found.says, meaning(one))
 			found.remedies = append(found.remedies, f.remediesFor(one)...)
@@ -40,7 +42,7 @@ func (f *Facts) remediesFor(one flink.Finding) []flink.Remedy {
 	switch {
 	case one.Cause == flink.CauseNewJobManager:
 		return f.allowed(flink.Remedies(flink.RemedyRestart))
-	case one.Kind == flink.SourceMayBeShared, one.Kind == flink.NotWatched, one.Kind == flink.SourceFiltersAll:
+	case one.Kind == flink.SourceMayBeShared, one.Kind == flink.NotWatched, one.Kind == flink.SourceFiltersAll, needsOwnerOfDatabase(one):
 		return nil
 	case one.Cause == flink.CauseOvertaken, one.Kind == flink.RowsMayBeSkipped: // a replay would lack the same records, or be in vain
 		return flink.Remedies(flink.RemedyAcknowledge)
@@ -54,9 +56,19 @@ func (f *Facts) remediesFor(one flink.Finding) []flink.Remedy {
 	return f.allowed([]flink.Remedy{{Kind: flink.RemedyEdit, Target: cureFor(one)}})
 }
 
+// needsOwnerOfDatabase reports whether a finding has a statement that ends it, and no remedy of ours.
+func needsOwnerOfDatabase(f flink.Finding) bool {
+	return f.Kind == flink.TableNotPublished || f.Kind == flink.SourceWaits
+}
+
 func meaning(f flink.Finding) string {
-	if f.Kind == flink.NotWatched {
+	switch {
+	case f.Kind == flink.NotWatched:
 		return blindSpotOf(f).meaning
+	case f.Cause == flink.CauseSnapshots:
+		return "The job is so far behind that snapshots of a table can expire before it reads them"
+	case f.Cause == flink.CauseUnpublished:
+		return "Changes were skipped while a table was outside its publication"
 	}
 	return meaningOf[f.Kind]
 }
@@ -76,6 +88,8 @@ var meaningOf = map[flink.FindingKind]string{
 	flink.SourceShared:        "Another job uses the same replication slot or server id, so both can fail or miss changes",
 	flink.SourceMayBeShared:   "Another job has a replication slot of the same name",
 	flink.SourceFiltersAll:    "A source filters out each record that it reads, which may be as intended",
+	flink.TableNotPublished:   "PostgreSQL sends no changes of a table, since its publication lacks it",
+	flink.SourceWaits:         "A source gives no rows, since it waits for another session of its database",
 }
 
 func placeOf(f flink.Finding) string {
@@ -100,6 +114,10 @@ func figuresOf(f flink.Finding) string {
 		return sharingOf(f)
 	case flink.RetentionNears:
 		return RetentionWords(f)
+	case flink.TableNotPublished:
+		return unpublishedOf(f)
+	case flink.SourceWaits:
+		return waitOf(f)
 	case flink.EventTimeStands:
 		mark := "there is no watermark"
 		if !f.Watermark.IsZero() {
@@ -161,6 +179,10 @@ func cureFor(f flink.Finding) string {
 type cure struct{ title, inSQL, inProgram, warning string }
 
 var cures = map[string]cure{
+	inChunks: {
+		"Read large tables in chunks", "Add 'scan.incremental.snapshot.enabled' = 'true' to the table. That source saves its progress, and stops at once.",
+		"Use the incremental source of Flink CDC. It saves its progress, and stops at once.", "The other source reads the table from its beginning.",
+	},
 	string(flink.EventTimeStands): {
 		"Let idle inputs time out", "Begin the SQL with SET 'table.exec.source.idle-timeout' = '1 min';", "Add withIdleness to the source's WatermarkStrategy.",
 		"Rows of an input that wakes up again can be late.",

@@ -39,8 +39,9 @@ The first reason that applies is 'status.summary.reason'. It is *critical* if th
 | 'ClusterLost' | the cluster has had no connection for 10 s, so whether the job runs is not known |
 | 'StateDamaged' | a file of the newest snapshot is [damaged](jobs/snapshots.md#damaged-files), and that is not repaired yet |
 | 'AutoFailoverRefused' | automatic failover is not proven to be safe for the job |
-| 'RowsSkipped', 'RetentionNears', 'EventTimeStands', 'RowsAreLate', 'SourcePassesNothing', 'NoOutput', 'CheckpointsStall', 'SourceShared' | the job [loses rows or writes none](jobs/findings.md), or soon will |
+| 'RowsSkipped', 'RetentionNears', 'EventTimeStands', 'RowsAreLate', 'SourcePassesNothing', 'NoOutput', 'CheckpointsStall', 'TableNotPublished', 'SourceWaits', 'SourceShared' | the job [loses rows or writes none](jobs/findings.md), or soon will |
 | 'Lagging' | the job is further behind than 'spec.autoscale.maxLag', or without one than a minute |
+| 'SlotLeft', 'SlotRests' | a [replication slot](jobs/cdc.md#what-the-status-tells) was left behind, or has rested for an hour |
 
 ## What the agent reports
 

@@ -29,6 +29,8 @@ func blindSpotOf(f flink.Finding) blindSpot {
 		return blindSpot{"It is not known whether a topic was created again", "the JobManager gets no id of the topic from Kafka, or cannot keep it in the state storage" + others}
 	case flink.CauseNoRetention:
 		return blindSpot{"It is not known for how long a topic keeps its records", "Kafka does not tell the topic's settings. The source's login needs the right DescribeConfigs" + others}
+	case flink.CauseNoLook:
+		return blindSpot{"It is not known whether a source gets the changes of its tables", "its database gives no answer to the JobManager, which keeps asking" + others}
 	case flink.CauseNewJobManager:
 		return blindSpot{sources, "its JobManager was replaced, and the new one does not ask the sources' systems. The next run asks again"}
 	case flink.CauseManySources:

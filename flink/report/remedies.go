@@ -136,7 +136,7 @@ func advise(f *Facts, remedies []flink.Remedy) (all []Advice, referral string) {
 		switch {
 		case slices.Contains(remedies[:i], r), len(all) == maxRemedies, f.refuses(form):
 		case f.Caller.holds(form.Needs):
-			all = append(all, f.adviceOf(r))
+			all = append(all, f.aboutSlots(f.adviceOf(r)))
 		case r.Kind != flink.RemedyResume && !slices.Contains(referred, form.Needs):
 			referred = append(referred, form.Needs)
 			referral = sentences(referral, capitalized(form.Needs.String())+" can "+form.infinitive())

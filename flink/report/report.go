@@ -29,6 +29,9 @@ type Report struct {
 	Quote    flink.Quote
 	Advice   []Advice // what the caller can do, the usual choice first
 	Referral string   // who can do what the caller may not
+
+	// Slots names the replication slots that need a person, whatever Reason is. SlotsKey changes when there is news of them.
+	Slots, SlotsKey string
 }
 
 // The severities.
@@ -60,6 +63,7 @@ func Of(f Facts) Report {
 		r.Severity, r.MayPass = severity(&f), mayPass(&f, &e, &r)
 	}
 	r.tell(&f, found)
+	r.Slots, r.SlotsKey = dueSlots(&f)
 	return r
 }
 
@@ -138,6 +142,8 @@ func (r *Report) tell(f *Facts, found []finding) {
 		headline, detail = append(headline, one.says), append(detail, cmp.Or(one.detail, one.says))
 		if r.Quote == (flink.Quote{}) {
 			r.Quote = one.quote
+		} else if one.addsToQuote {
+			r.Quote.Text = strings.TrimPrefix(r.Quote.Text+"\n"+one.quote.Text, "\n")
 		}
 	}
 	r.Headline = sentences(headline...)

@@ -11,7 +11,7 @@ import (
 )
 
 // The reasons for which a job needs a person. Four more are the types of conditions: FailoverWaits, PossibleLoss, AgentRefused and
-// AutoFailoverRefused. The kinds of findings that harm the output are reasons too.
+// AutoFailoverRefused. The kinds of findings that harm the output are reasons too, and so are those of slots.
 const (
 	MoveBlocked    = "MoveBlocked"
 	ClusterRemoved = "ClusterRemoved"
@@ -39,6 +39,8 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	loginIsRefused,
 	failsOnOldImage,
 	changeLacksOldRow,
+	snapshotHasExpired,
+	changeLeavesSlots,
 	outputMayBeLost,
 	hubRefusesAgent,
 	jobMoves,
@@ -48,6 +50,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	stateIsDamaged,
 	failoverIsRefused,
 	rowsDoNotFlow,
+	readsTables,
 	replayProgresses,
 	replayWasAbandoned,
 	tablesAreRightFromNowOn,
@@ -55,6 +58,7 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 	housekeepingFails,
 	stateWasRepaired,
 	jobIsSuspended,
+	slotsHoldLog,
 	deletedJobLeftState,
 	rolloutWaits,
 	secretIsClosed,
@@ -73,6 +77,8 @@ type finding struct {
 	remedies []flink.Remedy
 	leads    bool // its remedies come before those of earlier rules
 	final    bool // later rules would only mislead
+
+	addsToQuote bool // its quote has a statement or a figure that the quote of an earlier rule must not hide
 }
 
 // place is where the words of a finding stand.

@@ -18,6 +18,7 @@ func gapOf(f flink.Finding) string {
 		flink.CauseSlotAhead:    fmt.Sprintf("replication slot %s had moved past the snapshot, by the changes in %s of PostgreSQL's log", f.Origin, log),
 		flink.CauseBinlogPurged: fmt.Sprintf("MySQL had deleted its binary log at the saved position in %s", f.Origin),
 		flink.CauseNewTopic:     fmt.Sprintf("topic %s had been deleted and created again. The source kept its offsets in the old topic, which can skip the first records of the new one", f.Origin),
+		flink.CauseUnpublished:  fmt.Sprintf("table %s was in its publication again. PostgreSQL does not send its changes from the time before", f.Origin),
 
 		flink.CauseFewOffsets:  fmt.Sprintf("Kafka had deleted %.0f unread offsets of topic %s. So few can be markers of transactions, which hold no row", f.Count, f.Origin),
 		flink.CauseSlotUnused:  fmt.Sprintf("replication slot %s was ahead by %s and had no statistics. After a crash of PostgreSQL that is harmless. If the slot was created again, changes are missing", f.Origin, log),
@@ -42,6 +43,9 @@ func RetentionWords(f flink.Finding) string {
 	outcome := "will soon be deleted"
 	if age >= retention {
 		outcome = "may be deleted already"
+	}
+	if f.Cause == flink.CauseSnapshots {
+		return fmt.Sprintf("Table %s keeps snapshots for %s, and the job is %s behind, so unread snapshots %s", f.Origin, Span(retention), Span(age), outcome)
 	}
 	return fmt.Sprintf("Topic %s keeps records for %s, and the job is %s behind, so unread records %s", f.Origin, Span(retention), Span(age), outcome)
 }
@@ -76,4 +80,10 @@ func (f *Facts) readAgain() []flink.Remedy {
 // changeLacksOldRow adds the way on for a job that fails at a change in PostgreSQL's log, which no setting alters afterwards.
 func changeLacksOldRow(f *Facts, e *flink.Explanation) (finding, bool) {
 	return finding{remedies: f.readAgain()}, e.Quote.ID == "replica-identity"
+}
+
+// snapshotHasExpired adds the way on for a job whose position in a table of a lake no longer exists. No replay
+// takes such a source.
+func snapshotHasExpired(f *Facts, e *flink.Explanation) (finding, bool) {
+	return finding{remedies: f.allowed(flink.Remedies(flink.RemedyRestartEmpty)), leads: true}, e.Quote.ID == "snapshot-expired"
 }

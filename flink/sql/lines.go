@@ -21,3 +21,24 @@ func (s Script) naming(table, do string) []Step {
 		return name != table && !strings.HasSuffix(name, "."+table)
 	})
 }
+
+// Uses reports whether a statement that does not define a table has its name.
+func (s Script) Uses(table string) bool {
+	defining := s.Defining(table)
+	return slices.ContainsFunc(s.Steps, func(step Step) bool {
+		isDefining := slices.ContainsFunc(defining, func(d Step) bool { return d.Position == step.Position })
+		return !isDefining && hasToken(step.Text(), table, word, name)
+	})
+}
+
+// HasValue reports whether a statement has a text in quotes, once the values of some variables are put in.
+func (s Script) HasValue(text string, values map[string]string) bool {
+	return slices.ContainsFunc(s.Steps, func(step Step) bool { return hasToken(step.Resolved(values), text, literal) })
+}
+
+func hasToken(statement, text string, kinds ...kind) bool {
+	p := parsing{text: plainSpaces(statement)}
+	return slices.ContainsFunc(tokens(p.text), func(t token) bool {
+		return slices.Contains(kinds, t.kind) && strings.Trim(p.raw(t), "'`") == text
+	})
+}

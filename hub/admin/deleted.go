@@ -12,6 +12,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	"github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1/adminv1connect"
@@ -36,8 +37,13 @@ func (s *service) ListDeletedJobs(_ context.Context, req *adminv1.ListDeletedJob
 	if size := min(cmp.Or(int(req.GetPageSize()), defaultPage), maxPage); len(all) > size {
 		all, resp.NextPageToken = all[:size], pageToken(placeInList(all[size-1]))
 	}
+	slots := s.cfg.Store.SlotsOfDeletedJobs(&view, tenant)
 	for _, d := range all {
-		resp.Items = append(resp.Items, showDeleted(d))
+		item := showDeleted(d)
+		for _, slot := range slots[d.UID] {
+			item.SetSlots(append(item.GetSlots(), preview.DeletedSlotWords(slot)))
+		}
+		resp.Items = append(resp.Items, item)
 	}
 	if req.GetName() != "" && len(all) > 0 {
 		remains, _, err := s.cfg.Store.Remains(all[0].UID)

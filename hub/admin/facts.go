@@ -63,12 +63,14 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		st = s.cfg.Claims.WithShared(job, st)
 		st.Claims = nil // only the hub compares them
 		st.Findings = st.ShownFindings(job.Annotations, job.Acknowledged, known.Now)
+		st.Slots = st.OpenSlots(job.Acknowledged)
 		grows := slices.ContainsFunc(st.Findings, func(f flink.Finding) bool { return f.Kind == flink.StateGrows })
 		known.Job.StateIsOnHeap = grows && job.Spec.StateIsOnHeap() // it parses the SQL
 		known.Status = fallback.Shown(job.Job, st)
 	}
 	known.Job.MemoryForCache = job.Spec.MemoryForCache(known.Status)
 	if known.Status.RefusedChange.ID != "" { // only its remedies read the history, and a list gathers thousands of jobs
+		known.SlotsAtRisk = known.Status.Slots.NotReadBy(job.Spec)
 		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
 	}
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)

@@ -102,6 +102,7 @@ type JobSummary struct {
 	Live, Stale     bool
 	Works           bool
 	Recorded        int32
+	Slots, SlotsKey string
 }
 
 // Reports returns a func for one look at the jobs of a view. They are told as to an operator of their tenant.
@@ -125,6 +126,7 @@ func Summaries(cfg Config, view *store.View) func(store.Job) JobSummary {
 		sum := JobSummary{
 			Reason: r.Reason, Critical: r.Severity == report.Critical && !r.MayPass, Live: freshness == report.Live, Stale: freshness == report.Stale,
 			Works: r.UpToDate || r.Current && r.Status.State == flink.Running, Recorded: r.Status.RecordedGeneration + r.Status.RecordedRestart,
+			Slots: r.Slots, SlotsKey: r.SlotsKey,
 		}
 		if r.Reason != "" {
 			sum.Message = r.Message()

@@ -17,6 +17,8 @@ type Health struct {
 	Jobs     iter.Seq[Job]
 	Clusters iter.Seq2[string, bool] // that have joined, and whether each is connected
 	MaxJobs  int                     // 0: MaxExported
+	// DeletedSlots counts the replication slots that the deleted jobs of a name have left. It may be nil.
+	DeletedSlots iter.Seq2[Name, int]
 }
 
 // Job is what Health needs to know of one.
@@ -38,13 +40,14 @@ var (
 	jobFinding     = describe("finding", "1 for each kind of finding that the job has, unless it is silenced.", "kind", "harms_output")
 	jobFailedAt    = describe("last_failure_timestamp_seconds", "When the job last began to fail, in any run.")
 	jobMaxLag      = describe("max_lag_seconds", "How far the job may fall behind: spec.autoscale.maxLag.")
+	deletedSlots   = describe("deleted_slots", "Replication slots that a deleted job has left, until a person acknowledges them.")
 	statesLeftOut  = prometheus.NewDesc("waterwheel_job_states_not_exported", "Jobs whose state is left out here, since there are too many.", nil, nil)
 	connected      = prometheus.NewDesc("waterwheel_cluster_connected", "1 if the agent of a cluster that has joined is connected.", []string{"cluster"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (Health) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFinding, jobFailedAt, jobMaxLag, statesLeftOut, connected} {
+	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFinding, jobFailedAt, jobMaxLag, deletedSlots, statesLeftOut, connected} {
 		to <- d
 	}
 }
@@ -69,7 +72,24 @@ func (h Health) Collect(to chan<- prometheus.Metric) {
 			to <- j.gauge(jobNeedsPerson, 1, j.Reason, j.Severity)
 		}
 	}
+	omitted += h.collectDeleted(to, limit)
 	to <- prometheus.MustNewConstMetric(statesLeftOut, prometheus.GaugeValue, omitted)
+}
+
+// collectDeleted returns how many jobs it has left out.
+func (h Health) collectDeleted(to chan<- prometheus.Metric, limit int) (omitted float64) {
+	if h.DeletedSlots == nil {
+		return 0
+	}
+	for name, slots := range h.DeletedSlots {
+		if limit == 0 {
+			omitted++
+			continue
+		}
+		limit--
+		to <- name.gauge(deletedSlots, float64(slots))
+	}
+	return omitted
 }
 
 func (j Job) collect(to chan<- prometheus.Metric) {

@@ -32,6 +32,9 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
 		deleted.Doubt = store.DoubtDamaged
 	}
+	if slots := row.Status.OpenSlots(j.Acknowledged); len(slots) > 0 && j.Policy != flink.DeleteOrphan {
+		deleted.Slots = &slots
+	}
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
@@ -152,6 +155,7 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 			return err
 		}
 		j := newJob(t, uid, c.want)
+		j.UndeletedSlots = deleted.Slots
 		j.KeptJars, j.History = remains.KeptJars, history.Undeleted(remains.Job.History)
 		if i, mayHaveState := arrivalOf(deleted); mayHaveState && want.Spec.Stateful() {
 			i.Term, i.Who, i.At = 1, who, t.Now()

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -13,6 +14,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/preview"
 )
 
 // The types of events.
@@ -24,6 +26,7 @@ const (
 	jobRolledBack     = "job.rolledback"
 	jobStopped        = "job.stopped"
 	jobFinding        = "job.finding"
+	jobSlot           = "job.slot"
 	clusterLost       = "cluster.lost"
 	clusterBack       = "cluster.back"
 	testEvent         = "test"
@@ -31,8 +34,8 @@ const (
 
 // eventTypes are those that a webhook can choose from.
 var eventTypes = []string{
-	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, clusterLost,
-	clusterBack, rolloutStarted, rolloutHalted, rolloutFinished, tokenExpiring, hubCredentialExpiring,
+	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, jobSlot,
+	clusterLost, clusterBack, rolloutStarted, rolloutHalted, rolloutFinished, tokenExpiring, hubCredentialExpiring,
 }
 
 const (
@@ -50,6 +53,7 @@ type Summary struct {
 	Live, Stale     bool   // neither: its cluster was removed
 	Works           bool   // it runs, or rests as its spec says
 	Recorded        int32  // generation + restart that its agent has recorded; it grows with each edit and restart
+	Slots, SlotsKey string // see report.Report
 }
 
 // moment is when the hub looks.
@@ -67,7 +71,7 @@ type jobFacts struct {
 // jobEvents returns what a tenant has not been told about a job, and its notice after that.
 func jobEvents(told store.Notice, j jobFacts, at moment) (store.Notice, []store.Event) {
 	events := slices.Concat(failoverEvents(&told, j, at), rollbackEvents(&told, j, at.now), stopEvents(&told, j, at.now),
-		findingEvents(&told, j, at.now))
+		findingEvents(&told, j, at.now), slotEvents(&told, j, at.now))
 	for i := range events {
 		e := &events[i]
 		e.ID, e.Job, e.Cluster = digest(j.UID, e.Type, e.By, e.At.UnixNano()), j.Name, cmp.Or(e.Cluster, j.cluster)
@@ -170,6 +174,39 @@ func findingEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event 
 	}
 
 	return nil
+}
+
+// slotEvents tells once of slots that were left behind or have rested for long. A job that moves has no status for a moment.
+func slotEvents(told *store.Notice, j jobFacts, now time.Time) []store.Event {
+	switch {
+	case j.SlotsKey != "" && j.SlotsKey != told.Slots:
+		told.Slots = j.SlotsKey
+
+		return []store.Event{{Type: jobSlot, At: now, Message: j.Slots}}
+	case j.SlotsKey == "" && j.Works:
+		told.Slots = ""
+	}
+
+	return nil
+}
+
+// deletedSlotsAreNewsFor keeps a new webhook from getting the deletions of a month.
+const deletedSlotsAreNewsFor = 24 * time.Hour
+
+// deletedJobEvents tells once of the slots that a deleted job has left.
+func deletedJobEvents(told store.Notice, d store.DeletedJob, slots flink.Slots, now time.Time) (store.Notice, []store.Event) {
+	const key = "deleted"
+	if told.Slots == key || now.Sub(d.At) > deletedSlotsAreNewsFor {
+		return told, nil
+	}
+	words := []string{"The job is deleted."}
+	for _, slot := range slots {
+		words = append(words, preview.DeletedSlotWords(slot))
+	}
+
+	return store.Notice{Slots: key}, []store.Event{{
+		ID: digest(d.UID, jobSlot), Type: jobSlot, At: d.At, Job: d.Name, Cluster: d.Cluster, Message: strings.Join(words, " "),
+	}}
 }
 
 // Contact is what the hub has heard of a cluster's agent.

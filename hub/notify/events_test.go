@@ -175,3 +175,23 @@ func TestWhoHearsOfACluster(t *testing.T) {
 		}
 	}
 }
+
+func TestSlotsAreToldOnce(t *testing.T) {
+	s, left := newStory(t), Summary{Live: true, Works: true, Slots: "Replication slot a is left behind", SlotsKey: "a"}
+	if e := s.sees(left, jobSlot)[0]; e.Message != left.Slots {
+		t.Errorf("the event is %+v", e)
+	}
+	s.sees(unseen)
+	s.sees(left)
+	left.SlotsKey = "b"
+	s.sees(left, jobSlot)
+
+	deleted, slots := store.DeletedJob{Name: "clicks", At: s.at.now}, flink.Slots{{Name: "a"}}
+	told, events := deletedJobEvents(s.told, deleted, slots, s.at.now)
+	if len(events) != 1 || !strings.Contains(events[0].Message, "pg_drop_replication_slot('a')") {
+		t.Errorf("at the deletion: %+v", events)
+	}
+	if _, again := deletedJobEvents(told, deleted, slots, s.at.now); again != nil {
+		t.Errorf("at the next look: %+v", again)
+	}
+}

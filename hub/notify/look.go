@@ -43,6 +43,13 @@ func (s *Service) look(tenant string) news {
 		note(j.UID, next)
 		ofJobs = append(ofJobs, events...)
 	}
+	for uid, slots := range s.deps.Store.SlotsOfDeletedJobs(&view, tenant) {
+		if d, _ := view.DeletedJob(uid); len(slots) > 0 {
+			next, events := deletedJobEvents(told[uid], d, slots, at.now)
+			note(uid, next)
+			ofJobs = append(ofJobs, events...)
+		}
+	}
 	onlyTenant := !view.SeveralTenants()
 	for _, c := range view.Clusters() {
 		if _, hasJobs := holders[c.UID]; hasJobs || c.OwnedBy(tenant) || told[c.UID].Lost {

@@ -312,10 +312,13 @@ func trim(st *flink.Status) {
 	shorten(&st.TaskLimit.Table, (*string)(&st.Files.Obstacle), (*string)(&st.Check.OtherFormat), (*string)(&st.Fence.Reprocessing))
 	for i := range st.Findings {
 		f := &st.Findings[i]
-		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions, &f.Origin)
+		shorten((*string)(&f.Kind), &f.Cause, &f.Vertex, &f.Operator, &f.Table, &f.Partitions, &f.Origin, &f.Publication)
 	}
 	for i := range st.Sources {
 		shorten(&st.Sources[i].Topic, &st.Sources[i].Slot, &st.Sources[i].Vertex)
+	}
+	for i := range st.Slots {
+		shorten(&st.Slots[i].Name, &st.Slots[i].Database, &st.Slots[i].Table)
 	}
 	trimExplanation(st.Explanation)
 	trimHistory(st.History)

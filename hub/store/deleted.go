@@ -23,6 +23,8 @@ type DeletedJob struct {
 	Revision          Revision // of the write that dropped the job
 	Snapshot          string   `json:",omitempty"` // path of the last one that the hub knows
 	Doubt             Doubt    `json:",omitempty"`
+	// Slots are the replication slots that it has left; nil: none, or a person has acknowledged them.
+	Slots *flink.Slots `json:",omitempty"`
 }
 
 // Doubt is why it is not proven that a deleted job can continue where it stopped; empty: it is proven.
@@ -79,4 +81,35 @@ func (s *Store) Remains(uid string) (remains Remains, ok bool, err error) {
 		return remains, false, fmt.Errorf("read the deleted job %s: %w", uid, err)
 	}
 	return remains, ok, nil
+}
+
+// ForgetSlotsOf saves that the slots of a deleted job are no longer reported.
+func (t *Txn) ForgetSlotsOf(v DeletedJob) {
+	v.Slots = nil
+	t.put(tableDeletedJobs, v.UID, v, nil)
+}
+
+// SlotsOfDeletedJobs are the slots that the deleted jobs of a tenant have left, by uid. It leaves out those that a job reads again.
+func (s *Store) SlotsOfDeletedJobs(view *View, tenant string) map[string]flink.Slots {
+	all := map[string]flink.Slots{}
+	for _, d := range values[DeletedJob](rowsUnder(view.txn, tableDeletedJobs, indexTenant, prefix(tenant))) {
+		if d.Slots != nil {
+			all[d.UID] = slices.Clone(*d.Slots)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	type place struct{ name, database string }
+	inUse := map[place]bool{}
+	for j := range view.EachJob(tenant) {
+		row, _ := s.Status(j.UID)
+		for _, slot := range row.Status.AllSlots().Used() {
+			inUse[place{slot.Name, slot.Database}], inUse[place{name: slot.Name}] = true, true
+		}
+	}
+	for uid, slots := range all {
+		all[uid] = slices.DeleteFunc(slots, func(slot flink.Slot) bool { return inUse[place{slot.Name, slot.Database}] })
+	}
+	return all
 }

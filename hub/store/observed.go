@@ -117,6 +117,8 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 	if w.newest != nil {
 		r.Status.Settled = fallback.Settled(w.newest.Status.Settled, r.Status.Settled)
 		r.Status = r.Status.Inheriting(w.newest.Status)
+	} else if j, _ := s.View().Job(r.JobUID); j.UndeletedSlots != nil {
+		r.Status = r.Status.Inheriting(j.UndeletedSlots.BeforeFirstTerm())
 	}
 	r.Forgotten = history.Forgotten(r.Status.History, kept.Status.History, kept.Forgotten)
 	if r.Nack == nil {

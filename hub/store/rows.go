@@ -184,8 +184,10 @@ type Job struct {
 	SecretsChosen Revision   `json:",omitzero"`
 	KeptJars      []KeptJars `json:",omitempty"` // the directory that was reported last comes first
 
-	// Acknowledged is when the last rows were skipped that a person has accepted.
+	// Acknowledged is when the last rows were skipped that a person has accepted, or the last slot began to rest or was left.
 	Acknowledged time.Time `json:",omitzero"`
+	// UndeletedSlots are the replication slots of the deleted job that it continues. Its first status takes them over.
+	UndeletedSlots *flink.Slots `json:",omitempty"`
 	// AcknowledgedLoss is when the possible loss of output was found that a person has accepted.
 	AcknowledgedLoss time.Time `json:",omitzero"`
 

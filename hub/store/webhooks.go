@@ -63,6 +63,7 @@ type Notice struct {
 	RolledBack string   `json:",omitzero"` // hash of why the agent rolled the job back, while that stands
 	Stopped    int32    `json:",omitzero"` // 1 + generation + restart with which the job stopped, until it works again
 	Finding    string   `json:",omitzero"` // its kind, while the job needs a person for it
+	Slots      string   `json:",omitzero"` // the key of the slots that need a person
 	Lost       bool     `json:",omitzero"`
 	Rollout    string   `json:",omitzero"` // its state, and since when
 	Expires    int64    `json:",omitzero"` // Unix time of the end of a credential

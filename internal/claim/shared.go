@@ -33,11 +33,17 @@ func WithShared(tenant string, s flink.Status, others []Holder) flink.Status {
 		follows = len(s.Findings)
 	}
 	s.Findings = slices.Insert(slices.Clone(s.Findings), follows, found)
-	s.Sources = slices.Clone(s.Sources)
-	for i, source := range s.Sources {
-		mark := NameMark(source.Slot)
+	isShared := func(slot string) bool {
+		mark := NameMark(slot)
 		isMasked := !slices.ContainsFunc(own, func(c flink.Claim) bool { return c.Name == mark }) // so it can be any of them
-		s.Sources[i].Shared = source.Slot != "" && (isMasked || slices.Contains(names, mark))
+		return slot != "" && (isMasked || slices.Contains(names, mark))
+	}
+	s.Sources, s.Slots = slices.Clone(s.Sources), slices.Clone(s.Slots)
+	for i, source := range s.Sources {
+		s.Sources[i].Shared = isShared(source.Slot)
+	}
+	for i, slot := range s.Slots {
+		s.Slots[i].Shared = !slot.IsLeft() && isShared(slot.Name)
 	}
 	return s
 }

@@ -12,6 +12,7 @@ func (a *app) acknowledgeCmd() *cobra.Command {
 		Use: "acknowledge JOB", Short: "Accept that a job has skipped rows, or may have lost output", Args: args(1, 1),
 		Long: `Accept that a job has skipped rows, because a source no longer had its saved position.
 Or accept that output may be missing, because a sink could not confirm a commit. "waterwheel why JOB" says which rows.
+It also ends the report of replication slots that rest or were left behind, for a deleted job too. It drops no slot.
 
 The job does not restart, and the rows stay missing. It no longer needs a person for them. A later gap is reported again.`,
 		Example: "  waterwheel acknowledge clicks",
@@ -32,6 +33,10 @@ The job does not restart, and the rows stay missing. It no longer needs a person
 			for _, f := range resp.GetAcknowledged() {
 				if f.GetKind() == flink.ConditionPossibleLoss {
 					say(cmd, "job/%s: the possible loss of output is acknowledged", name)
+					continue
+				}
+				if flink.FindingKind(f.GetKind()).IsOfSlots() {
+					say(cmd, "job/%s: replication slot %s is acknowledged", name, oneLine(f.GetOrigin()))
 					continue
 				}
 				say(cmd, "job/%s: the skipped rows of %s are acknowledged", name, oneLine(f.GetOrigin()))

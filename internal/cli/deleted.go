@@ -98,8 +98,32 @@ func (g *getter) showDeleted(ctx context.Context) error {
 	if err := t.write(g.out, g.colour(g.out)); err != nil {
 		return err
 	}
+	for _, line := range slotLines(all) {
+		fmt.Fprintln(g.out, g.scoped(line))
+	}
 	_, err = fmt.Fprintln(g.errs, g.scoped("To bring one back: `waterwheel undelete NAME`"))
 	return err
+}
+
+// slotLines name the replication slots that deleted jobs have left.
+func slotLines(all []*adminv1.DeletedJob) (lines []string) {
+	for _, d := range all {
+		for _, slot := range d.GetSlots() {
+			lines = append(lines, fmt.Sprintf("job/%s is deleted. %s", oneLine(d.GetName()), oneLine(slot)))
+		}
+		if len(d.GetSlots()) > 0 {
+			lines = append(lines, fmt.Sprintf("To acknowledge that: `waterwheel acknowledge %s`", oneLine(d.GetName())))
+		}
+	}
+	return lines
+}
+
+// saySlotsOfDeleted tells what the deleted jobs of a name have left. It says nothing if the hub does not answer.
+func (a *app) saySlotsOfDeleted(cmd *cobra.Command, h *hub, name string) {
+	all, _ := h.allDeleted(cmd.Context(), name)
+	for _, line := range slotLines(all) {
+		say(cmd, "%s", a.scoped(line))
+	}
 }
 
 // offerUndelete says nothing if the hub keeps no deleted jobs.

@@ -34,6 +34,9 @@ func (a *app) describeCmd() *cobra.Command {
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
 				p := &sheet{now: a.now()}
 				if err := p.describe(cmd.Context(), h, kind, name); err != nil {
+					if notFound(err) && kind == "jobs" {
+						a.saySlotsOfDeleted(cmd, h, name)
+					}
 					return err
 				}
 				_, err := fmt.Fprint(cmd.OutOrStdout(), asText(a.scoped(p.String())))

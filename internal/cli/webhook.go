@@ -37,6 +37,7 @@ failover.completed  it runs there
 job.rolledback      the agent or a person took a job back to an earlier version
 job.stopped         a job does not work, and needs a person
 job.finding         a job loses rows or writes none, or soon will
+job.slot            a replication slot was left behind, or has rested for an hour
 cluster.lost        a cluster has been silent for 90 seconds
 cluster.back        it is connected again
 token.expiring      a token of the tenant has 14 days left

@@ -21,6 +21,9 @@ func (a *app) whyCmd() *cobra.Command {
 				return err
 			}
 			j, err := h.job(cmd.Context(), name)
+			if err == nil || notFound(err) {
+				defer a.saySlotsOfDeleted(cmd, h, name)
+			}
 			if err != nil {
 				return err
 			}

@@ -31,6 +31,7 @@ var (
 		flink.CauseSameTime, flink.CauseNewTopic, flink.CauseFewOffsets, flink.CauseSlotUnused, flink.CauseOtherServer, flink.CauseLateAnswer,
 		flink.CauseNoAnswer, flink.CauseNoAccess, flink.CauseNoPosition, flink.CauseNoTopicID, flink.CauseNoRetention, flink.CauseNewJobManager,
 		flink.CauseManySources, flink.CauseNoMetrics, flink.CauseNoSample, flink.CauseNoLateCount, flink.CauseManyFindings, flink.CauseTotals,
+		flink.CauseSlotCreation, flink.CauseTableLock, flink.CauseInOnePiece, flink.CauseUnpublished, flink.CauseSnapshots, flink.CauseNoLook,
 	}
 )
 

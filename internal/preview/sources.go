@@ -11,17 +11,20 @@ import (
 
 // SourcesAtStop say what a job that stops leaves in the systems that it reads.
 func SourcesAtStop(s flink.Status, isDeleted bool) (notes []string) {
+	for _, slot := range s.AllSlots().Used() {
+		if isDeleted {
+			notes = append(notes, DeletedSlotWords(slot))
+			continue
+		}
+		notes = append(notes, fmt.Sprintf("Replication slot %s stays, and PostgreSQL keeps its log for it until the job is resumed. "+
+			"Watch the server's disk. If the slot is dropped, the job misses changes.", slot.Name))
+	}
 	saysRetention := !isDeleted
 	for _, source := range s.Sources {
 		switch {
-		case source.Shared && isDeleted:
-			notes = append(notes, fmt.Sprintf("Replication slot %s stays. Do not drop it: another job has a slot of that name, and may need it.", source.Slot))
-		case source.Slot != "" && isDeleted:
-			notes = append(notes, fmt.Sprintf("Replication slot %s stays, and PostgreSQL keeps its log for it until the disk is full. "+
-				"If no job will continue from this state, drop the slot with pg_drop_replication_slot.", source.Slot))
 		case source.Slot != "":
-			notes = append(notes, fmt.Sprintf("Replication slot %s stays, and PostgreSQL keeps its log for it until the job is resumed. "+
-				"Watch the server's disk. If the slot is dropped, the job misses changes.", source.Slot))
+		case source.IsTable && !isDeleted:
+			notes = append(notes, snapshotWords(source))
 		case saysRetention:
 			saysRetention = false
 			notes = append(notes, fmt.Sprintf("Topic %s keeps records for %s. If the job rests for longer, it skips rows.", source.Topic, report.Span(source.Retention)))
@@ -34,8 +37,42 @@ func SourcesAtStop(s flink.Status, isDeleted bool) (notes []string) {
 	return notes
 }
 
-// SourcesAtEdit say what it means for the systems that a job reads if an edit suspends or resumes it.
+// DeletedSlotWords tell of a slot that a deleted job leaves.
+func DeletedSlotWords(slot flink.Slot) string {
+	if slot.Shared {
+		return fmt.Sprintf("Replication slot %s stays. Do not drop it: another job has a slot of that name, and may need it.", slot.Name)
+	}
+	return fmt.Sprintf("Replication slot %s stays, and PostgreSQL keeps its log for it until the disk is full. "+
+		"If no other job reads it, and none will continue from this state, %s.", slot.Name, report.DropSlot(slot))
+}
+
+func snapshotWords(table flink.Source) string {
+	kept := report.Span(table.Retention)
+	if table.MostSnapshots > 0 {
+		kept += fmt.Sprintf(", and at most %d of them", table.MostSnapshots)
+	}
+	return fmt.Sprintf("Table %s keeps snapshots for %s. If unread ones expire while the job rests, it must read the table again. "+
+		"The option 'consumer-id' keeps them.", table.Topic, kept)
+}
+
+// SourcesAtEdit say what an edit means for the systems that a job reads.
 func SourcesAtEdit(s flink.Status, before, after flink.Spec, now time.Time) []string {
+	return append(slotsAtEdit(s.AllSlots(), before, after), sourcesAtRest(s, before, after, now)...)
+}
+
+// slotsAtEdit name the slots that an edit takes out of the text. A consent names all that may be left.
+func slotsAtEdit(slots flink.Slots, before, after flink.Spec) (notes []string) {
+	isConsent := after.StateChange != before.StateChange && after.StateChange.ID != ""
+	unclearBefore := slots.NotReadBy(before)
+	for _, slot := range slots.NotReadBy(after) {
+		if isConsent || !slices.Contains(unclearBefore, slot) {
+			notes = append(notes, report.SlotAtRiskWords(slot)+".")
+		}
+	}
+	return notes
+}
+
+func sourcesAtRest(s flink.Status, before, after flink.Spec, now time.Time) []string {
 	wasSuspended, isSuspended := before.State == flink.StateSuspended, after.State == flink.StateSuspended
 	if isSuspended && !wasSuspended {
 		return SourcesAtStop(s, false)

@@ -13,6 +13,7 @@ func FindingsToProto(all []flink.Finding) (out []*flinkv1.Finding) {
 		out = append(out, flinkv1.Finding_builder{
 			Kind: string(f.Kind), Cause: f.Cause, Since: stamp(f.Since), Vertex: f.Vertex, Operator: f.Operator, Table: f.Table, Line: f.Line,
 			Partitions: f.Partitions, Count: f.Count, Of: f.Of, Watermark: stamp(f.Watermark), Silenced: f.Silenced, Origin: f.Origin,
+			Publication: f.Publication,
 		}.Build())
 	}
 	return out
@@ -23,7 +24,7 @@ func findingsFromProto(all []*flinkv1.Finding) (out []flink.Finding) {
 		out = append(out, flink.Finding{
 			Kind: flink.FindingKind(f.GetKind()), Cause: f.GetCause(), Since: moment(f.GetSince()), Vertex: f.GetVertex(), Operator: f.GetOperator(),
 			Table: f.GetTable(), Line: f.GetLine(), Partitions: f.GetPartitions(), Count: amount(f.GetCount()), Of: amount(f.GetOf()),
-			Watermark: moment(f.GetWatermark()), Silenced: f.GetSilenced(), Origin: f.GetOrigin(),
+			Watermark: moment(f.GetWatermark()), Silenced: f.GetSilenced(), Origin: f.GetOrigin(), Publication: f.GetPublication(),
 		})
 	}
 	return out
@@ -31,7 +32,9 @@ func findingsFromProto(all []*flinkv1.Finding) (out []flink.Finding) {
 
 func sourcesToProto(all []flink.Source) (out []*flinkv1.Source) {
 	for _, s := range all[:min(len(all), flink.MaxSources)] {
-		out = append(out, flinkv1.Source_builder{Topic: s.Topic, RetentionSeconds: s.Retention.Seconds(), Slot: s.Slot}.Build())
+		out = append(out, flinkv1.Source_builder{
+			Topic: s.Topic, RetentionSeconds: s.Retention.Seconds(), Slot: s.Slot, IsTable: s.IsTable, MostSnapshots: s.MostSnapshots,
+		}.Build())
 	}
 	return out
 }
@@ -39,7 +42,23 @@ func sourcesToProto(all []flink.Source) (out []*flinkv1.Source) {
 func sourcesFromProto(all []*flinkv1.Source) (out []flink.Source) {
 	for _, s := range all[:min(len(all), flink.MaxSources)] {
 		retention := time.Duration(amount(s.GetRetentionSeconds() * float64(time.Second)))
-		out = append(out, flink.Source{Topic: s.GetTopic(), Retention: retention, Slot: s.GetSlot()})
+		out = append(out, flink.Source{
+			Topic: s.GetTopic(), Retention: retention, Slot: s.GetSlot(), IsTable: s.GetIsTable(), MostSnapshots: s.GetMostSnapshots(),
+		})
+	}
+	return out
+}
+
+func slotsToProto(all flink.Slots) (out []*flinkv1.Slot) {
+	for _, s := range all {
+		out = append(out, flinkv1.Slot_builder{Name: s.Name, Database: s.Database, Table: s.Table, LeftAt: stamp(s.LeftAt)}.Build())
+	}
+	return out
+}
+
+func slotsFromProto(all []*flinkv1.Slot) (out flink.Slots) {
+	for _, s := range all[:min(len(all), flink.MaxReplicationSlots)] {
+		out = append(out, flink.Slot{Name: s.GetName(), Database: s.GetDatabase(), Table: s.GetTable(), LeftAt: moment(s.GetLeftAt())})
 	}
 	return out
 }

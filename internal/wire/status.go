@@ -80,6 +80,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
 	p.Claims = ClaimsToProto(s.Claims)
 	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
+	p.Slots, p.SlotsKnown = slotsToProto(s.Slots), s.SlotsKnown
 	if f := s.Files; f != (flink.StateFiles{}) {
 		p.StateFiles = flinkv1.StateFiles_builder{Bytes: f.Bytes, Obstacle: string(f.Obstacle), Final: f.Final}.Build()
 	}
@@ -158,6 +159,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
 	s.Claims = ClaimsFromProto(p.GetClaims())
 	s.Findings, s.Sources, s.ReadAnewAt = findingsFromProto(p.GetFindings()), sourcesFromProto(p.GetSources()), moment(p.GetReadAnewAt())
+	s.Slots, s.SlotsKnown = slotsFromProto(p.GetSlots()), p.GetSlotsKnown()
 	s.TaskLimit = flink.TaskLimit{Tasks: p.GetTaskLimit().GetTasks(), Table: p.GetTaskLimit().GetTable()}
 	return s
 }

@@ -35,6 +35,18 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: {{ printf "Job %s loses rows or writes none, or soon will; %s" $job $why | quote }}
+        - alert: WaterwheelJobSlotRests
+          expr: waterwheel_job_finding{kind="SlotRests"} == 1
+          for: 1h
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "Job %s does not run, and PostgreSQL keeps its log for it; %s" $job $why | quote }}
+        - alert: WaterwheelJobLeftSlot
+          expr: waterwheel_job_finding{kind="SlotLeft"} == 1 or waterwheel_job_deleted_slots > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: {{ printf "Job %s has left a replication slot, which fills PostgreSQL's disk; %s" $job $why | quote }}
         - alert: WaterwheelJobFallsBehind
           # For a slow job, the count of a Kafka source can fall while the backlog grows.
           expr: |-

@@ -19,6 +19,9 @@ tests:
       - {series: 'waterwheel_job_stopped{job_name="tried-again"}', values: 1x70 stale}
       - {series: 'waterwheel_job_finding{job_name="no-windows",harms_output="true"}', values: 1x90}
       - {series: 'waterwheel_job_finding{job_name="skewed",harms_output="false"}', values: 1x90}
+      - {series: 'waterwheel_job_finding{job_name="just-suspended",kind="SlotRests"}', values: 1x90}
+      - {series: 'waterwheel_job_finding{job_name="lost-a-source",kind="SlotLeft"}', values: 1x90}
+      - {series: 'waterwheel_job_deleted_slots{job_name="deleted"}', values: 2x90}
       - {series: 'waterwheel_job_heap_ratio{job_name="full"}', values: 0.99x90}
       - {series: 'waterwheel_jobs_not_exported{job_name="crowded"}', values: 7x90}
       - {series: 'waterwheel_jobs_not_exported{job_name="roomy"}', values: 0x90}
@@ -69,6 +72,8 @@ tests:
           - {labels: '{alertname="WaterwheelJobExceedsMaxLag", job_name="slow-kafka"}', value: 1}
           - {labels: '{alertname="WaterwheelJobStopped", job_name="tried-again"}', value: 1}
           - {labels: '{alertname="WaterwheelJobOutputIsHarmed", job_name="no-windows"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobLeftSlot", job_name="lost-a-source"}', value: 1}
+          - {labels: '{alertname="WaterwheelJobLeftSlot", job_name="deleted"}', value: 1}
           - {labels: '{alertname="WaterwheelJobHeapFull", job_name="full"}', value: 1}
           - {labels: '{alertname="WaterwheelJobsNotExported", job_name="crowded"}', value: 1}
           - {labels: '{alertname="WaterwheelClusterLost", cluster="lost"}', value: 1}
