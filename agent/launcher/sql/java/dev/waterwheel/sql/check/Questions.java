@@ -4,6 +4,7 @@ import dev.waterwheel.sql.StatementException;
 import dev.waterwheel.sql.connectors.Background;
 import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.Finding;
+import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.connectors.UsedTable;
 import dev.waterwheel.sql.plan.Identities;
 import dev.waterwheel.sql.plan.Matching;
@@ -60,6 +61,21 @@ public final class Questions {
         Plan after = new Plan(); // with the key of that plan
         after.tables = session.batch ? Map.of() : Identities.identify(matching.after.catalogTables, before);
         return judge(findings(changed(used, before, after), session.classes()), before, session.script);
+    }
+
+    /**
+     * Asks before the start of a version that has had no check, such as that of a new job. A system
+     * that gives no answer refuses nothing here.
+     */
+    public static void askBeforeStart(Configuration config, Session session, Matching matching)
+            throws InterruptedException {
+        if (!config.getString(OF_EDIT, "").equals("true")) {
+            return;
+        }
+        List<UsedTable> used = matching.after.usedTables.stream()
+                .filter(table -> Connectors.of(table.options).has(Trait.ASKED_BEFORE_A_START))
+                .collect(Collectors.toList());
+        judge(findings(changed(used, matching.before, matching.after), session.classes()), new Plan(), session.script);
     }
 
     /** A table that only has another name is not among them. The plan of a batch job has no tables, so all of its tables are. */

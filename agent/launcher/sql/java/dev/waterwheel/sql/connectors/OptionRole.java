@@ -27,6 +27,8 @@ public enum OptionRole {
     LATER_ROWS("scan\\.(startup|bounded)\\..*|(.*\\.)?ignore-parse-errors"),
     /** They read like those for login and speed, and decide which rows a source gives. */
     CHOOSES_ROWS(""),
+    /** How the other system encodes its changes. A position does not last when it changes. */
+    DECODER(""),
     /** Where a source continues when the system no longer has its position. */
     LOST_POSITION(""),
     /** How often a source looks for new files. Without it, the source reads them once. */

@@ -25,6 +25,11 @@ public interface SourceConnector extends Connector {
         return new Past(Past.Kind.NOT_KNOWN);
     }
 
+    /** Has it read no row so far? It takes the saved state of the source. */
+    default boolean hasReadNothing(OperatorState saved) {
+        return false;
+    }
+
     /** How does it read again? It changes the factory of Flink's operator to begin there, and to hold event time if it should. */
     default void rewind(Object operator, Map<String, String> options, Beginning beginning, boolean holdsEventTime) {}
 

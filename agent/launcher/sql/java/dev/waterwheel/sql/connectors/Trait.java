@@ -18,6 +18,10 @@ public enum Trait {
     SHARED_POSITION,
     /** `waterwheel seek` moves its position, and its options for the start do not. */
     SEEKABLE,
+    /** Its system is asked before a new job starts too: what that lacks does not pass by itself, or loses rows. */
+    ASKED_BEFORE_A_START,
+    /** A script can create the tables of its catalog, so `try` and `test` need not open that. */
+    DECLARED_IN_SCRIPT,
     NO_LOOKUPS,
     /** A table is the files below its option 'path'. */
     DIRECTORY,

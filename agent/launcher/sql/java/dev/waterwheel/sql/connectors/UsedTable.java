@@ -40,6 +40,11 @@ public final class UsedTable {
         return Connectors.of(options).findServer(options);
     }
 
+    /** Whether a message may repeat a value. One that the script does not spell comes from a variable. */
+    public boolean isSpelled(String value) {
+        return spelled.test(value);
+    }
+
     public String label() {
         return "table " + name;
     }

@@ -88,11 +88,18 @@ public final class Submission {
         }
         if (!start.again) {
             refuseUnproven(session, verdict);
+            boolean isPlanned = !session.changes.unplannable();
+            if (isPlanned) {
+                Questions.askBeforeStart(config, session, verdict.matching);
+            }
             store.markDone(done);
             if (!session.changes.pending.isEmpty()) {
                 session = new Session(config, script, CatalogChanges.real(done, store::markDone));
                 verdict = judge(before, session);
                 refuseUnproven(session, verdict);
+            }
+            if (!isPlanned) {
+                Questions.askBeforeStart(config, session, verdict.matching);
             }
             done.addAll(session.changes.ran);
             store.markDone(done);

@@ -8,7 +8,7 @@ import dev.waterwheel.sql.connectors.Trait;
 /** Tables of a lake in Iceberg. */
 public final class IcebergConnector extends NamedConnector implements SourceConnector, SinkConnector {
     public IcebergConnector() {
-        super("iceberg", "Iceberg", Trait.READS_BY_NAME, Trait.FOUND_BY_NAME);
+        super("iceberg", "Iceberg", Trait.READS_BY_NAME, Trait.DECLARED_IN_SCRIPT, Trait.FOUND_BY_NAME);
     }
 
     @Override

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.apache.flink.util.ExceptionUtils;
 
 /**
- * Asks a database whether it takes a login and has a table with its columns. It reads no row. For change capture it looks for
- * no table: the names of tables are patterns there, and a missing column is NULL.
+ * Asks a database whether it takes a login and has a table with its columns. It reads no row. For change capture it leaves
+ * the questions to its {@link Log}.
  */
 public final class DatabaseServer implements Server {
     private static final String DATABASE = "the database";
@@ -43,7 +43,7 @@ public final class DatabaseServer implements Server {
 
     /** Asks a database whether its log has what change capture needs. */
     public interface Log {
-        Finding ask(Connection connection, UsedTable table) throws SQLException;
+        List<Finding> ask(Connection connection, List<UsedTable> tables) throws SQLException;
     }
 
     /** Takes the log that the table reads, or null if it reads or writes rows. */
@@ -90,8 +90,10 @@ public final class DatabaseServer implements Server {
                     Finding.notKnown(table, "the database was not asked, since a connection may create it")));
         } else {
             try (Connection connection = connect(timeout)) {
-                for (UsedTable table : tables) {
-                    findings.add(captures ? askCapture(connection, table) : askTable(connection, table, timeout));
+                if (captures) {
+                    findings.addAll(askLog(connection, tables));
+                } else {
+                    tables.forEach(table -> findings.add(askTable(connection, table, timeout)));
                 }
             } catch (SQLException e) {
                 tables.subList(findings.size(), tables.size()).forEach(table -> findings.add(notConnected(table, e)));
@@ -158,11 +160,11 @@ public final class DatabaseServer implements Server {
                 .anyMatch(kind -> ExceptionUtils.findThrowable(failure, kind).isPresent());
     }
 
-    private Finding askCapture(Connection connection, UsedTable table) {
+    private List<Finding> askLog(Connection connection, List<UsedTable> tables) {
         try {
-            return log.ask(connection, table);
+            return log.ask(connection, tables);
         } catch (SQLException e) {
-            return unexplained(table, e);
+            return tables.stream().map(table -> unexplained(table, e)).collect(Collectors.toList());
         }
     }
 

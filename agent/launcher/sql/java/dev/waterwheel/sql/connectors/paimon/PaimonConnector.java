@@ -13,7 +13,7 @@ import java.util.Map;
 /** Tables of a lake in Paimon. */
 public final class PaimonConnector extends NamedConnector implements SourceConnector, SinkConnector {
     public PaimonConnector() {
-        super("paimon", "Paimon", Trait.READS_BY_NAME);
+        super("paimon", "Paimon", Trait.READS_BY_NAME, Trait.DECLARED_IN_SCRIPT);
     }
 
     @Override
