@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.connectors.Identity;
 import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +67,23 @@ class RulesTest {
         assertEquals("", new Edit(restarted, String.format(join, "o.cents * 2", "20")).refusal());
         String refusal = new Edit(restarted, String.format(join, capped, "20")).refusal();
         assertTrue(refusal.contains("an earlier edit has changed the filter on cents"), refusal);
+    }
+
+    @Test
+    void aDecoderCanChangeOnlyBeforeTheFirstRow() {
+        Edit edit = new Edit(
+                "CREATE TABLE bills (firm STRING, cents BIGINT) WITH ('connector' = 'oracle', 'input' = 'CHANGELOG',"
+                        + " 'seed' = '1'{|, 'decoding.plugin.name' = 'pgoutput'}); INSERT INTO by_key SELECT * FROM bills");
+        assertEquals("", edit.refusal());
+
+        Snapshot written = new Snapshot();
+        written.operators.putAll(edit.snapshot.operators);
+        Edit later = new Edit(
+                edit.before,
+                "CREATE TABLE bills (firm STRING, cents BIGINT) WITH ('connector' = 'oracle', 'input' = 'CHANGELOG',"
+                        + " 'seed' = '1', 'decoding.plugin.name' = 'pgoutput'); INSERT INTO by_key SELECT * FROM bills");
+        Matching matching = new Matching(later.before, later.after, written);
+        assertTrue(new Verdict(matching, Edit.EDITED, Map.of(), Edit.NO_CONSENT).refuses());
     }
 
     @Test

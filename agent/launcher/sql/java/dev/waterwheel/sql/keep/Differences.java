@@ -121,6 +121,9 @@ public final class Differences {
             Flow flow = now.stateful && now.step >= 0 ? after.steps.get(now.step).flow : null;
             if (flows.contains(flow) && flow.inputs.isEmpty()) {
                 insert.optimized.continuing.add(flow.step.origin);
+                if (!matching.takesNoPosition(now)) {
+                    insert.optimized.underWay.add(flow.step.origin);
+                }
             } else if (flows.contains(flow)) {
                 insert.optimized.takesFrom.addAll(old.feeds.keySet());
             }

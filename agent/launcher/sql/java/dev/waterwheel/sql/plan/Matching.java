@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.plan;
 
+import dev.waterwheel.sql.connectors.Connectors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ public final class Matching {
 
     private final Map<Plan.Operator, Plan.Operator> successors = new HashMap<>();
     private final Map<String, List<Plan.Operator>> byRole;
+    private final Snapshot snapshot;
 
     /** State that the statements for one table no longer have. */
     public static final class Loss {
@@ -47,6 +49,7 @@ public final class Matching {
     public Matching(Plan before, Plan after, Snapshot snapshot) {
         this.before = before;
         this.after = after;
+        this.snapshot = snapshot;
         byRole = after.operators.stream().collect(Collectors.groupingBy(now -> now.role));
         pair(this::alike, false, (old, now) -> old.feeds.equals(now.feeds) && old.exact.equals(now.exact));
         pair(this::alike, true, (old, now) -> sameStatement(old, now) && old.filters.equals(now.filters));
@@ -70,6 +73,14 @@ public final class Matching {
                 old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old, old.label + ", " + why, state))));
             }
         });
+    }
+
+    /** Whether the state that a new source takes shows no row as read. The start judges an expected snapshot again. */
+    public boolean takesNoPosition(Plan.Operator source) {
+        OperatorState saved = snapshot.operators.get(predecessors.get(source).id);
+        Map<String, String> options = after.steps.get(source.step).options;
+        return snapshot.isExpected
+                || saved != null && options != null && Connectors.findSource(Connectors.nameIn(options)).hasReadNothing(saved);
     }
 
     /** An older plan does not tell. */

@@ -28,6 +28,9 @@ public final class Snapshot {
     /** Why the snapshot cannot be read; empty: it can. */
     public String unreadable = "";
 
+    /** The run has written none yet, see {@link #expectedOf}. */
+    boolean isExpected;
+
     /** A start fails if the snapshot cannot be read, so that no state is dropped by chance. A missing one is left to Flink to report. */
     public static Snapshot read(String path, boolean checking) throws IOException {
         Snapshot snapshot = new Snapshot();
@@ -55,6 +58,7 @@ public final class Snapshot {
     /** What a snapshot of a plan will have. */
     public static Snapshot expectedOf(Plan plan) {
         Snapshot snapshot = new Snapshot();
+        snapshot.isExpected = true;
         for (Plan.Operator operator : plan.operators) {
             OperatorState state = emptyState(new OperatorID(StringUtils.hexStringToByte(operator.id)));
             if (operator.sink ? keepsOutput(operator, plan) : operator.step >= 0) {

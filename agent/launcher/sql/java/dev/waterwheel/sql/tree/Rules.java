@@ -108,6 +108,9 @@ final class Rules {
                 ofLastColumns("columns of a table that skips bad records", FROM_NOW_ON)
                         .needs(d -> d.old.onlyAppends() && d.now.onlyAppends(), READ_IN_ANOTHER_WAY),
                 new Rule("another address of the same system", AS_IF, SOURCE).when(d -> d.isOption(OptionRole.ADDRESS)),
+                new Rule("the decoder of a source that has read no row", AS_IF, SOURCE)
+                        .when(d -> d.isOption(OptionRole.DECODER))
+                        .when(d -> Collections.disjoint(d.sources(), d.insert().optimized.underWay)),
                 new Rule("another interval for watching files", AS_IF, SOURCE)
                         .when(d -> d.isOption(OptionRole.WATCHING))
                         .needs(

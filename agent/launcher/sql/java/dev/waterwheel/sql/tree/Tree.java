@@ -67,6 +67,8 @@ public final class Tree {
         public final Set<String> takesFrom = new TreeSet<>();
         /** The identities of the sources that continue from a position. */
         public final Set<String> continuing = new TreeSet<>();
+        /** Those of them that may have read a row. */
+        public final Set<String> underWay = new TreeSet<>();
         /** The start creates or changes its table, so a check does not know it. */
         public boolean standIn;
         /** An old operator for its table has state that no new one takes. */
