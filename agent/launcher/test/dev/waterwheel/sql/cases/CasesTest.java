@@ -11,6 +11,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.ObjectNode;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.data.GenericRowData;
@@ -95,12 +96,15 @@ class CasesTest {
         assertTrue(upserts.contains(RowKind.DELETE) && !upserts.contains(RowKind.UPDATE_BEFORE));
     }
 
-    private static TestedScript plan(String query) {
+    private static TestedScript plan(String... statements) {
         ObjectNode request = Cells.JSON.createObjectNode();
         request.putObject("config");
         request.putObject("variables");
         request.putObject("clock").put("time", "2025-01-01");
-        request.set("steps", Scripts.steps(CLICKS, query));
+        request.set(
+                "steps",
+                Scripts.steps(
+                        Stream.concat(Stream.of(CLICKS), Stream.of(statements)).toArray(String[]::new)));
         return new TestedScript(request);
     }
 
@@ -121,13 +125,37 @@ class CasesTest {
                                 "SELECT COUNT(*) AS n FROM TABLE(TUMBLE(TABLE clicks, DESCRIPTOR(p), INTERVAL '1' HOUR))"
                                         + " GROUP BY window_start, window_end"),
                         "line 2: INSERT INTO t has a window of processing time",
-                        "CREATE CATALOG lake WITH ('type' = 'paimon')",
+                        "CREATE CATALOG store WITH ('type' = 'hive')",
                         "line 2, column 1: a test opens no lasting catalog")
                 .forEach((statement, wanted) -> {
                     String refusal = assertThrows(StatementException.class, () -> plan(statement))
                             .getMessage();
                     assertTrue(refusal.contains(wanted), refusal);
                 });
+    }
+
+    @Test
+    void aLakeHasTheTablesThatTheScriptCreates() {
+        String lake = "CREATE CATALOG lake WITH ('type' = 'paimon', 'warehouse' = 's3://lake')";
+        TestedScript script = plan(
+                lake,
+                "ALTER CATALOG lake SET ('warehouse' = 's3://other')",
+                "USE lake.shop",
+                "CREATE TABLE IF NOT EXISTS prices (id INT, PRIMARY KEY (id) NOT ENFORCED)",
+                "CREATE TABLE IF NOT EXISTS lake.marts.copied (id INT) WITH ('bucket' = '2')",
+                "ALTER TABLE lake.marts.copied ADD twice INT",
+                "INSERT INTO lake.marts.copied SELECT id, 2 * id FROM prices");
+        assertEquals(List.of("id", "twice"), script.written.get("copied").get(0).columns);
+        assertTrue(script.detour.tables.get("prices").changes.contains(RowKind.DELETE));
+
+        for (String undeclared : List.of(
+                "INSERT INTO lake.shop.copied SELECT id FROM clicks",
+                "ALTER TABLE lake.shop.copied ADD twice INT",
+                writing("SELECT id FROM lake.shop.prices"))) {
+            String refusal = assertThrows(StatementException.class, () -> plan(lake, undeclared))
+                    .getMessage();
+            assertTrue(refusal.contains("does not open the catalog lake, so declare"), refusal);
+        }
     }
 
     @Test

@@ -12,13 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class TryDetourTest {
     private static final String NUMBERS = "CREATE TABLE numbers (n BIGINT) WITH ('connector' = 'datagen')";
-    private static final String SHOP = "CREATE TABLE shop (n BIGINT) WITH ('connector' = 'postgres-cdc')";
+    private static final String SHOP = "CREATE TABLE shop (n BIGINT) WITH ('connector' = 'oracle-cdc')";
     private static final String SINK = "CREATE TABLE sink (n BIGINT) WITH ('connector' = 'without-a-jar')";
 
     /** Each output by its name, and whether it changes. */
     private static String outputsOf(String... script) {
-        TryDetour detour = new TryDetour(new Request());
-        detour.plan(new Configuration(), Scripts.of(script));
+        TryDetour detour = TryDetour.plan(new Request(), new Configuration(), Scripts.of(script));
         return detour.outputs.stream()
                 .map(output -> output.name + " " + output.changes)
                 .collect(Collectors.joining(", "));
@@ -48,12 +47,12 @@ class TryDetourTest {
         String insert = "INSERT INTO sink SELECT n FROM shop";
         assertRefused("line 3, column 1: a try does not read the table shop", SHOP, SINK, insert);
         assertRefused("takes a replication slot", SHOP, SINK, "USE MODULES core", insert);
-        assertRefused("'rabbitmq' is not known", SHOP.replace("postgres-cdc", "rabbitmq"), SINK, insert);
+        assertRefused("'rabbitmq' is not known", SHOP.replace("oracle-cdc", "rabbitmq"), SINK, insert);
         assertRefused(
-                "'mysql-cdc'",
+                "'sqlserver-cdc'",
                 NUMBERS,
                 SINK,
-                "INSERT INTO sink SELECT n FROM numbers /*+ OPTIONS('connector' = 'mysql-cdc') */");
+                "INSERT INTO sink SELECT n FROM numbers /*+ OPTIONS('connector' = 'sqlserver-cdc') */");
     }
 
     @Test
@@ -62,10 +61,21 @@ class TryDetourTest {
         assertEquals("sink false", outputsOf(NUMBERS.replace("datagen", "diary"), SINK, insert));
         assertRefused(
                 "its connector 'oracle' is not known to change nothing. It reads diary, kafka, upsert-kafka, filesystem, jdbc,"
-                        + " datagen, and the catalogs of Paimon, Iceberg and JDBC. Use `waterwheel test`",
+                        + " postgres-cdc, mysql-cdc, datagen, and the catalogs of Paimon, Iceberg and JDBC. Use `waterwheel test`",
                 NUMBERS.replace("datagen", "oracle"),
                 SINK,
                 insert);
+    }
+
+    /** The test has no jar of Paimon, so each attempt to open the catalog fails. */
+    @Test
+    void aLakeIsOpenedOnlyIfTheScriptNeedsWhatItHas() {
+        String lake = "CREATE CATALOG lake WITH ('type' = 'paimon')";
+        String table = "CREATE TABLE IF NOT EXISTS lake.shop.copied (n BIGINT)";
+        String insert = "INSERT INTO lake.shop.copied SELECT n FROM numbers";
+        assertEquals("copied false", outputsOf(NUMBERS, lake, table, insert));
+        assertRefused("identifier 'paimon'", NUMBERS, lake, insert);
+        assertRefused("identifier 'paimon'", SINK, lake, table, "INSERT INTO sink SELECT n FROM lake.shop.copied");
     }
 
     @Test

@@ -44,16 +44,25 @@ final class FileDetour extends Detour {
     public void before(Statement next, TableEnvironmentImpl environment) {
         super.before(next, environment);
         config = environment.getConfig();
-        boolean opensACatalog = next.normalized().matches("(?s)(CREATE|ALTER)CATALOG.*")
-                && !next.text().contains("'generic_in_memory'");
-        if (opensACatalog) {
-            throw new ValidationException("a test opens no lasting catalog, so it does not know the columns of its"
-                    + " tables. Declare them with CREATE TABLE in a script without this catalog");
-        }
         connectors.findUnknownOptions(next.written(), unknownVariables);
         if (next.readsRows()) {
             inserts.add(next);
         }
+    }
+
+    @Override
+    public boolean replaceCatalog(Statement next, TableEnvironmentImpl environment) {
+        if (super.replaceCatalog(next, environment)) {
+            return true;
+        }
+        boolean opensACatalog = next.normalized().matches("(?s)(CREATE|ALTER)CATALOG.*")
+                && !next.text().contains("'generic_in_memory'");
+        if (opensACatalog) {
+            throw new ValidationException(
+                    "a test opens no lasting catalog, and stands in only for that of a lake. So it does not know these"
+                            + " tables. Declare them with CREATE TABLE in a script without this catalog");
+        }
+        return false;
     }
 
     /** The planner calls this after it has read the clock, and before it optimizes. */

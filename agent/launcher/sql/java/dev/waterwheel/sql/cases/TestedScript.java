@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
@@ -30,6 +31,9 @@ import org.apache.flink.table.types.logical.LogicalType;
 final class TestedScript {
     static final String NEEDS_CLOCK = "so a test cannot repeat its result. Use a column of event time with a WATERMARK";
 
+    private static final Pattern MISSING_TABLE =
+            Pattern.compile("Object '.*' not found|Cannot find table|Table .* does(n't| not) exist");
+
     final FileDetour detour = new FileDetour();
     final Session session;
     final ZoneId zone;
@@ -39,11 +43,7 @@ final class TestedScript {
 
     TestedScript(JsonNode request) {
         request.path("unknown").forEach(name -> detour.unknownVariables.add(name.asText()));
-        session = new Session(
-                Configuration.fromMap(texts(request.get("config"))),
-                Statement.all(request.get("steps"), texts(request.get("variables"))),
-                CatalogChanges.dryRun(Set.of()),
-                detour);
+        session = runScript(request);
         String named = detour.config.get(TableConfigOptions.LOCAL_TIME_ZONE);
         zone = ZoneId.of(named.equals(TableConfigOptions.LOCAL_TIME_ZONE.defaultValue()) ? "UTC" : named);
         setClock(request.get("clock"));
@@ -55,6 +55,25 @@ final class TestedScript {
             if (!output.columns.equals(ofItsTable.get(0).columns)) {
                 throw refusal(output, "writes a second table " + output.name + ". A test needs another name for it");
             }
+        }
+    }
+
+    private Session runScript(JsonNode request) {
+        try {
+            return new Session(
+                    Configuration.fromMap(texts(request.get("config"))),
+                    Statement.all(request.get("steps"), texts(request.get("variables"))),
+                    CatalogChanges.dryRun(Set.of()),
+                    detour);
+        } catch (StatementException e) {
+            if (detour.lakes.isEmpty() || !MISSING_TABLE.matcher(e.getMessage()).find()) {
+                throw e;
+            }
+            throw new StatementException(
+                    e.getMessage().replaceFirst("\\.$", "") + ". A test does not open the catalog "
+                            + String.join(" or ", detour.lakes.keySet())
+                            + ", so declare each of its tables with CREATE TABLE IF NOT EXISTS",
+                    e.getCause());
         }
     }
 

@@ -3,13 +3,20 @@ package dev.waterwheel.sql.detour;
 import static dev.waterwheel.internals.PlannerMembers.INPUT_CHANGES;
 import static dev.waterwheel.internals.PlannerMembers.TARGET_OF_INSERT;
 
+import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.script.ScriptCatalog;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.table.api.Schema;
@@ -26,8 +33,11 @@ import org.apache.flink.table.factories.DynamicTableFactory.Context;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.module.Module;
+import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
+import org.apache.flink.table.operations.UseDatabaseOperation;
+import org.apache.flink.table.operations.ddl.CreateCatalogOperation;
 import org.apache.flink.types.RowKind;
 
 /**
@@ -44,6 +54,12 @@ public abstract class Detour implements Module, DynamicTableSourceFactory, Dynam
     /** That the session runs now. */
     public Statement statement;
 
+    /** Whether the catalog of a lake is opened. Otherwise it has only the tables that the script creates. */
+    public boolean opensLakes;
+
+    /** The catalogs that are not opened, by their names. */
+    public final Map<String, ScriptCatalog> lakes = new TreeMap<>();
+
     /** Takes the rows of one output, in one task. */
     public abstract OneInputStreamOperator<RowData, Void> receiver(Output output);
 
@@ -56,6 +72,40 @@ public abstract class Detour implements Module, DynamicTableSourceFactory, Dynam
         Set<String> modules = new LinkedHashSet<>(List.of(MODULE));
         modules.addAll(List.of(tables.listModules()));
         tables.useModules(modules.toArray(new String[0]));
+    }
+
+    /** Runs a statement that would open the catalog of a lake. It returns false if the session has to run the statement. */
+    public boolean replaceCatalog(Statement next, TableEnvironmentImpl tables) {
+        if (opensLakes || !next.normalized().matches("(?s)((CREATE|ALTER)CATALOG|USE).*")) {
+            return false;
+        }
+        Operation operation = tables.getParser().parse(next.text()).get(0);
+        if (operation instanceof UseDatabaseOperation) {
+            UseDatabaseOperation use = (UseDatabaseOperation) operation;
+            Optional.ofNullable(lakes.get(use.getCatalogName()))
+                    .ifPresent(lake -> lake.assumeDatabase(use.getDatabaseName()));
+        }
+        if (operation instanceof CreateCatalogOperation) {
+            return createLake((CreateCatalogOperation) operation, tables);
+        }
+        return lakes.keySet().stream()
+                .map(name ->
+                        "ALTERCATALOG" + Pattern.quote(name.toUpperCase(Locale.ROOT)) + "(SET\\(|RESET\\(|COMMENT').*")
+                .anyMatch(next.normalized()::matches);
+    }
+
+    /** Flink's way to add a catalog by its options would ask the lake's own factory. */
+    @SuppressWarnings("deprecation")
+    private boolean createLake(CreateCatalogOperation create, TableEnvironmentImpl tables) {
+        String name = create.getCatalogName();
+        if (!Connectors.find(create.getProperties().getOrDefault("type", "")).has(Trait.DECLARED_IN_SCRIPT)) {
+            return false;
+        }
+        if (!create.isIgnoreIfExists() || tables.getCatalog(name).isEmpty()) {
+            lakes.put(name, new ScriptCatalog(name, create.getProperties()));
+            tables.registerCatalog(name, lakes.get(name));
+        }
+        return true;
     }
 
     public SinkModifyOperation redirect(SinkModifyOperation insert) {

@@ -120,7 +120,7 @@ public final class Session implements TreeReader.Script {
             inserts.put(statement, detour == null ? insert : detour.redirect(insert));
         } else if (statement.does("show")) {
             inserts.put(statement, detour.redirect(query(statement.text())));
-        } else {
+        } else if (detour == null || !detour.replaceCatalog(statement, tables)) {
             changes.run(statement, tables, order);
             Matcher function = FUNCTION.matcher(statement.text());
             if (function.lookingAt()) {

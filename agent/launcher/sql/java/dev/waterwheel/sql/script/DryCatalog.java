@@ -52,7 +52,7 @@ public final class DryCatalog implements InvocationHandler {
     }
 
     public static boolean isLasting(Catalog catalog) {
-        return catalog.getClass() != GenericInMemoryCatalog.class;
+        return catalog.getClass() != GenericInMemoryCatalog.class && !(catalog instanceof ScriptCatalog);
     }
 
     /** Runs a statement, and reports whether it writes to a lasting catalog. Catalogs without changes in memory are put back. */

@@ -39,17 +39,16 @@ public final class Trial {
         Start start = new Start();
         start.term = 1;
         List<Statement> script = Statement.all(statements, Variables.of(config, start));
-        TryDetour detour = new TryDetour(request);
-        Session session = detour.plan(config, script);
+        TryDetour detour = TryDetour.plan(request, config, script);
         if (request.sources) {
             Map<String, ContextResolvedTable> read = new LinkedHashMap<>();
-            TryDetour.sourcesOf(session).forEach(table -> read.put(Tables.name(table), table));
+            TryDetour.sourcesOf(detour.session).forEach(table -> read.put(Tables.name(table), table));
             List<ContextResolvedTable> tables = new ArrayList<>(read.values());
-            detour = new TryDetour(request);
-            session = detour.plan(config, showing(script, tables));
+            detour = TryDetour.plan(request, config, showing(script, tables));
             detour.outputs.forEach(output ->
                     output.name = tables.get(output.number).getIdentifier().getObjectName());
         }
+        Session session = detour.session;
         StreamGraph graph = session.job().graph;
         graph.setJobName("Waterwheel try");
         graph.getCheckpointConfig().disableCheckpointing();

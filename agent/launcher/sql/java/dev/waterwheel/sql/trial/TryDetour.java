@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.trial;
 
+import dev.waterwheel.sql.StatementException;
 import dev.waterwheel.sql.connectors.Connector;
 import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.OptionRole;
@@ -32,12 +33,40 @@ final class TryDetour extends Detour {
     private final Request request;
     private final Set<ObjectIdentifier> allowed = new HashSet<>();
 
-    TryDetour(Request request) {
+    Session session;
+
+    private TryDetour(Request request) {
         this.request = request;
     }
 
-    Session plan(Configuration config, List<Statement> script) {
-        Session session = new Session(config, script, CatalogChanges.dryRun(Set.of()), this);
+    /**
+     * Returns a detour that has planned the script. To open the catalog of a lake can create its warehouse, so that happens only if
+     * the script reads the lake, or does not declare its tables.
+     */
+    static TryDetour plan(Request request, Configuration config, List<Statement> script) {
+        TryDetour closed = new TryDetour(request);
+        try {
+            closed.planOnce(config, script);
+            if (sourcesOf(closed.session).stream().noneMatch(closed::isOfLake)) {
+                return closed;
+            }
+        } catch (StatementException e) {
+            if (closed.lakes.isEmpty()) {
+                throw e;
+            }
+        }
+        TryDetour open = new TryDetour(request);
+        open.opensLakes = true;
+        open.planOnce(config, script);
+        return open;
+    }
+
+    private boolean isOfLake(ContextResolvedTable table) {
+        return !table.isTemporary() && lakes.containsKey(table.getIdentifier().getCatalogName());
+    }
+
+    private void planOnce(Configuration config, List<Statement> script) {
+        session = new Session(config, script, CatalogChanges.dryRun(Set.of()), this);
         Statement first = session.inserts.keySet().iterator().next();
         session.changes.standIns.forEach((table, isRead) -> {
             if (isRead) {
@@ -51,7 +80,6 @@ final class TryDetour extends Detour {
                 throw first.refuse(refusal(table.getIdentifier(), why));
             }
         }
-        return session;
     }
 
     static List<ContextResolvedTable> sourcesOf(Session session) {
