@@ -48,9 +48,17 @@ var newerDriverRow = Row{
 		"so add to the spec `jar: {libraries: [{uri: \"org.postgresql:postgresql:42.7.3\"}]}` and restart the job with --empty, which gives up all its state",
 }
 
+// noDecoderRow is for a server that lacks a library. The check of a new job finds that first, unless the server was away.
+func noDecoderRow(decoder string) Row {
+	return Row{
+		ID: "postgres-decoder", Texts: []string{`could not access file "` + decoder + `"`}, Kind: Permanent,
+		Sentence: "PostgreSQL lacks the decoder " + decoder + "; set 'decoding.plugin.name' = 'pgoutput', which each server has",
+	}
+}
+
 // withConnectors puts rows for missing connectors, formats, catalogs and drivers, and for badly packed jars, before those of a table.
 func withConnectors(table []Row) []Row {
-	out := []Row{misfitRow, newerDriverRow, tokenURLRow}
+	out := []Row{misfitRow, newerDriverRow, tokenURLRow, noDecoderRow("decoderbufs"), noDecoderRow("wal2json")}
 	for _, c := range connector.All() {
 		for _, name := range c.Factories {
 			out = append(out, missing(addConnector(c.Name), noFactory+name+"'", noFormat+name+"'"))

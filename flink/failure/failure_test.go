@@ -382,6 +382,7 @@ func TestATableThatItsSystemRefusesIsRefusedAtOnce(t *testing.T) {
 	for text, id := range map[string]string{
 		"table src, option 'topic': Kafka has no topic inn. Create it, or correct the name": "table-refused",
 		"table accounts, option 'url': the database gives no answer at this new address":    "table-silent",
+		"two sources of this job, the tables a and b, have the same 'slot.name'":            "source-twice",
 	} {
 		cause := failure.Telling(failure.Parse("java.lang.RuntimeException: x\nCaused by: dev.waterwheel.sql.StatementException: spec.sql: line 1, column 1: "+text), failure.AtStart)
 		if v := failure.ClassifyCause(&cause, failure.AtStart); v.ID != id || v.Kind != failure.Permanent || v.Outside() {

@@ -165,6 +165,12 @@ var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRow
 		Sentence: "the Python process for the job's functions failed to start; see its traceback in the TaskManager's log",
 	},
 	{
+		ID:       "source-twice",
+		Texts:    []string{"two sources of this job, "},
+		Kind:     Permanent,
+		Sentence: "two sources share a replication slot or a server id; give each source its own value, in a table of its own",
+	},
+	{
 		ID:       "table-silent",
 		Texts:    []string{"gives no answer at this new address"},
 		With:     []string{ofStatement},

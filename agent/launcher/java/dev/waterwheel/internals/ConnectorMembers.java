@@ -119,6 +119,7 @@ public final class ConnectorMembers {
     public static final DeclaredField PASSWORD = CAPTURE.field("password", SOURCE_CHECK);
     public static final DeclaredField DEBEZIUM_SETTINGS = CAPTURE.field("dbzProperties", SOURCE_CHECK);
     public static final DeclaredField TABLE_LIST = CAPTURE.field("tableList", SOURCE_CHECK);
+    public static final DeclaredField READS_ADDED_TABLES = CAPTURE.field("scanNewlyAddedTableEnabled", SOURCE_CHECK);
     public static final DeclaredField DATABASE_NAME = library(POSTGRES_SETTINGS).field("database", SOURCE_CHECK);
     public static final DeclaredField SLOT_NAME = library(POSTGRES_SETTINGS).field("slotName", SOURCE_CHECK);
     public static final DeclaredField PLUGIN_NAME = library(POSTGRES_SETTINGS).field("pluginName", SOURCE_CHECK);

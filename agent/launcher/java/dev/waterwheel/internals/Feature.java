@@ -15,6 +15,7 @@ public enum Feature {
             "source-check",
             "connectors/AskedSource",
             "connectors/kafka/TopicSource",
+            "connectors/cdc/CapturedTables",
             "connectors/cdc/LogSource",
             "connectors/paimon/TableSource",
             "connectors/postgres/SlotSource",

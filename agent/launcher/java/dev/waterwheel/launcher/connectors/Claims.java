@@ -22,6 +22,9 @@ public final class Claims {
     /** The agent sets it for a version that has not run yet. */
     private static final String ASKED = "waterwheel.claims";
 
+    /** The agent sets it for a new job and for an edit. A move asks for claims too, and must not be refused for this job's own. */
+    private static final String OF_NEW_VERSION = "waterwheel.new-version";
+
     /** For the answers of all servers together. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -34,6 +37,21 @@ public final class Claims {
     /** Whether the agent wants to hear the claims before the job starts. */
     public static boolean areAsked(Configuration config) {
         return config.containsKey(ASKED);
+    }
+
+    /** Whether a job is refused if two of its sources have the same claim. */
+    public static boolean mustDiffer(Configuration config) {
+        return config.containsKey(OF_NEW_VERSION);
+    }
+
+    public void checkDiffer() throws ClaimedTwice {
+        for (int later = 1; later < all.size(); later++) {
+            for (Claim earlier : all.subList(0, later)) {
+                if (earlier.overlaps(all.get(later))) {
+                    throw new ClaimedTwice(earlier, all.get(later));
+                }
+            }
+        }
     }
 
     /** Asks no server. A source whose connector cannot tell has no claim. */

@@ -28,6 +28,11 @@ public interface SourceConnector extends Connector {
         return Optional.empty();
     }
 
+    /** Does its state read an input that an edit adds? */
+    default Optional<NamedInputs> listInputs(Object source) {
+        return Optional.empty();
+    }
+
     /** Does its system still have the saved position? Takes each object in the operator of a source, the nearest first. */
     default Optional<AskedSource> watchPosition(Object part, WatchedJob job) {
         return Optional.empty();

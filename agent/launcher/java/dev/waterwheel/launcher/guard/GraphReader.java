@@ -215,6 +215,7 @@ final class GraphReader {
                     ? ""
                     : Connectors.ask(Connectors.SOURCES, known -> known.identifyInput(connector))
                             .orElse("");
+            readInputs(operator);
         } else if (sink != null || isPartOfSink(node, code)) {
             operator.role = Role.SINK;
         }
@@ -249,6 +250,17 @@ final class GraphReader {
             List<Object> parts = Fields.all(code);
             boolean ownCode = parts.stream().anyMatch(GraphReader::isUsersFunction);
             operator.words = ownCode ? Words.of(code, parts) : Set.of();
+        }
+    }
+
+    private static void readInputs(Operator source) {
+        if (source.connector != null) {
+            source.namedInputs = Connectors.ask(Connectors.SOURCES, known -> known.listInputs(source.connector))
+                    .orElse(null);
+        }
+        if (source.namedInputs != null) {
+            source.inputs = new TreeSet<>();
+            source.namedInputs.names.forEach(name -> source.inputs.add(Digest.of(name)));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.guard;
 
 import dev.waterwheel.launcher.code.Traits;
+import dev.waterwheel.launcher.connectors.NamedInputs;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.annotation.JsonInclude;
 
 /** What a later run must know of a program to judge its state. {@link GraphStore} saves it as JSON, so names stay. */
 public final class ProgramGraph {
@@ -76,6 +78,10 @@ public final class ProgramGraph {
         /** Of the paths or topics that a source reads; empty: not known. */
         public String origin = "";
 
+        /** Of each input that a source names; null: not known. */
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        public Set<String> inputs;
+
         /** Of the types or serializers of its state, as far as the graph shows them; empty: not known. */
         public String layout = "";
 
@@ -104,6 +110,9 @@ public final class ProgramGraph {
 
         /** Its source or sink; null: it has none. */
         Object connector;
+
+        /** Null: not known. */
+        NamedInputs namedInputs;
 
         /** It finds its earlier commits by its id, so under another id it repeats the last one. */
         boolean commitsById;

@@ -2,11 +2,13 @@ package dev.waterwheel.launcher.guard;
 
 import dev.waterwheel.launcher.Restorable;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.NamedInputs;
 import dev.waterwheel.launcher.guard.Pairing.Basis;
 import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
 import dev.waterwheel.launcher.guard.ProgramGraph.Role;
 import dev.waterwheel.launcher.guard.Verdict.Kind;
 import dev.waterwheel.launcher.state.StateHeaders;
+import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +64,9 @@ public final class StateRules {
             if (!sameGraph || changedKey().isPresent()) {
                 return Verdict.notKnown("the same program has built another graph this time");
             }
-            return leftInputs().orElse(Verdict.KEEPS);
+            return leftInputs()
+                    .or(() -> findUnreadInputs().map(reason -> Verdict.notKnown("it " + reason)))
+                    .orElse(Verdict.KEEPS);
         }
         Optional<Verdict> physical = physicalObstacle();
         if (physical.isPresent() && physical.get().kind != Kind.DOUBTFUL) {
@@ -70,7 +74,9 @@ public final class StateRules {
         }
         // A consent must name each risk that it covers.
         Optional<Verdict> left = leftInputs();
-        return Stream.of(changedMeaning().or(() -> physical), match, changedKey(), left.filter(Verdict::refuses))
+        Optional<Verdict> unread = findUnreadInputs().flatMap(reason -> refusal(Kind.DOUBTFUL, "which " + reason));
+        return Stream.of(
+                        changedMeaning().or(() -> physical), match, changedKey(), left.filter(Verdict::refuses), unread)
                 .flatMap(Optional::stream)
                 .reduce((first, next) -> new Verdict(first.kind, first.reason + ", and " + next.reason))
                 .or(() -> left)
@@ -118,6 +124,24 @@ public final class StateRules {
         }
         String reads = "no longer names " + IdleStates.list(left) + ", but with its state goes on reading that";
         return hasOtherInput ? refusal(Kind.DOUBTFUL, "which " + reads) : Optional.of(Verdict.notKnown("it " + reads));
+    }
+
+    /** Returns why a source would not read the inputs that it did not name before. */
+    private Optional<String> findUnreadInputs() {
+        NamedInputs named = operator.namedInputs;
+        if (old == null
+                || old.inputs == null
+                || named == null
+                || named.advice.isEmpty()
+                || Pairing.isPlanned(state, operator)) {
+            return Optional.empty();
+        }
+        Set<String> added = new TreeSet<>(named.names);
+        added.removeIf(name -> old.inputs.contains(Digest.of(name)));
+        return added.isEmpty()
+                ? Optional.empty()
+                : Optional.of("now names " + IdleStates.list(added) + ", but with its state may never read that ("
+                        + named.advice + ")");
     }
 
     private Optional<Verdict> physicalObstacle() {

@@ -105,11 +105,15 @@ public enum Step {
     }
 
     private static void findClaims(Passage job) throws IOException {
-        if (Claims.areAsked(job.config)) {
-            Claims found = Claims.of(job.graph);
-            found.identifyServers(job.classes);
-            job.claims = found.all.isEmpty() ? null : found;
+        if (!Claims.areAsked(job.config) && !Claims.mustDiffer(job.config)) {
+            return;
         }
+        Claims found = Claims.of(job.graph);
+        found.identifyServers(job.classes);
+        if (Claims.mustDiffer(job.config)) {
+            found.checkDiffer();
+        }
+        job.claims = found.all.isEmpty() || !Claims.areAsked(job.config) ? null : found;
     }
 
     private static void awaitClaims(Passage job) throws IOException {

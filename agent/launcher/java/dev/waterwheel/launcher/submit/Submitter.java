@@ -8,6 +8,7 @@ import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.ProgramFit;
+import dev.waterwheel.launcher.connectors.ClaimedTwice;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.guard.StateRefused;
 import dev.waterwheel.launcher.program.UserCode;
@@ -89,7 +90,7 @@ public class Submitter implements PipelineExecutorServiceLoader, PipelineExecuto
                 accepted.thenAccept(job -> FirstCheckpoints.start(cluster, id, interval));
             }
             return accepted;
-        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused | ClaimsOpen e) {
+        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused | ClaimsOpen | ClaimedTwice e) {
             refused.accept(e);
             throw e;
         }

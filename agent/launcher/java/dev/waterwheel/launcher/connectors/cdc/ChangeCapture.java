@@ -1,7 +1,10 @@
 package dev.waterwheel.launcher.connectors.cdc;
 
+import dev.waterwheel.internals.Misfit;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.NamedInputs;
 import dev.waterwheel.launcher.connectors.SourceConnector;
+import java.util.Optional;
 
 /** The answers that hold for each source of Flink CDC, also for those of databases that have no connector here. */
 public abstract class ChangeCapture implements SourceConnector {
@@ -9,6 +12,15 @@ public abstract class ChangeCapture implements SourceConnector {
     @Override
     public boolean needsFilledFiles(String entryClass) {
         return entryClass.startsWith("org.apache.flink.cdc.cli.");
+    }
+
+    @Override
+    public Optional<NamedInputs> listInputs(Object source) {
+        try {
+            return rewinds(source) ? CapturedTables.listIn(source) : Optional.empty();
+        } catch (Misfit | LinkageError e) {
+            return Optional.empty();
+        }
     }
 
     @Override
