@@ -29,8 +29,8 @@ type Program struct {
 	Args        []string
 	Parallelism int32
 	Fetched     bool  // its JobManager fetches jars first, which may take long
-	Unchecked   bool  // a check must not run it
-	Edit        bool  // a check is of a new spec, and asks the systems of the tables that it changes
+	Unchecked   bool  // a check must not run it, and a start asks no other system
+	Edit        bool  // a check or a start is of a new spec, and asks the systems of the tables that it changes
 	Returns     bool  // a check is of the last good version, while the job is down
 	Seat        *Seat // in a Flink that it shares; nil: it has one to itself
 	// StateChange and AllowLoss are what its spec allows to happen to the job's state.

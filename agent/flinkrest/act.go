@@ -53,7 +53,10 @@ func bodyOf(class string, p flink.Program) programBody {
 	if p.Claims != "" {
 		b.Settings[keyClaims] = "true"
 	}
-	if p.Edit && p.EntryClass == flink.SQLRunner {
+	if p.Edit {
+		b.Settings[keyNewVersion] = "true"
+	}
+	if p.Edit && !p.Unchecked && p.EntryClass == flink.SQLRunner {
 		b.Settings[keyEdit] = "true"
 	}
 	return b
@@ -139,6 +142,9 @@ func (c *Client) canDownload(ctx context.Context, endpoint string, p flink.Progr
 
 // keyEdit is the option by which the SQL runner learns of flink.Program.Edit. An older one ignores it.
 const keyEdit = "waterwheel.check-of-edit"
+
+// keyNewVersion tells the launcher the same, also where spec.check is never.
+const keyNewVersion = "waterwheel.new-version"
 
 // keyReturns is the option by which the launcher learns of flink.Program.Returns.
 const keyReturns = "waterwheel.check-of-return"

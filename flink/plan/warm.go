@@ -214,7 +214,7 @@ func check(p *pass, r *RunRecord) *Plan {
 // preflight checks a run's program against the state of a snapshot.
 func (p *facts) preflight(r *RunRecord, snapshot string) Preflight {
 	program := p.programOf(r, snapshot)
-	program.Unchecked = r.Spec.Check == flink.CheckNever || p.order.Spec.Check == flink.CheckNever
+	program.Unchecked = p.checksNever(r)
 	program.Follows = snapshot // of a job that works in another cluster
 	if c := p.m.Current; c != nil {
 		program.Follows = c.toldDir(p.order.Tenant)
@@ -251,9 +251,12 @@ func (p *pass) abandon(r *RunRecord, why string) *Plan {
 
 // submit hands in the job of the current run. The phase is on record before the act.
 func submit(p *pass, r *RunRecord) *Plan {
+	asks := p.asksAtStart(r)
 	p.handedIn(r)
 	program := p.programOf(r, r.Intended)
 	program.Claims = p.claimsAtStart(r)
+	program.Edit = asks
+	program.Unchecked = asks && p.checksNever(r)
 	return p.act(Submitting, p.state(r), Submit{Run: r.Run, Submission: flink.Submission{
 		Program: program, JobID: r.Run.JobID(), SnapshotPath: r.Intended,
 		AllowNonRestoredState: r.Spec.AllowNonRestoredState, RefuseRowsInFlight: p.refusesRowsInFlight(r),
