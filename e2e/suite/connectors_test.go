@@ -119,7 +119,8 @@ func TestKafkaAndThreeMoreConnectorsInOneJob(t *testing.T) {
 	env := setup(t)
 	useMirror(t, env, "file://"+repository(t, "kafka", "jdbc", "postgres-cdc", "paimon"))
 	db, broker := postgres.Start(t), startKafka(t, env, kafka.Options{Topics: []string{"changes"}, Login: true})
-	db.Run(t, "CREATE TABLE src (id BIGINT PRIMARY KEY); CREATE TABLE dst (id BIGINT PRIMARY KEY); INSERT INTO src VALUES (1)")
+	db.Run(t, `CREATE TABLE src (id BIGINT PRIMARY KEY); ALTER TABLE src REPLICA IDENTITY FULL;
+CREATE TABLE dst (id BIGINT PRIMARY KEY); INSERT INTO src VALUES (1)`)
 	job := env.NewJob("four")
 	job.Spec.Sizing, job.Spec.Extra = "  checkpointing: {interval: 3s}", "  connectors: [kafka, jdbc, postgres-cdc, paimon]"
 	job.Spec.SQL = strings.NewReplacer(

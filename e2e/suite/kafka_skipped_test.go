@@ -103,14 +103,16 @@ CREATE TABLE paid (k STRING, cents BIGINT, PRIMARY KEY (k) NOT ENFORCED) %sINSER
 	replay := func() {
 		env.Run(t, "allow-change", job.Name, "--state", "replay", "--lose-history", "paid", "--wait", timeout)
 	}
-	if incremental {
-		db.Run(t, "ALTER TABLE payments REPLICA IDENTITY FULL")
-	} else {
+	if !incremental {
 		env.RunFails(t, "REPLICA IDENTITY FULL", job.Manifest(), "diff", "--check", "-f", "-")
 	}
+	db.Run(t, "ALTER TABLE payments REPLICA IDENTITY FULL")
 	job.Start(t)
 	waitPaid("100")
 	job.WaitCheckpoint(t)
+	if !incremental {
+		db.Run(t, "ALTER TABLE payments REPLICA IDENTITY DEFAULT")
+	}
 	db.Run(t, "UPDATE payments SET cents = 200")
 	if !incremental {
 		job.WaitWhy(t, "--state replay")
