@@ -100,8 +100,7 @@ func startMixedReleases(t *testing.T, env *framework.Env) mixedReleases {
 	s.alone = []*tally{s.sql, s.jar}
 	s.all = []*tally{s.sql, s.jar, s.shared}
 	for _, j := range s.alone {
-		// Without a pause, the second checkpoint after a native savepoint can reach a task before the news of the first. It then
-		// names the savepoint's files, and Flink leaves it open until its timeout.
+		// Runs with the launcher of 1.0 lack the pause after a full checkpoint, see JobCheckpoints.java.
 		j.options = append(j.options, "execution.checkpointing.min-pause: 2s")
 	}
 	for _, j := range s.all {

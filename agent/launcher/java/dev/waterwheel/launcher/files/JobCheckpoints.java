@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.CheckpointIDCounter;
+import org.apache.flink.runtime.checkpoint.CheckpointProperties;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
 import org.apache.flink.util.ExceptionUtils;
@@ -21,6 +22,12 @@ public final class JobCheckpoints {
 
     /** The cancel follows within this time, or the job takes checkpoints again. The planner's heldFor is shorter. */
     private static final Duration HELD_FOR = Duration.ofSeconds(5);
+
+    /**
+     * The first checkpoint after a snapshot that the job does not own is a full one. A task that gets the next barrier before the news
+     * of its end builds on the snapshot's files again, and Flink leaves that checkpoint open until its timeout.
+     */
+    static final Duration AFTER_FULL_CHECKPOINT = Duration.ofSeconds(1);
 
     private static final long NONE = Long.MAX_VALUE;
 
@@ -37,6 +44,8 @@ public final class JobCheckpoints {
     private boolean isTaken;
     private boolean hasFailed;
     private long heldUntil = System.nanoTime();
+    private volatile long pausedUntil = System.nanoTime();
+    private boolean nextIsFull;
 
     JobCheckpoints(OwnFiles files, boolean borrows) {
         this.files = files;
@@ -73,6 +82,7 @@ public final class JobCheckpoints {
                 Borrowing.borrow(checkpoint, store.getSharedStateRegistry(), files);
             }
             Object subsumed = flink.call();
+            pauseIfFull(checkpoint.getProperties());
             if (!checkpoint.getProperties().isSavepoint()) {
                 completed(checkpoint.getCheckpointID(), checkpoint.getExternalPointer());
             }
@@ -84,12 +94,21 @@ public final class JobCheckpoints {
         counter = numbers;
         return Proxies.wrap(CheckpointIDCounter.class, numbers, (method, args, flink) -> {
             if (method.getName().equals("getAndIncrement")) {
+                TimeUnit.NANOSECONDS.sleep(pausedUntil - System.nanoTime());
                 awaitRelease();
             } else if (method.getName().equals("shutdown")) {
                 release();
             }
             return flink.call();
         });
+    }
+
+    /** Takes each snapshot that Flink adds to its store, also the one that the job starts from. */
+    synchronized void pauseIfFull(CheckpointProperties added) {
+        if (nextIsFull && !added.isUnclaimed()) {
+            pausedUntil = System.nanoTime() + AFTER_FULL_CHECKPOINT.toNanos();
+        }
+        nextIsFull = added.isUnclaimed();
     }
 
     synchronized void completed(long number, String path) {

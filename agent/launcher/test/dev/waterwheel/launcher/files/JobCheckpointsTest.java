@@ -3,6 +3,7 @@ package dev.waterwheel.launcher.files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.flink.runtime.checkpoint.CheckpointIDCounter;
+import org.apache.flink.runtime.checkpoint.CheckpointProperties;
+import org.apache.flink.runtime.checkpoint.CheckpointRetentionPolicy;
 import org.apache.flink.runtime.checkpoint.StandaloneCheckpointIDCounter;
 import org.junit.jupiter.api.Test;
 
@@ -61,5 +64,14 @@ class JobCheckpointsTest {
         triggered.completeExceptionally(new TimeoutException());
         assertNull(hold());
         assertEquals(2, triggers);
+    }
+
+    @Test
+    void theTasksLearnOfAFullCheckpointBeforeTheNextOneBegins() throws Exception {
+        job.pauseIfFull(CheckpointProperties.forUnclaimedSnapshot());
+        long completed = System.nanoTime();
+        job.pauseIfFull(CheckpointProperties.forCheckpoint(CheckpointRetentionPolicy.RETAIN_ON_CANCELLATION));
+        numbers.getAndIncrement();
+        assertTrue(System.nanoTime() - completed > JobCheckpoints.AFTER_FULL_CHECKPOINT.toNanos() / 2);
     }
 }
