@@ -320,6 +320,7 @@ func trim(st *flink.Status) {
 	for i := range st.Slots {
 		shorten(&st.Slots[i].Name, &st.Slots[i].Database, &st.Slots[i].Table)
 	}
+	st.Captures = nil // only an agent uses them
 	trimExplanation(st.Explanation)
 	trimHistory(st.History)
 	for i := range st.Links.Logs {
