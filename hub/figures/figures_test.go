@@ -162,3 +162,14 @@ func TestJobsBeyondTheLimitAreCounted(t *testing.T) {
 		t.Errorf("exported %q", got)
 	}
 }
+
+func TestSlotsThatNoJobReadsAreExported(t *testing.T) {
+	rests := flink.Status{State: flink.Suspended, Findings: []flink.Finding{{Kind: flink.SlotRests}}}
+	got := scrape(t, Health{
+		Jobs: slices.Values([]Job{{Name: Name{"t", "paused", "a"}, Status: rests}}), Clusters: maps.All(map[string]bool{}),
+		DeletedSlots: maps.All(map[Name]int{{"t", "gone", "a"}: 2}),
+	})
+	if !slices.Contains(got, "job_deleted_slots a gone gone t 2") || !slices.Contains(got, "job_finding a false paused paused SlotRests t 1") {
+		t.Errorf("exported %q", got)
+	}
+}
