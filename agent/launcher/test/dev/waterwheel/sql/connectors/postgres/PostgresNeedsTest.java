@@ -117,6 +117,20 @@ class PostgresNeedsTest {
     }
 
     @Test
+    void aFilteredPublicationHasOneSource() {
+        facts.isSuperuser = true;
+        facts.mayCreate = true;
+        publication.mayAlter = true;
+        addTable("refunds");
+        UsedTable refunds = source("refunds", PostgresCapture.CREATION, "filtered");
+        assertRefused("its own 'debezium.publication.name'", refunds);
+        addSlot("refunds", "pgoutput");
+        assertEquals(Finding.Kind.PASSED, kindOf(refunds));
+        facts.publications.clear();
+        assertRefused("its own 'debezium.publication.name'", source("orders"), refunds);
+    }
+
+    @Test
     void upsertsNeedOnlyAKey() {
         UsedTable upserts = source("orders", "changelog-mode", "upsert");
         orders.logsOldRows = false;

@@ -65,6 +65,9 @@ final class PostgresNeeds {
         if (capture.usesPublication()) {
             checkPublication(tables);
         }
+        if (capture.usesPublication() && capture.creation.equals("filtered")) {
+            checkOthersStayPublished(all);
+        }
     }
 
     private void checkServer() {
@@ -201,6 +204,27 @@ final class PostgresNeeds {
                     PostgresCapture.CREATION,
                     "the login may not set the tables of the publication " + showPublication() + ", so set '"
                             + PostgresCapture.CREATION + "' = 'disabled'",
+                    "");
+        }
+    }
+
+    /** A source that has its slot already may leave out a table of its own. */
+    private void checkOthersStayPublished(List<UsedTable> all) {
+        Publication publication =
+                facts.slots.containsKey(capture.slot) ? null : facts.publications.get(capture.publication);
+        List<PostgresCapture> sharing = all.stream()
+                .map(table -> new PostgresCapture(table.options))
+                .filter(other -> other.usesPublication() && other.publication.equals(capture.publication))
+                .collect(Collectors.toList());
+        boolean removesOthers = facts.tables.stream()
+                .filter(table -> !capture.includes(table) && !table.isPartitioned)
+                .anyMatch(table -> sharing.stream().anyMatch(other -> other.includes(table))
+                        || publication != null && publication.tables.contains(List.of(table.schema, table.name)));
+        if (removesOthers) {
+            require(
+                    PostgresCapture.PUBLICATION,
+                    "in the mode 'filtered' a source removes all other tables from the publication " + showPublication()
+                            + ", so give it its own '" + PostgresCapture.PUBLICATION + "'",
                     "");
         }
     }
