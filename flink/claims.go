@@ -102,8 +102,3 @@ type ClaimRival struct {
 	Claim int    // the index of the claim that was asked for
 	Job   string // empty: the asking job's tenant may not know it
 }
-
-// SharesSlot reports whether another job needs a replication slot of this one. Only the hub knows that.
-func (s Status) SharesSlot(name string) bool {
-	return slices.ContainsFunc(s.Sources, func(source Source) bool { return source.Slot == name && source.Shared })
-}

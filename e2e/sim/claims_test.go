@@ -127,8 +127,11 @@ func TestAJobKeepsItsOldSlotUntilAnEditHasSettled(t *testing.T) {
 		f.rest()
 		f.why("second", takenByFirst)
 		sleep(10 * time.Minute)
+		f.why("first", "pg_drop_replication_slot('orders')")
 		f.run("restart second --wait")
 		f.wantRunning("second", true)
+		sleep(time.Minute)
+		f.why("first", "another job has a slot of that name", "!pg_drop_replication_slot")
 	})
 }
 
@@ -197,5 +200,6 @@ func TestWithoutTheHubOnlyAJobThatHasNeverRunWaits(t *testing.T) {
 		}
 		f.shows("delete job second --wait", "Do not drop it", "!pg_drop_replication_slot")
 		f.why("first", "!job second")
+		f.shows("get jobs --deleted", "pg_drop_replication_slot('refunds')", "!orders")
 	})
 }

@@ -75,7 +75,7 @@ func (r *Registry) Ask(tenant, uid string, wanted []flink.Claim, occasion flink.
 
 // WithShared adds to a job's status what it shares with other jobs. A nil Registry adds nothing.
 func (r *Registry) WithShared(job store.Job, s flink.Status) flink.Status {
-	own := claim.Held(s)
+	own := slices.Concat(claim.Held(s), claim.Left(s))
 	if r == nil || len(own) == 0 {
 		return s
 	}

@@ -32,13 +32,22 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
 		deleted.Doubt = store.DoubtDamaged
 	}
-	if slots := row.Status.OpenSlots(j.Acknowledged); len(slots) > 0 && j.Policy != flink.DeleteOrphan {
+	if slots := s.slotsLeftBy(j, row.Status); len(slots) > 0 && j.Policy != flink.DeleteOrphan {
 		deleted.Slots = &slots
 	}
 	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
 	return newestText(deleted.Snapshot) + directoryText(deleted)
+}
+
+// slotsLeftBy are the slots of a deleted job that no other job is known to need.
+func (s *Service) slotsLeftBy(j store.Job, last flink.Status) flink.Slots {
+	if s.WithShared != nil {
+		last.Gone = false // a job that is gone has no claims to compare
+		last = s.WithShared(j, last)
+	}
+	return slices.DeleteFunc(last.OpenSlots(j.Acknowledged), func(slot flink.Slot) bool { return slot.Shared })
 }
 
 // afterFailovers adds the doubts of the failovers since which a job has saved nothing. Later moves only pass their snapshot on.

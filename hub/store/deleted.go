@@ -109,6 +109,9 @@ func (s *Store) SlotsOfDeletedJobs(view *View, tenant string) map[string]flink.S
 		}
 	}
 	for uid, slots := range all {
+		for i, slot := range slots {
+			slots[i].Shared = inUse[place{name: slot.Name}] // one server can have several addresses
+		}
 		all[uid] = slices.DeleteFunc(slots, func(slot flink.Slot) bool { return inUse[place{slot.Name, slot.Database}] })
 	}
 	return all

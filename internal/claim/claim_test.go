@@ -92,7 +92,7 @@ func TestWithShared(t *testing.T) {
 		if len(shown.Findings) > 0 {
 			got = shown.Findings[0]
 		}
-		if got != c.want || shown.SharesSlot("orders") != (c.want.Kind != "") || shown.SharesSlot("refunds") || own.SharesSlot("orders") {
+		if got != c.want || shown.Sources[0].Shared != (c.want.Kind != "") || shown.Sources[1].Shared || own.Sources[0].Shared {
 			t.Errorf("%s: %+v with %+v, want %+v", name, got, shown.Sources, c.want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 // WithShared adds to the status of a tenant's job what it shares with other jobs already: a finding, and a note on each slot.
 // A job that is being deleted needs nothing any more.
 func WithShared(tenant string, s flink.Status, others []Holder) flink.Status {
+	s.Slots = markTaken(tenant, s.Slots, others)
 	own := Held(s)
 	var found flink.Finding
 	var names []int64
@@ -43,9 +44,31 @@ func WithShared(tenant string, s flink.Status, others []Holder) flink.Status {
 		s.Sources[i].Shared = isShared(source.Slot)
 	}
 	for i, slot := range s.Slots {
-		s.Slots[i].Shared = !slot.IsLeft() && isShared(slot.Name)
+		s.Slots[i].Shared = slot.Shared || !slot.IsLeft() && isShared(slot.Name)
 	}
 	return s
+}
+
+// Left are the slots that a job has left behind, as claims by name. Another job can have taken them since.
+func Left(s flink.Status) (named []flink.Claim) {
+	for _, slot := range s.Slots {
+		if slot.IsLeft() {
+			named = append(named, flink.Claim{Count: 1, Name: NameMark(slot.Name)})
+		}
+	}
+	return named
+}
+
+// markTaken notes the slots that were left behind, and whose names another job of the tenant has now.
+func markTaken(tenant string, slots flink.Slots, others []Holder) flink.Slots {
+	marked := slices.Clone(slots)
+	for i, slot := range slots {
+		hasName := func(c flink.Claim) bool { return c.Name == NameMark(slot.Name) }
+		marked[i].Shared = slot.IsLeft() && slices.ContainsFunc(others, func(other Holder) bool {
+			return other.Tenant == tenant && slices.ContainsFunc(other.Claims, hasName)
+		})
+	}
+	return marked
 }
 
 // compare returns the kind of finding that a claim has with another job; empty: none.
